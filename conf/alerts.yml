@@ -137,6 +137,44 @@ groups:
             Run "banyan journal" on the node to see which setting below banyan.live is too low. Raise it on all nodes,
             or close unused publishers.
 
+      - alert: BanyanStoreFailing
+        expr: banyan_durable_store_failing == 1 or increase(banyan_durable_store_failures_total[2m]) > 0
+        for: 3m
+        labels: { severity: critical }
+        annotations:
+          summary: 'The store of durable topics on {{ $labels.instance }} cannot write or read'
+          action: >-
+            Run "banyan doctor" on the node for the cause, usually a disk that another program has filled. The store
+            resumes by itself, and copies what it has missed from the other stores.
+
+      - alert: BanyanStoreDamaged
+        expr: banyan_durable_store_damaged == 1
+        labels: { severity: warning }
+        annotations:
+          summary: 'The store of durable topics on {{ $labels.instance }} was damaged and has been replaced'
+          action: >-
+            Check the disk of the node. If no other node stores its topics, messages may be lost; consider restoring a
+            backup. Then delete the damaged file that "banyan doctor" names.
+
+      - alert: BanyanStoreEvicts
+        expr: increase(banyan_durable_store_evicted_bytes_total[15m]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: 'The store on {{ $labels.instance }} deletes messages early, because its disk is full'
+          action: >-
+            Run "banyan store usage" on the node. Free some space, or lower banyan.topic.durable-max-bytes to what the
+            disk can hold.
+
+      - alert: BanyanDurableNameBehind
+        expr: banyan_durable_lag_messages > 1000 and banyan_durable_lag_messages >= banyan_durable_lag_messages offset 15m
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: 'The durable name {{ $labels.name }} on {{ $labels.instance }} is {{ $value }} messages behind and not catching up'
+          action: >-
+            Start or speed up its subscriber before the messages expire. If the name is no longer needed, run
+            "banyan topics --delete NAME" on the node.
+
       - alert: BanyanLinkSlow
         expr: banyan_tree_parent_rtt_seconds > 0.5
         for: 10m

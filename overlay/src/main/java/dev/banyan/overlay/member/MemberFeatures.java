@@ -87,6 +87,7 @@ final class MemberFeatures {
                 services.stateDirectory()
                         .map(directory -> directory.resolve("topics").resolve(name)),
                 settings.topic().durable(),
+                services.budget(),
                 streams,
                 new CurrentPackets(this::session, settings.controlBytesMax() / 2),
                 state.tables(),

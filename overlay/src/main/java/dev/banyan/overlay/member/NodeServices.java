@@ -5,6 +5,7 @@ import dev.banyan.overlay.deploy.DeploymentWatch;
 import dev.banyan.overlay.fetch.FetchResources;
 import dev.banyan.overlay.lazy.Lazy;
 import dev.banyan.overlay.patch.PatchResources;
+import dev.banyan.overlay.storage.DiskBudget;
 import dev.banyan.overlay.storage.StorageUsage;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -17,6 +18,7 @@ public record NodeServices(
         Lazy<PatchResources> patches,
         DeploymentWatch deployments,
         DiskPool disk,
+        DiskBudget budget,
         Optional<Path> stateDirectory,
         String mainGroup,
         Supplier<StorageUsage> usage) {}

@@ -50,6 +50,7 @@ final class NodeFeatures {
                         storage.budget())),
                 deployments,
                 disk,
+                storage.budget(),
                 settings.stateDirectory(),
                 settings.mainGroup(),
                 storage::usageForMembers);

@@ -153,7 +153,10 @@ public final class NodeStorage {
     /** Measures the usage now. Blocking. */
     public StorageUsage usage() {
         long startNanos = System.nanoTime();
-        StorageUsage usage = budget.usage(directories());
+        // The stores of durable topics may have a file system of their own.
+        StorageUsage usage = budget.usage(Stream.concat(
+                        directories().stream(), settings.stateDirectory().map(state -> state.resolve(TOPICS)).stream())
+                .toList());
         SortedMap<String, Long> sums = new TreeMap<>();
         Stream.of(StorageKind.values()).forEach(kind -> sums.put(kind.text(), 0L));
         usage.entries().forEach(entry -> sums.merge(entry.kind(), entry.bytes(), Long::sum));

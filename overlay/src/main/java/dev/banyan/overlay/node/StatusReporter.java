@@ -66,6 +66,7 @@ final class StatusReporter {
 
     /** See {@link dev.banyan.overlay.Overlay#metrics}. */
     CompletionStage<List<Metric>> metrics() {
+        groups.forEach(group -> group.durableTopics().measureLags());
         List<CompletableFuture<NodeStatus>> reports = groups.stream()
                 .sorted(Comparator.comparing(GroupMember::name))
                 .map(group -> status(group).toCompletableFuture())
@@ -140,7 +141,8 @@ final class StatusReporter {
                 countByRole(group.roles().values()),
                 site(group),
                 group.deploymentSummary(),
-                unreachablePeers);
+                unreachablePeers,
+                group.durableTopics().status());
     }
 
     private NodeStatus.SiteStatus site(GroupMember group) {

@@ -15,7 +15,7 @@ public record DurableReport(
     /**
      * A node with {@code banyan.topic.durable}.
      *
-     * @param failure why its last write failed; empty if it succeeded
+     * @param failure why its store is failing; empty if it works
      */
     public record StoringNode(String node, List<String> patterns, boolean online, String failure) {}
 

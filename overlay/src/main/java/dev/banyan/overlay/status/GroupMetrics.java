@@ -36,6 +36,9 @@ final class GroupMetrics {
         if (status.deployments() != null) {
             addDeployments(status.deployments());
         }
+        if (status.durable() != null) {
+            add(status.durable());
+        }
         if (status.progress() != null) {
             add(status.progress());
         }
@@ -173,6 +176,33 @@ final class GroupMetrics {
                 "banyan_transfer_rejected_chunks",
                 "Chunks that failed verification and were requested again.",
                 progress.rejectedChunks());
+    }
+
+    private void add(DurableStatus durable) {
+        DurableStatus.Store store = durable.store();
+        if (store != null) {
+            all.gauge(
+                    "banyan_durable_store_failing",
+                    "1 while the node's store of durable topics cannot be opened, written or read, else 0.",
+                    store.failure().isEmpty() ? 0 : 1);
+            all.counter(
+                    "banyan_durable_store_failures", "Failed reads and writes of the node's store.", store.failures());
+            all.gauge(
+                    "banyan_durable_store_damaged",
+                    "1 while the node keeps a damaged database that it has replaced, else 0.",
+                    store.damagedCopy().isEmpty() ? 0 : 1);
+            all.counter(
+                    "banyan_durable_store_evicted_bytes",
+                    "Stored messages that were deleted early, because the disk was full.",
+                    store.evictedBytes());
+        }
+        if (!durable.lags().isEmpty()) {
+            all.gauges(
+                    "banyan_durable_lag_messages",
+                    "Messages that a durable name of the node has not processed. A scrape starts a measurement, at most once a minute, and later scrapes show the result.",
+                    "name",
+                    durable.lags());
+        }
     }
 
     private void add(TopicStats topics) {

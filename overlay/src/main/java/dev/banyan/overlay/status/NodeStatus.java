@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param site null from an older node
  * @param deployments those that the node follows, by name; null from an older node
  * @param unreachablePeers the members that the node could not dial for a transfer in the last hour, sorted; null from an older node
+ * @param durable null from an older node
  */
 public record NodeStatus(
         String name,
@@ -54,7 +55,8 @@ public record NodeStatus(
         @Nullable SortedMap<String, Integer> groupMembers,
         @Nullable SiteStatus site,
         @Nullable List<Deployment> deployments,
-        @Nullable List<String> unreachablePeers) {
+        @Nullable List<String> unreachablePeers,
+        @Nullable DurableStatus durable) {
     public NodeStatus {
         slow = List.copyOf(slow);
     }

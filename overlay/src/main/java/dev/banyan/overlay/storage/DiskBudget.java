@@ -318,11 +318,16 @@ public final class DiskBudget {
 
     /** Evicts what it can until a directory's file system has its reserve again. Returns whether it has. */
     public boolean restoreReserve(Path directory) {
-        BooleanSupplier isBreached = () -> spareBytes(FileSystemSpace.of(directory), claim -> false) < 0;
+        return restoreReserve(directory, 0);
+    }
+
+    /** As {@link #restoreReserve(Path)}, with room for {@code moreBytes} of data that does not count against the limit. */
+    public boolean restoreReserve(Path directory, long moreBytes) {
+        BooleanSupplier isBreached = () -> spareBytes(FileSystemSpace.of(directory), claim -> false) < moreBytes;
         if (isBreached.getAsBoolean()) {
             synchronized (evicting) {
                 FileSystemSpace space = FileSystemSpace.of(directory);
-                long missing = -spareBytes(space, claim -> false);
+                long missing = moreBytes - spareBytes(space, claim -> false);
                 Eviction eviction = new Eviction(itemsOn(space.id()).filter(StoredItem::isEvictable));
                 evict(eviction, () -> eviction.freedBytes() < missing, "to restore the reserve of " + directory);
             }

@@ -105,7 +105,7 @@ final class DurableSurvey {
             return CompletableFuture.completedFuture(new byte[0]);
         }
         CompletableFuture<List<DurableReport.StoredTopic>> topics = new CompletableFuture<>();
-        if (store == null) {
+        if (store == null || !store.isAvailable()) {
             topics.complete(List.of());
         } else {
             store.access(
@@ -115,7 +115,7 @@ final class DurableSurvey {
         }
         List<CompletableFuture<DurableReport.DurableSubscriber>> lags = names.positions().entrySet().stream()
                 .limit(ROWS_MAX)
-                .map(entry -> new LagCount(entry.getKey(), entry.getValue()).start())
+                .map(entry -> lag(entry.getKey(), entry.getValue()))
                 .toList();
         return CompletableFuture.allOf(lags.toArray(CompletableFuture<?>[]::new))
                 .thenCombine(
@@ -128,12 +128,20 @@ final class DurableSurvey {
                                         .toList()));
     }
 
+    /** Completes on the loop, within {@link #LAG_TIMEOUT}. */
+    CompletableFuture<DurableReport.DurableSubscriber> lag(String name, ReadPosition position) {
+        return new LagCount(name, position).start();
+    }
+
     private byte[] encode(List<DurableReport.StoredTopic> topics, List<DurableReport.DurableSubscriber> subscribers) {
         String node = context.host.node();
         List<DurableReport.StoringNode> self = store == null
                 ? List.of()
                 : List.of(new DurableReport.StoringNode(
-                        node, context.host.settings().patterns(), true, store.failure()));
+                        node,
+                        context.host.settings().patterns(),
+                        true,
+                        store.status().failure()));
         for (int rows = ROWS_MAX; ; rows = rows * 3 / 4) {
             byte[] bytes = Encoding.encode(
                     CODEC,

@@ -14,6 +14,9 @@ import dev.banyan.overlay.state.Tables;
 import dev.banyan.overlay.state.core.StateMessage;
 import dev.banyan.overlay.state.core.Value;
 import dev.banyan.overlay.status.DurableReport;
+import dev.banyan.overlay.status.DurableStatus;
+import dev.banyan.overlay.storage.DiskBudget;
+import dev.banyan.overlay.storage.DurableBackup;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -48,6 +51,7 @@ public final class DurableTopics implements PacketListener {
             String node,
             Optional<Path> directory,
             DurableSettings settings,
+            DiskBudget budget,
             LiveStreams streams,
             PacketSender packets,
             Tables tables,
@@ -62,7 +66,7 @@ public final class DurableTopics implements PacketListener {
     /**
      * Reads the group's files. Blocks.
      *
-     * @throws OverlayException if the store cannot be opened
+     * @throws OverlayException if the node lacks a state directory or the driver for its store
      */
     public DurableTopics(Wiring wiring) {
         long joinedNanos = wiring.nanoClock().getAsLong();
@@ -180,6 +184,23 @@ public final class DurableTopics implements PacketListener {
     /** Saves the position of a durable name, with all acknowledgements so far. */
     public CompletionStage<Void> save(String name) {
         return service.get().save(name);
+    }
+
+    /** Returns the state of this node's store and names. Does not block. */
+    public DurableStatus status() {
+        return isUnused() ? DurableStatus.UNUSED : service.get().status();
+    }
+
+    /** Starts to measure the lags for a later {@link #status}, unless they are recent. */
+    public void measureLags() {
+        if (!isUnused()) {
+            service.get().measureLags();
+        }
+    }
+
+    /** Copies this node's stored messages to a new file at an absolute path. Fails if the node has no store. */
+    public CompletionStage<DurableBackup> backUp(Path target) {
+        return service.get().backUp(target);
     }
 
     /** Deletes a durable name of this node, and returns whether it existed. Fails while it is in use. */

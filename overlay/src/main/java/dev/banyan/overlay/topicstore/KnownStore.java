@@ -8,7 +8,7 @@ import java.util.Objects;
 /**
  * A storing node.
  *
- * @param id changes when the store is erased
+ * @param id changes when the store is erased, replaced or restored
  * @param address its {@link StoreMailbox}, which changes with each start
  * @param patterns empty if the node no longer stores anything
  * @param offlineSinceMillis 0 while it is online
@@ -55,6 +55,10 @@ record KnownStore(
         } catch (IllegalArgumentException e) {
             return false;
         }
+    }
+
+    KnownStore withId(long other) {
+        return new KnownStore(node, other, address, patterns, maxAgeMillis, offlineSinceMillis, protocol);
     }
 
     KnownStore offline(long nowMillis) {

@@ -63,7 +63,7 @@ final class MessageDatabase implements AutoCloseable {
         }
     }
 
-    record StoredChunk(long id, Chunk chunk, boolean intact) {
+    record StoredChunk(long id, long stream, Chunk chunk, boolean intact) {
         static StoredChunk read(ResultSet row) throws SQLException {
             Chunk chunk = new Chunk(
                     row.getLong("first"),
@@ -75,6 +75,7 @@ final class MessageDatabase implements AutoCloseable {
             long checksum = row.getLong("checksum");
             return new StoredChunk(
                     row.getLong("id"),
+                    stream,
                     chunk,
                     row.getObject("checksum") == null ? chunk.isWellFormed() : checksum == checksum(stream, chunk));
         }

@@ -7,6 +7,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Copies from one other store the marks, and then the messages, that this one lacks. The revision advances only when a whole page is synced, so a failure repeats the page. */
@@ -22,6 +23,7 @@ final class StoreRepair {
     private @Nullable Runnable next = this::resume;
     private long pausedNanos;
     private long marksCopiedUpTo;
+    private long storeId;
     /** The revision after which the current page begins. */
     private long listedAfter;
 
@@ -46,9 +48,25 @@ final class StoreRepair {
         pausedNanos = host.nanos();
     }
 
+    /** What one round has learned about the database does not hold for its replacement. */
+    private <T> void access(TopicStore.Access<T> access, Consumer<T> result, Consumer<String> failed) {
+        long id = storeId;
+        store.<Runnable>access(
+                database -> {
+                    if (database.id() != id) {
+                        return () -> pause(this::resume);
+                    }
+                    T value = access.apply(database);
+                    return () -> result.accept(value);
+                },
+                Runnable::run,
+                failed);
+    }
+
     private void resume() {
+        storeId = store.id();
         if (peer.keepsOrder()) {
-            store.access(database -> database.marksCopiedFrom(peer), this::readLog, cause -> pause(this::resume));
+            access(database -> database.marksCopiedFrom(peer), this::readLog, cause -> pause(this::resume));
         } else {
             resumeListing();
         }
@@ -64,7 +82,7 @@ final class StoreRepair {
                 store.clock().observe(page.upTo());
                 logCopied(clock);
             } else {
-                store.access(
+                access(
                         database -> {
                             database.copyMarks(peer, page);
                             return page.more() ? (Runnable) () -> readLog(page.upTo()) : () -> logCopied(clock);
@@ -86,7 +104,7 @@ final class StoreRepair {
     }
 
     private void resumeListing() {
-        store.access(database -> database.copiedFrom(peer), this::list, cause -> pause(this::resume));
+        access(database -> database.copiedFrom(peer), this::list, cause -> pause(this::resume));
     }
 
     private StoreMessage.ListStreams listing(long revision) {
@@ -115,7 +133,7 @@ final class StoreRepair {
                 page.streams().stream()
                         .map(source -> StoreUpdate.copied(source, source.content()))
                         .toList(),
-                () -> store.access(
+                () -> access(
                         database -> holes(database, page),
                         holes -> fill(holes, page.revision()),
                         cause -> pause(this::resume)));
@@ -146,7 +164,7 @@ final class StoreRepair {
     private void fill(Deque<Hole> holes, long revision) {
         Hole hole = holes.poll();
         if (hole == null) {
-            store.access(
+            access(
                     database -> database.copied(peer, listedAfter, revision),
                     copied -> resume(),
                     cause -> pause(this::resume));

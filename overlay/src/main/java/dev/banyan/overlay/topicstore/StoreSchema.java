@@ -112,6 +112,17 @@ final class StoreSchema {
 
     private StoreSchema() {}
 
+    /** Whether the file is of an earlier release. Blocks. */
+    static boolean isOutdated(Sqlite sql) throws SQLException {
+        long found = sql.number("PRAGMA user_version");
+        return found > 0 && found < MIGRATIONS.size();
+    }
+
+    /** Gives the store a new ID. Blocks. */
+    static void assignId(Sqlite sql) throws SQLException {
+        new StoreCounters(sql).set("id", UUID.randomUUID().getMostSignificantBits());
+    }
+
     /**
      * Brings the file to the current version in one transaction, so that a kill leaves the earlier version. Blocks.
      *
@@ -128,7 +139,7 @@ final class StoreSchema {
                 sql.script(script);
             }
             if (found == 0) {
-                new StoreCounters(sql).set("id", UUID.randomUUID().getMostSignificantBits());
+                assignId(sql);
             }
             sql.script("PRAGMA user_version = " + MIGRATIONS.size());
         });

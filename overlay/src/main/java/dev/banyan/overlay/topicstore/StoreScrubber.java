@@ -10,6 +10,9 @@ final class StoreScrubber {
 
     private static final int FREE_PAGES_MAX = 1024;
 
+    /** In one transaction, whose log must fit on a disk that is nearly full. */
+    private static final int SHRINK_BYTES = 1 << 20;
+
     /** The log holds earlier versions of pages until it is truncated. */
     private static final long TRUNCATE_INTERVAL_MILLIS = TimeUnit.SECONDS.toMillis(10);
 
@@ -59,8 +62,10 @@ final class StoreScrubber {
             return page != 0;
         }
         // Not during a pass, because it moves pages into the part that is done.
-        if (sql.number("PRAGMA freelist_count") > FREE_PAGES_MAX) {
-            sql.script("PRAGMA incremental_vacuum(" + FREE_PAGES_MAX + "); PRAGMA wal_checkpoint");
+        if (sql.number("PRAGMA freelist_count") > FREE_PAGES_MAX && sql.number("PRAGMA auto_vacuum") != 0) {
+            sql.shrink(SHRINK_BYTES);
+            sql.checkpoint();
+            return true;
         }
         if (deletions != truncatedDeletions && Math.abs(nowMillis - truncatedMillis) >= TRUNCATE_INTERVAL_MILLIS) {
             sql.script("PRAGMA wal_checkpoint(TRUNCATE)");

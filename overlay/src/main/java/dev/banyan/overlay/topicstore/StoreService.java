@@ -11,7 +11,10 @@ import dev.banyan.overlay.live.core.StreamId;
 import dev.banyan.overlay.live.core.TopicFilter;
 import dev.banyan.overlay.route.Destination;
 import dev.banyan.overlay.status.DurableReport;
+import dev.banyan.overlay.status.DurableStatus;
+import dev.banyan.overlay.storage.DurableBackup;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -24,6 +27,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
@@ -42,24 +46,26 @@ final class StoreService {
     private final StoreCatalog catalog;
     private final DurableNames names;
     private final @Nullable TopicStore store;
-    private final Optional<KnownStore> self;
+
     private final StoreCalls calls;
     private final StoreContext context;
     private final DurableSurvey survey;
     private final @Nullable ClockHandshake handshake;
     private final @Nullable PurgeSync purgeSync;
+    private final MeasuredLags lags;
     private final List<StoreRecorder> recorders = new ArrayList<>();
     private final Map<KnownStore, StoreRepair> repairs = new HashMap<>();
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
     private final boolean blank;
     private final long joinedNanos;
+    private Optional<KnownStore> self;
     private boolean ticking;
     private boolean stopped;
 
     /**
      * Reads the group's files. Blocks.
      *
-     * @throws OverlayException if the store cannot be opened
+     * @throws OverlayException if the node lacks a state directory or the driver for its store
      */
     StoreService(DurableTopics.Wiring wiring, long joinedNanos) {
         Executor serial = new SerialExecutor(ListenerThreads.POOL);
@@ -78,7 +84,7 @@ final class StoreService {
         this.table = wiring.tables().reserved(DurableTopics.TABLE, TopicCodec.cbor(KnownStore.class));
         this.catalog = new StoreCatalog(host, files, joinedNanos);
         this.names = new DurableNames(host, files);
-        this.store = settings.patterns().isEmpty() ? null : open(host);
+        this.store = settings.patterns().isEmpty() ? null : open(host, StoreVolume.of(wiring.budget()), catalog);
         String address = TopicFilter.INTERNAL_PREFIX
                 + Long.toHexString(ThreadLocalRandom.current().nextLong());
         // A node that has stopped storing says so, or the others would wait for it.
@@ -87,7 +93,7 @@ final class StoreService {
         this.self = advertises
                 ? Optional.of(new KnownStore(
                         wiring.node(),
-                        store == null ? 0 : store.id(),
+                        store == null ? 0 : announcedId(store, catalog, wiring.node()),
                         address,
                         settings.patterns(),
                         settings.longestAge().toMillis(),
@@ -99,14 +105,30 @@ final class StoreService {
         this.survey = new DurableSurvey(context, names, store, wiring.queries(), wiring.responseBytesMax());
         this.handshake = store == null ? null : new ClockHandshake(context, store.clock());
         this.purgeSync = store == null ? null : new PurgeSync(context, store);
+        this.lags = new MeasuredLags(host, names, survey::lag);
         this.blank = catalog.all().isEmpty();
         this.joinedNanos = joinedNanos;
         catalog.online(self.stream().toList());
     }
 
-    private static TopicStore open(StoreHost host) {
+    /** A store that cannot be opened keeps its last ID, because its messages may yet become readable. */
+    private static long announcedId(TopicStore store, StoreCatalog catalog, String node) {
+        return store.id() != 0
+                ? store.id()
+                : catalog.all().stream()
+                        .filter(known -> known.node().equals(node) && known.id() != 0)
+                        .map(KnownStore::id)
+                        .findAny()
+                        .orElseGet(() -> ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE));
+    }
+
+    private static TopicStore open(StoreHost host, StoreVolume volume, StoreCatalog catalog) {
+        BooleanSupplier isOnlyCopy = () -> host.settings().patterns().stream()
+                .anyMatch(pattern -> catalog.all().stream()
+                        .noneMatch(other -> !other.node().equals(host.node())
+                                && other.storesAllOf(new TopicFilter(pattern).key())));
         try {
-            return TopicStore.open(host);
+            return TopicStore.open(host, volume, isOnlyCopy);
         } catch (LinkageError e) {
             throw new OverlayException(
                     "banyan.topic.durable needs org.xerial:sqlite-jdbc and the module java.sql: " + e, e);
@@ -131,10 +153,7 @@ final class StoreService {
                 }
             }
             tick();
-            self.ifPresent(own -> table.put(own).exceptionally(failure -> {
-                LOG.warn("cannot announce this node's store of durable topics: {}", failure.getMessage());
-                return Done.getInstance();
-            }));
+            announce();
         });
     }
 
@@ -148,6 +167,13 @@ final class StoreService {
 
     void returned(byte[] head, boolean unsupported) {
         host.loop().execute(() -> calls.returned(head, unsupported));
+    }
+
+    private void announce() {
+        self.ifPresent(own -> table.put(own).exceptionally(failure -> {
+            LOG.warn("cannot announce this node's store of durable topics: {}", failure.getMessage());
+            return Done.getInstance();
+        }));
     }
 
     /** Encodes as many of the known stores as fit. */
@@ -238,6 +264,12 @@ final class StoreService {
     private void maintain(TopicStore own) {
         own.tick();
         Optional.ofNullable(purgeSync).ifPresent(PurgeSync::tick);
+        long id = own.id();
+        if (id != 0 && self.orElseThrow().id() != id) {
+            self = self.map(known -> known.withId(id));
+            storesChanged();
+            announce();
+        }
         recorders.forEach(StoreRecorder::tick);
         Optional.ofNullable(handshake).ifPresent(ClockHandshake::tick);
         List<KnownStore> peers = catalog.sharingTopicsWith(host.settings().patterns()).stream()
@@ -309,6 +341,21 @@ final class StoreService {
         CompletableFuture<Void> saved = new CompletableFuture<>();
         host.loop().execute(() -> names.flush(name, saved));
         return saved;
+    }
+
+    DurableStatus status() {
+        return new DurableStatus(store == null ? null : store.status(), lags.latest());
+    }
+
+    void measureLags() {
+        host.loop().execute(lags::measure);
+    }
+
+    CompletionStage<DurableBackup> backUp(Path target) {
+        return store == null
+                ? CompletableFuture.failedFuture(new OverlayException("node " + host.node()
+                        + " stores no topics (banyan.topic.durable); 'banyan topics' lists the nodes that do"))
+                : store.backUp(target);
     }
 
     CompletionStage<Boolean> delete(String name) {

@@ -1,8 +1,9 @@
 package dev.banyan.overlay.topicstore;
 
 import dev.banyan.overlay.OverlayException;
-import dev.banyan.overlay.listener.SerialExecutor;
-import java.io.IOException;
+import dev.banyan.overlay.status.DurableStatus;
+import dev.banyan.overlay.storage.DurableBackup;
+import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -14,8 +15,8 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -41,13 +42,14 @@ final class TopicStore {
     private record FailedWrite(long upTo, String cause) {}
 
     private final StoreHost host;
-    private final MessageDatabase database;
-    private final Executor disk;
+    private final StoreFile file;
+    private final StoreThread disk;
+    private final StoreBackup backup;
 
     /** Bounded by the credit of the recorders, and by one write for each repair. */
     private final Queue<Write> writes = new ConcurrentLinkedQueue<>();
 
-    private volatile String failure = "";
+    private final StoreHealth health = new StoreHealth();
     private volatile boolean closed;
 
     private volatile PeerProgress peers = PeerProgress.NONE;
@@ -58,6 +60,7 @@ final class TopicStore {
     private boolean holdsReads;
     private int requestCount;
     private boolean maintaining;
+    private boolean recovering;
     private long maintainedNanos;
 
     // On the disk thread.
@@ -67,36 +70,31 @@ final class TopicStore {
     private final List<Waiter> waiters = new ArrayList<>();
     private final Map<StreamKey, FailedWrite> failedWrites = new LinkedHashMap<>();
 
-    TopicStore(StoreHost host, MessageDatabase database) {
+    TopicStore(StoreHost host, StoreFile file, StoreVolume volume) {
         this.host = host;
-        this.database = database;
-        this.disk = new SerialExecutor(host.threads());
+        this.file = file;
+        this.disk = new StoreThread(host.threads());
+        this.backup = new StoreBackup(host, file, volume, disk);
         this.maintainedNanos = host.nanos();
     }
 
-    /** Blocks. */
-    static TopicStore open(StoreHost host) {
-        try {
-            return new TopicStore(
-                    host,
-                    new MessageDatabase(
-                            new Sqlite(host.createPath("messages.db")),
-                            host.settings(),
-                            new StoreClock(host.nanoClock(), host.millisClock())));
-        } catch (IOException | SQLException e) {
-            throw new OverlayException(
-                    "cannot open the store for banyan.topic.durable"
-                            + host.directory().map(path -> " in " + path).orElse("") + ": " + e.getMessage(),
-                    e);
-        }
-    }
-
     StoreClock clock() {
-        return database.clock();
+        return file.clock();
     }
 
+    /** A store whose file cannot be opened answers with failures until it can. Blocks. */
+    static TopicStore open(StoreHost host, StoreVolume volume, BooleanSupplier isOnlyCopy) {
+        Path directory = host.directory()
+                .orElseThrow(() -> new OverlayException(
+                        "cannot open the store for banyan.topic.durable: banyan.state-directory is not set"));
+        StoreFile file = new StoreFile(host, directory.resolve("messages.db"), volume, isOnlyCopy);
+        file.open();
+        return new TopicStore(host, file, volume);
+    }
+
+    /** Changes when the database is replaced; 0 until it has been opened. Any thread. */
     long id() {
-        return database.id();
+        return file.id();
     }
 
     /** Records that messages may have passed the store unnoticed, so that subscriptions do not rely on it for that time. Any thread. */
@@ -110,7 +108,7 @@ final class TopicStore {
 
     private void heartbeat() {
         try {
-            database.heartbeat(host.millis(), interruptionUnsaved);
+            file.database().heartbeat(host.millis(), interruptionUnsaved);
             interruptionUnsaved = false;
         } catch (SQLException e) {
             // The next one repeats it, and writes of messages report the state of the disk.
@@ -118,30 +116,42 @@ final class TopicStore {
         }
     }
 
-    /** Why the last write failed; empty if it succeeded. */
-    String failure() {
-        return failure;
+    boolean isAvailable() {
+        return file.unavailable().isEmpty();
+    }
+
+    /** Any thread. */
+    DurableStatus.Store status() {
+        String unavailable = file.unavailable();
+        return new DurableStatus.Store(
+                unavailable.isEmpty() ? health.current() : unavailable,
+                health.count(),
+                file.evictedBytes(),
+                file.damagedCopy());
+    }
+
+    /** See {@link StoreBackup#writeTo}. Any thread. */
+    CompletableFuture<DurableBackup> backUp(Path target) {
+        return backup.writeTo(target);
     }
 
     <T> void access(Access<T> access, Consumer<T> result, Consumer<String> failed) {
         disk.execute(() -> {
             try {
-                T value = access.apply(database);
+                T value = access.apply(file.database());
                 host.loop().execute(() -> result.accept(value));
             } catch (SQLException | RuntimeException e) {
-                host.loop().execute(() -> failed.accept(report(e)));
+                String cause = report(e, false);
+                host.loop().execute(() -> failed.accept(cause));
             }
         });
     }
 
-    private String report(Exception e) {
-        String cause = String.valueOf(e.getMessage());
-        if (!cause.equals(failure) && !closed) {
-            LOG.warn(
-                    "the store of durable topics has failed: {}; check its disk, or lower banyan.topic.durable-max-bytes",
-                    cause);
+    private String report(Exception e, boolean ofWrite) {
+        String cause = file.failed(e);
+        if (!closed) {
+            health.add(cause, ofWrite);
         }
-        failure = cause;
         return cause;
     }
 
@@ -169,18 +179,20 @@ final class TopicStore {
 
     private boolean tryWrite(List<StoreUpdate> updates) {
         try {
+            MessageDatabase database = file.database();
             if (unwritten.hasOverflowed()) {
                 database.recordUnknownLoss(host.millis());
             }
             List<StoreUpdate> all = unwritten.followedBy(updates);
+            file.admit(all);
             database.write(all, host.millis());
             unwritten = new UnwrittenUpdates();
             if (all.stream().anyMatch(update -> !update.chunks().isEmpty())) {
-                failure = "";
+                health.written();
             }
             return true;
         } catch (SQLException | RuntimeException e) {
-            String cause = report(e);
+            String cause = report(e, true);
             run++;
             for (StoreUpdate update : updates) {
                 // Another kind of failure may be caused by the update, and would recur with every write.
@@ -227,8 +239,17 @@ final class TopicStore {
             caller.accept(message);
         };
         Consumer<String> failed = cause -> response.accept(new StoreMessage.Failed(cause));
+        String unavailable = file.unavailable();
         if (++requestCount > REQUESTS_MAX) {
             host.loop().execute(() -> failed.accept("it has more than " + REQUESTS_MAX + " requests"));
+        } else if (!unavailable.isEmpty() && !(request instanceof StoreMessage.RaiseClock)) {
+            // Not through the disk thread, which may be salvaging.
+            host.loop()
+                    .execute(() -> response.accept(
+                            request instanceof StoreMessage.Confirm confirm
+                                    ? new StoreMessage.Confirmed(
+                                            NumberRanges.NONE, confirm.to(), unavailable, clock().next())
+                                    : new StoreMessage.Failed(unavailable)));
         } else if (request instanceof StoreMessage.ListStreams list) {
             access(stored -> stored.list(list, run, host.millis()), response, failed);
         } else if (request instanceof StoreMessage.Read read) {
@@ -264,7 +285,7 @@ final class TopicStore {
     private boolean answer(Waiter waiter) {
         StoreMessage.Confirm request = waiter.request();
         try {
-            NumberRanges synced = database.synced(request.stream());
+            NumberRanges synced = file.database().synced(request.stream());
             FailedWrite failed = failedWrites.getOrDefault(request.stream(), new FailedWrite(0, ""));
             if (!synced.contains(request.from(), request.to())
                     && failed.upTo() < request.to()
@@ -275,14 +296,33 @@ final class TopicStore {
                     .execute(() -> waiter.response()
                             .accept(new StoreMessage.Confirmed(synced, failed.upTo(), failed.cause(), clock().next())));
         } catch (SQLException | RuntimeException e) {
-            host.loop().execute(() -> waiter.response().accept(new StoreMessage.Failed(report(e))));
+            String cause = report(e, false);
+            host.loop().execute(() -> waiter.response().accept(new StoreMessage.Failed(cause)));
         }
         return true;
     }
 
     void tick() {
         if (!maintaining && host.hasElapsed(EXPIRY_INTERVAL, maintainedNanos)) {
+            recover();
             maintain(true);
+        }
+    }
+
+    /** Not during a backup, which needs the connection to stay open. */
+    private void recover() {
+        if (!recovering) {
+            recovering = true;
+            disk.executeAlone(() -> {
+                if (!closed && file.recover()) {
+                    run++;
+                    health.written();
+                }
+                if (!isAvailable()) {
+                    waiters.removeIf(this::answer);
+                }
+                host.loop().execute(() -> recovering = false);
+            });
         }
     }
 
@@ -299,6 +339,7 @@ final class TopicStore {
                         boolean more = stored.expiry()
                                 .expire(host.millis(), peers.orderedUpTo(clock().next()), StoreExpiry.TOMBSTONES_MAX);
                         heartbeat();
+                        health.maintained();
                         return more;
                     },
                     this::maintain,
@@ -311,12 +352,8 @@ final class TopicStore {
         return CompletableFuture.runAsync(
                 () -> {
                     closed = true;
-                    try {
-                        database.close();
-                    } catch (SQLException e) {
-                        LOG.warn("cannot close the store of durable topics: {}", e.getMessage());
-                    }
+                    file.close();
                 },
-                disk);
+                disk::executeAlone);
     }
 }

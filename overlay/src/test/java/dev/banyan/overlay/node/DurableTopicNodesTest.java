@@ -22,9 +22,11 @@ import dev.banyan.overlay.live.core.TopicFilter;
 import dev.banyan.overlay.member.GroupMember;
 import dev.banyan.overlay.status.DurableReport;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
@@ -255,6 +257,35 @@ class DurableTopicNodesTest {
         assertThat(replay("a", "orders.large", all))
                 .map(String::length)
                 .containsExactly(5, large.length(), large.length(), 4);
+    }
+
+    @Test
+    void aNodeWithATruncatedStoreStartsAndIsRefilledAndBackedUp() throws IOException {
+        store("orders.damage", "1", "2", "3");
+        nodes.node("c").close();
+        Path file = directory.resolve("c/topics/g/messages.db");
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+            channel.truncate(channel.size() / 2);
+        }
+        startEdge("c", "c", "orders.>");
+
+        await("the refill")
+                .until(() -> report().topics().stream()
+                                .filter(copy -> copy.topic().equals("orders.damage") && copy.messages() == 3)
+                                .count()
+                        == 2);
+        store("orders.damage", "4");
+        assertThat(replay("a", "orders.damage", ListenOptions.of(SubscribeOptions.earliest())))
+                .containsExactly("1", "2", "3", "4");
+        assertThat(Await.result(nodes.node("c").metrics(), SOON))
+                .filteredOn(metric -> metric.name().equals("banyan_durable_store_damaged"))
+                .singleElement()
+                .matches(metric -> metric.values().get(0).value() == 1);
+        assertThat(Await.result(
+                                ((GroupMember) party.at("c")).durableTopics().backUp(directory.resolve("backup.db")),
+                                SOON)
+                        .messages())
+                .isGreaterThanOrEqualTo(4);
     }
 
     @Test

@@ -75,11 +75,13 @@ final class StoreRig implements AutoCloseable {
             connections.get(node).close();
         }
         files.put(node, Files.createTempFile(directory, "with ?#% " + node, ".db"));
-        Sqlite sql = new Sqlite(files.get(node));
-        sql.script("PRAGMA synchronous = OFF");
-        connections.put(node, sql);
-        databases.put(node, open(sql));
-        stores.put(node, new TopicStore(context.host, databases.get(node)));
+        StoreVolume volume = any -> StoreVolume.Room.UNLIMITED;
+        StoreFile file = new StoreFile(context.host, files.get(node), volume, () -> false);
+        file.open();
+        file.connection().script("PRAGMA synchronous = OFF");
+        connections.put(node, file.connection());
+        databases.put(node, file.database());
+        stores.put(node, new TopicStore(context.host, file, volume));
     }
 
     MessageDatabase open(Sqlite sql) throws Exception {

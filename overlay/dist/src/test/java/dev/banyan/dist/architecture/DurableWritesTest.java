@@ -45,7 +45,10 @@ class DurableWritesTest {
                         "RecursiveSync",
                         "SharedStorage",
                         // Appends for every keyed request, and skips a torn line.
-                        "KeyJournal");
+                        "KeyJournal",
+                        // The pages of an SQLite database.
+                        "StuckLog",
+                        "StoreBackup");
     }
 
     @Test

@@ -10,8 +10,10 @@ import dev.banyan.overlay.Receipt;
 import dev.banyan.overlay.Subscription;
 import dev.banyan.overlay.TopicDelivery;
 import dev.banyan.overlay.status.DurableReport;
+import dev.banyan.overlay.storage.DurableBackup;
 import dev.banyan.overlay.topic.TopicSettings;
 import dev.banyan.server.admin.json.TopicReport;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -76,6 +78,12 @@ public interface TopicBackend {
 
     /** Saves the position of a durable name, with all acknowledgements so far. */
     CompletionStage<Void> savePosition(String name);
+
+    /** Starts to measure the lags of this node's durable names for a later status, unless they are recent. */
+    void measureLags();
+
+    /** Copies this node's stored messages to a new file. */
+    CompletionStage<DurableBackup> backUpStore(Path file);
 
     /** Deletes a durable name of this node, and returns whether it existed. */
     CompletionStage<Boolean> deleteDurableName(String name);

@@ -15,9 +15,11 @@ import dev.banyan.overlay.TopicDelivery;
 import dev.banyan.overlay.group.GroupSettings;
 import dev.banyan.overlay.member.GroupMember;
 import dev.banyan.overlay.status.DurableReport;
+import dev.banyan.overlay.storage.DurableBackup;
 import dev.banyan.overlay.topic.TopicSettings;
 import dev.banyan.server.admin.TopicBackend;
 import dev.banyan.server.admin.json.TopicReport;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -122,6 +124,16 @@ final class NodeTopics implements TopicBackend {
     @Override
     public CompletionStage<Void> savePosition(String name) {
         return group.durableTopics().save(name);
+    }
+
+    @Override
+    public void measureLags() {
+        group.durableTopics().measureLags();
+    }
+
+    @Override
+    public CompletionStage<DurableBackup> backUpStore(Path file) {
+        return group.durableTopics().backUp(file);
     }
 
     @Override

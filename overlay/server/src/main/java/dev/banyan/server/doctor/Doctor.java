@@ -12,6 +12,7 @@ import dev.banyan.overlay.node.config.NodeDirectories;
 import dev.banyan.overlay.node.config.NodeSettings;
 import dev.banyan.overlay.security.Expiry;
 import dev.banyan.overlay.security.NodeTls;
+import dev.banyan.overlay.status.DurableStatus;
 import dev.banyan.overlay.status.NodeStatus;
 import dev.banyan.server.admin.AdminSettings;
 import dev.banyan.server.daemon.ServerSettings;
@@ -97,6 +98,10 @@ public final class Doctor {
         running.ifPresent(this::node);
         findings.addAll(MirrorCheck.run(ServerSettings.from(asked).mirror(), running.isPresent()));
         running.map(NodeStatus::deployments).map(DeploymentCheck::run).ifPresent(findings::addAll);
+        running.map(NodeStatus::durable)
+                .map(DurableStatus::store)
+                .map(StoreCheck::run)
+                .ifPresent(findings::addAll);
         findings.addAll(IssuerCheck.run(banyan, settings, running));
         running.filter(status -> !isEdge)
                 .flatMap(status ->

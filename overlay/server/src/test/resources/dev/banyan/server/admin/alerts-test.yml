@@ -117,3 +117,34 @@ tests:
         exp_samples:
           - { labels: '{alertname="BanyanDeploymentBehind", instance="a"}', value: 1 }
           - { labels: '{alertname="BanyanRolloutUnfinished"}', value: 1 }
+
+  - name: one store fails for ten minutes, one is damaged, one evicts, and one has a single failure
+    interval: 1m
+    input_series:
+      - { series: 'banyan_durable_store_failing{job="banyan", instance="a"}', values: '0x4 1x9 0x40' }
+      - { series: 'banyan_durable_store_damaged{job="banyan", instance="b"}', values: '1x20 0x30' }
+      - { series: 'banyan_durable_store_evicted_bytes_total{job="banyan", instance="c"}', values: '0+1000x12 12000x40' }
+      - { series: 'banyan_durable_store_failing{job="banyan", instance="d"}', values: '0x8 1 0x40' }
+      - { series: 'banyan_durable_store_failures_total{job="banyan", instance="d"}', values: '0x8 1x40' }
+      - { series: 'banyan_durable_store_failures_total{job="banyan", instance="e"}', values: '0+5x14 70x40' }
+    promql_expr_test:
+      - expr: 'sum by (alertname, instance) (ALERTS{alertstate="firing"})'
+        eval_time: 11m
+        exp_samples:
+          - { labels: '{alertname="BanyanStoreFailing", instance="a"}', value: 1 }
+          - { labels: '{alertname="BanyanStoreDamaged", instance="b"}', value: 1 }
+          - { labels: '{alertname="BanyanStoreEvicts", instance="c"}', value: 1 }
+          - { labels: '{alertname="BanyanStoreFailing", instance="e"}', value: 1 }
+      - { expr: 'count(ALERTS{alertstate="firing"})', eval_time: 40m, exp_samples: [] }
+
+  - name: one durable name falls behind, one catches up, and one keeps pace
+    interval: 1m
+    input_series:
+      - { series: 'banyan_durable_lag_messages{job="banyan", instance="a", name="billing"}', values: '0+500x60' }
+      - { series: 'banyan_durable_lag_messages{job="banyan", instance="a", name="audit"}', values: '90000-500x60' }
+      - { series: 'banyan_durable_lag_messages{job="banyan", instance="a", name="mail"}', values: '20x60' }
+    promql_expr_test:
+      - expr: 'sum by (alertname, name) (ALERTS{alertstate="firing"})'
+        eval_time: 50m
+        exp_samples:
+          - { labels: '{alertname="BanyanDurableNameBehind", name="billing"}', value: 1 }

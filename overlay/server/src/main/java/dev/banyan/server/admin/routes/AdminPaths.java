@@ -62,6 +62,7 @@ final class AdminPaths {
             DEPLOYMENT + "/remove",
             "/v1/images/remove",
             "/v1/storage/prune",
+            "/v1/durable/backup",
             "/v1/fetch",
             "/v1/preload",
             TRANSFER + "/limit",

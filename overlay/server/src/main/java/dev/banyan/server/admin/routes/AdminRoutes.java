@@ -403,6 +403,9 @@ final class AdminRoutes extends AllDirectives implements PortRoutes {
                         segment("v1").slash("durable").slash("purges"),
                         () -> post(() -> withoutParameters(() -> body(durable::purge)))),
                 path(
+                        segment("v1").slash("durable").slash("backup"),
+                        () -> post(() -> withoutParameters(() -> body(storage::backUp)))),
+                path(
                         segment("v1").slash("storage").slash("prune"),
                         () -> post(() -> withoutParameters(() -> body(storage::prune)))),
                 path(segment("v1").slash("reload"), () -> post(() -> withoutParameters(() -> body(this::reload)))),
@@ -523,6 +526,7 @@ final class AdminRoutes extends AllDirectives implements PortRoutes {
     }
 
     private Route metrics(CompletionStage<NodeStatus> status) {
+        backend.topics().measureLags();
         return completeWithFuture(respond(
                 status,
                 value -> Responses.of(StatusCodes.OK, PrometheusMetrics.CONTENT_TYPE, PrometheusMetrics.of(value))));

@@ -57,12 +57,14 @@ public final class MetricsServer implements AutoCloseable {
                 : "";
         try {
             switch (path) {
-                case "/metrics" ->
+                case "/metrics" -> {
+                    backend.topics().measureLags();
                     respond(
                             exchange,
                             200,
                             PrometheusMetrics.CONTENT_TYPE.toString(),
                             PrometheusMetrics.of(await(backend.status())));
+                }
                 case "/health" -> {
                     Health health = await(backend.health());
                     respond(exchange, health.ok() ? 200 : 503, "application/json", Responses.bytes(health));

@@ -3,9 +3,11 @@ package dev.banyan.server.admin.routes;
 import dev.banyan.overlay.Selector;
 import dev.banyan.overlay.storage.StorageKind;
 import dev.banyan.server.admin.AdminBackend;
+import dev.banyan.server.admin.request.BackupRequest;
 import dev.banyan.server.admin.request.PruneRequest;
 import dev.banyan.server.admin.request.RequestReader;
 import dev.banyan.server.admin.request.RequestValues;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,7 +18,7 @@ import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.server.AllDirectives;
 import org.apache.pekko.http.javadsl.server.Route;
 
-/** Handles the requests about disk space. Their responses are deferred, because they walk all files. */
+/** Handles the requests about disk space and backups. Their responses are deferred, because they walk or copy files. */
 final class StorageRoutes extends AllDirectives {
     static final List<String> PARAMETERS = List.of("all", RequestValues.WHERE);
 
@@ -42,6 +44,11 @@ final class StorageRoutes extends AllDirectives {
         PruneRequest request = RequestReader.read(body, PruneRequest.class);
         Set<StorageKind> kinds = request.selected();
         return later(() -> backend.storage().prune(kinds, request.dryRun()));
+    }
+
+    Route backUp(byte[] body) {
+        Path file = RequestReader.read(body, BackupRequest.class).path();
+        return later(() -> backend.topics().backUpStore(file));
     }
 
     private Route later(Supplier<CompletionStage<?>> report) {

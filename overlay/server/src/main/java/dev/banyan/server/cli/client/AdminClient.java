@@ -2,6 +2,7 @@ package dev.banyan.server.cli.client;
 
 import dev.banyan.overlay.status.DurableReport;
 import dev.banyan.overlay.status.NodeStatus;
+import dev.banyan.overlay.storage.DurableBackup;
 import dev.banyan.server.admin.json.ConsoleCode;
 import dev.banyan.server.admin.json.EdgeResetReport;
 import dev.banyan.server.admin.json.JournalEntry;
@@ -14,6 +15,7 @@ import dev.banyan.server.admin.json.RevocationReport;
 import dev.banyan.server.admin.json.TopicReport;
 import dev.banyan.server.admin.json.TreeReport;
 import dev.banyan.server.admin.json.WhyReport;
+import dev.banyan.server.admin.request.BackupRequest;
 import dev.banyan.server.admin.request.ConsoleCodeRequest;
 import dev.banyan.server.admin.request.EmptyRequest;
 import dev.banyan.server.admin.request.LimitsRequest;
@@ -147,6 +149,12 @@ public final class AdminClient {
 
     public List<PurgeReport> purges() {
         return connection.get("/v1/durable/purges", PurgeReport.History.class).purges();
+    }
+
+    /** Has the node copy its stored messages to a new file on its host. */
+    public DurableBackup backUpStore(Path file) {
+        return connection.postDeferred(
+                "/v1/durable/backup", new BackupRequest(file.toAbsolutePath().toString()), DurableBackup.class);
     }
 
     public void deleteDurableName(String name) {

@@ -5,6 +5,7 @@ import dev.banyan.overlay.fetch.cache.ContentCache;
 import dev.banyan.overlay.fetch.cache.ContentCache.Item;
 import dev.banyan.overlay.fetch.origin.core.HttpUrl;
 import dev.banyan.overlay.fetch.origin.core.SharingRules;
+import dev.banyan.overlay.storage.DurableBackup;
 import dev.banyan.overlay.storage.PruneReport;
 import dev.banyan.server.admin.json.StorageReport;
 import dev.banyan.server.admin.request.BadRequestException;
@@ -16,6 +17,7 @@ import dev.banyan.server.cli.options.NodeOptions;
 import dev.banyan.server.cli.text.Format;
 import dev.banyan.server.cli.text.Table;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -95,6 +97,25 @@ public final class StoreCommand {
         if (!report.unreported().isEmpty()) {
             throw new CommandFailedException("no report from " + Format.names(report.unreported())
                     + ": not responding, or running an earlier release");
+        }
+    }
+
+    @Command(
+            name = "backup",
+            description = {
+                "Back up this node's messages of durable topics.",
+                "The running node writes and verifies the file, so its user needs access to the directory. Messages that were stored before the command are included, and the positions of durable names are not. To restore the file, see the guide to durable topics."
+            },
+            footer = {"banyan store backup /var/lib/banyan/messages-monday.db"})
+    void backup(
+            @Parameters(paramLabel = "FILE", description = "The file to create.") Path file,
+            @Option(names = "--json", description = "Print the result as one JSON object.") boolean json) {
+        DurableBackup backup = node.client().backUpStore(file);
+        if (json) {
+            console.printJson(backup);
+        } else {
+            console.print("backed up the store to " + backup.path() + " (messages: " + backup.messages() + ", size: "
+                    + Format.bytes(backup.bytes()) + ")");
         }
     }
 

@@ -34,7 +34,7 @@ import picocli.CommandLine.Option;
         name = "doctor",
         description = {
             "Diagnose problems with a node and suggest fixes.",
-            "Checks the configuration, addresses, ports, directories, disks, file owners, the systemd service, certificates, deployments, clock and"
+            "Checks the configuration, addresses, ports, directories, disks, file owners, the systemd service, certificates, deployments, message store, clock and"
                     + " connectivity to the seed nodes. The node does not have to be running. If it is, notes"
                     + " report whether it is behind NAT, which of its traffic is relayed, and members that run different"
                     + " versions of Banyan.",

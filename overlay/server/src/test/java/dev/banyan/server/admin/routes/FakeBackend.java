@@ -34,7 +34,9 @@ import dev.banyan.overlay.state.core.StateMessage;
 import dev.banyan.overlay.state.core.Value;
 import dev.banyan.overlay.status.Bottleneck;
 import dev.banyan.overlay.status.DurableReport;
+import dev.banyan.overlay.status.DurableStatus;
 import dev.banyan.overlay.status.NodeStatus;
+import dev.banyan.overlay.storage.DurableBackup;
 import dev.banyan.overlay.storage.PruneReport;
 import dev.banyan.overlay.topic.TopicSettings;
 import dev.banyan.server.admin.AdminBackend;
@@ -206,7 +208,8 @@ final class FakeBackend implements AdminBackend, TransferBackend, TopicBackend {
             new TreeMap<>(Map.of("core", 1, "edge", 3)),
             new NodeStatus.SiteStatus("eu", 0, 700, 300),
             List.of(new NodeStatus.Deployment("shop", 3, "CURRENT", "3f2a", false, false, "", false)),
-            List.of("node-4"));
+            List.of("node-4"),
+            new DurableStatus(new DurableStatus.Store("", 2, 4096, ""), Map.of("billing", 7L)));
     static final ReloadReport RELOADED = new ReloadReport(
             List.of(new ReloadReport.Change("banyan.link.up-limit", "0", "40mbit")),
             List.of(new ReloadReport.Change("banyan.tree.fan-out", "4", "6")),
@@ -458,6 +461,14 @@ final class FakeBackend implements AdminBackend, TransferBackend, TopicBackend {
     @Override
     public CompletionStage<Void> savePosition(String name) {
         return CompletableFuture.completedFuture(null);
+    }
+
+    @Override
+    public void measureLags() {}
+
+    @Override
+    public CompletionStage<DurableBackup> backUpStore(Path file) {
+        return CompletableFuture.completedFuture(new DurableBackup(file.toString(), 3, 65_536));
     }
 
     @Override

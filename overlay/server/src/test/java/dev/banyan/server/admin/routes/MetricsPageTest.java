@@ -31,7 +31,7 @@ class MetricsPageTest {
             new Section("Links", "banyan_(link|messages|limit|cross_site_limit)_.*"),
             new Section("Transfers and downloads", "banyan_(transfer|fetched).*"),
             new Section("Deployments", "banyan_deployment_.*"),
-            new Section("Topics", "banyan_(topics|stream|publishers|subscriptions|demotions|slow).*"),
+            new Section("Topics", "banyan_(topics|durable|stream|publishers|subscriptions|demotions|slow).*"),
             new Section("Resources", "banyan_(disk|stored|buffer|event_loop|pause).*"),
             new Section("JVM and process", "(jvm|process)_.*"));
 

@@ -59,6 +59,13 @@ class StorageCommandsTest {
     }
 
     @Test
+    void aNodeWithoutAStoreRefusesABackup() {
+        cluster.run("store", "backup", root.resolve("backup.db").toString()).fails("stores no topics");
+
+        assertThat(root.resolve("backup.db")).doesNotExist();
+    }
+
+    @Test
     void deploymentsEvictSurplusVersionsAndOneThatCannotFitIsExplained() throws IOException {
         for (int number = 1; number <= 6; number++) {
             cluster.deploy(build("e" + number, noise(number, 2 * MIB))).succeeds();

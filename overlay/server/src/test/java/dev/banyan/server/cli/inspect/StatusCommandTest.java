@@ -197,6 +197,7 @@ class StatusCommandTest extends AdminCommandTest {
                 new TreeMap<>(Map.of("core", 2, "edge", edges)),
                 null,
                 null,
+                null,
                 null);
         String json = JsonMapper.builder().build().valueToTree(status).toString();
         admin.answers("GET /v1/status", 200, json);

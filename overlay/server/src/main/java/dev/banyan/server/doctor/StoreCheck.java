@@ -1,0 +1,39 @@
+package dev.banyan.server.doctor;
+
+import dev.banyan.overlay.status.DurableStatus;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Reports a store of durable topics that fails, has been damaged or is short of disk space. */
+final class StoreCheck {
+    private static final String NAME = "store";
+
+    private StoreCheck() {}
+
+    static List<Finding> run(DurableStatus.Store store) {
+        List<Finding> findings = new ArrayList<>();
+        if (!store.failure().isEmpty()) {
+            findings.add(new Finding(
+                    NAME,
+                    true,
+                    "the store of durable topics is failing: " + store.failure()
+                            + "; it resumes by itself once the cause is removed"));
+        }
+        if (!store.damagedCopy().isEmpty()) {
+            findings.add(new Finding(
+                    NAME,
+                    false,
+                    "the store of durable topics was damaged and has been replaced; check the disk, then delete "
+                            + store.damagedCopy()));
+        }
+        if (store.evictedBytes() > 0) {
+            findings.add(
+                    new Finding(
+                            NAME,
+                            false,
+                            "since the node started, " + store.evictedBytes()
+                                    + " bytes of stored messages were deleted early, because the disk was full; free some space, or lower banyan.topic.durable-max-bytes"));
+        }
+        return findings;
+    }
+}

@@ -1,0 +1,111 @@
+package dev.banyan.overlay.topicstore;
+
+import dev.banyan.overlay.PublisherId;
+import java.nio.file.Path;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the chunks of a damaged database that can be reached and pass their checksum, in the order of their arrival. Blocks; one thread at a time. */
+final class StoreSalvage implements AutoCloseable {
+    private static final int BATCH_BYTES = 1 << 20;
+
+    /** More than the rows of one page. Beyond so many unreadable rows, the search takes steps that double. */
+    private static final int SINGLE_STEPS_MAX = 4096;
+
+    private static final int INDEXED_STREAMS_MAX = 200_000;
+
+    private final Sqlite sql;
+    private @Nullable Map<Long, StreamKey> indexed;
+    private long after;
+    private boolean ended;
+
+    StoreSalvage(Path file) throws SQLException {
+        this.sql = Sqlite.damaged(file);
+    }
+
+    /** Returns the next chunks; none at the end. */
+    List<StoreUpdate> next() {
+        List<StoreUpdate> batch = new ArrayList<>();
+        long bytes = 0;
+        long step = 1;
+        for (int failures = 0; !ended && bytes < BATCH_BYTES; ) {
+            try {
+                List<MessageDatabase.StoredChunk> found = sql.query(
+                        "SELECT * FROM chunks WHERE id > ? ORDER BY id LIMIT 1",
+                        MessageDatabase.StoredChunk::read,
+                        after);
+                ended = found.isEmpty();
+                for (MessageDatabase.StoredChunk stored : found) {
+                    after = Math.max(after + 1, stored.id());
+                    if (stored.intact() && !isPurged(stored)) {
+                        update(stored.stream(), stored.chunk()).ifPresent(batch::add);
+                        bytes += batch.isEmpty() ? 0 : stored.chunk().bytes().length + MessageDatabase.ROW_BYTES;
+                    }
+                }
+                failures = 0;
+                step = 1;
+            } catch (SQLException | RuntimeException unreadable) {
+                step = ++failures > SINGLE_STEPS_MAX ? 2 * step : 1;
+                after += step;
+                ended = after < 0;
+            }
+        }
+        return batch;
+    }
+
+    /** A purge deletes its messages some time after it is recorded. */
+    private boolean isPurged(MessageDatabase.StoredChunk stored) {
+        try {
+            return stored.chunk().first() <= sql.number("SELECT purged FROM streams WHERE id = ?", stored.stream());
+        } catch (SQLException unknown) {
+            return false;
+        }
+    }
+
+    private Optional<StoreUpdate> update(long stream, Chunk chunk) {
+        try {
+            return sql
+                    .query(
+                            "SELECT topic, node, life, number, last, closed, micros FROM streams WHERE id = ?",
+                            row -> new StoreUpdate(
+                                    key(row), List.of(chunk), row.getLong(5), row.getBoolean(6), row.getLong(7)),
+                            stream)
+                    .stream()
+                    .findFirst();
+        } catch (SQLException | RuntimeException unreadable) {
+            return Optional.ofNullable(index().get(stream)).map(key -> StoreUpdate.received(key, chunk));
+        }
+    }
+
+    /** The unique index of the streams is a second copy of their keys. */
+    private Map<Long, StreamKey> index() {
+        if (indexed == null) {
+            Map<Long, StreamKey> keys = new HashMap<>();
+            indexed = keys;
+            try {
+                sql.query(
+                        "SELECT topic, node, life, number, id FROM streams ORDER BY 1, 2, 3, 4 LIMIT ?",
+                        row -> keys.put(row.getLong(5), key(row)) == null,
+                        INDEXED_STREAMS_MAX);
+            } catch (SQLException | RuntimeException unreadable) {
+                return keys;
+            }
+        }
+        return indexed;
+    }
+
+    private static StreamKey key(ResultSet row) throws SQLException {
+        return new StreamKey(row.getString(1), new PublisherId(row.getString(2), row.getLong(3), row.getInt(4)));
+    }
+
+    @Override
+    public void close() throws SQLException {
+        sql.close();
+    }
+}

@@ -1,0 +1,174 @@
+package dev.banyan.overlay.topicstore;
+
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps {@code messages.db} out of the node's disk reserve. A file that cannot grow reuses the pages of its oldest messages. It does not shrink for
+ * the reserve, because a program that fills the disk would take that space too, until no message is left. Blocks; one thread at a time.
+ */
+final class StoreSpace {
+    private static final Logger LOG = LoggerFactory.getLogger(StoreSpace.class);
+
+    /** The file stops growing this far from the reserve, so that the log has room for a large transaction. */
+    private static final long HEADROOM_BYTES_MAX = 10 << 20;
+
+    private static final int HEADROOM_DIVISOR = 8;
+
+    /** The disk never forces the messages below this fraction of the size limit or of the file system. */
+    private static final int FLOOR_DIVISOR = 4;
+
+    /** Deleted in one transaction, which needs about as much log. */
+    private static final long STEP_BYTES_MAX = 1 << 20;
+
+    private static final long STEP_BYTES_MIN = 64 << 10;
+
+    /** What a migration adds for each chunk and each stream. */
+    private static final int MIGRATION_ROW_BYTES = 72;
+
+    private static final Duration RECLAIM_PAUSE = Duration.ofSeconds(10);
+    private static final Duration WARNING_INTERVAL = Duration.ofHours(1);
+
+    private final StoreHost host;
+    private final Path file;
+    private final Path directory;
+    private final StoreVolume volume;
+    private final BooleanSupplier deleteDamagedCopy;
+    private final AtomicLong evictedBytes = new AtomicLong();
+    private long reclaimFailedNanos;
+    private long warnedNanos;
+
+    /** @param deleteDamagedCopy returns whether it has freed space */
+    StoreSpace(StoreHost host, Path file, StoreVolume volume, BooleanSupplier deleteDamagedCopy) {
+        this.host = host;
+        this.file = file;
+        this.directory = Objects.requireNonNull(file.getParent());
+        this.volume = volume;
+        this.deleteDamagedCopy = deleteDamagedCopy;
+        this.reclaimFailedNanos = host.nanos() - RECLAIM_PAUSE.toNanos();
+        this.warnedNanos = host.nanos() - WARNING_INTERVAL.toNanos();
+    }
+
+    /** The size of the messages that were deleted for lack of disk space. Any thread. */
+    long evictedBytes() {
+        return evictedBytes.get();
+    }
+
+    /** Makes room for a write, in transactions of its own. Fails if there is none to be had. */
+    void admit(Sqlite sql, StoreExpiry expiry, List<StoreUpdate> updates) throws SQLException {
+        // Pages can be half empty.
+        long bytes = 2
+                * updates.stream()
+                        .flatMap(update -> update.chunks().stream())
+                        .mapToLong(chunk -> (long) chunk.bytes().length + MessageDatabase.ROW_BYTES)
+                        .sum();
+        if (bytes == 0 || mayGrow(sql, bytes)) {
+            return;
+        }
+        // The next transaction then starts at the beginning of the log.
+        sql.checkpoint();
+        // At the size limit, a write frees as much as it takes.
+        boolean atLimit = storedBytes(sql) + bytes / 2 > host.settings().maxBytes();
+        if (atLimit || mayGrow(sql, bytes) || reclaim(headroomBytes(room()) + 2 * bytes)) {
+            return;
+        }
+        StoreVolume.Room room = room();
+        if (room.freeBytes() >= room.reserveBytes() / 2) {
+            while (sql.reusableBytes() < bytes && evict(sql, expiry, bytes - sql.reusableBytes())) {
+                sql.checkpoint();
+            }
+        }
+        if (sql.reusableBytes() < bytes && room().spareBytes() < 2 * bytes - sql.reusableBytes()) {
+            throw new SQLException("the disk is full, apart from at most banyan.storage.reserve; free some space in "
+                    + directory + ", see 'banyan store usage'");
+        }
+    }
+
+    private boolean mayGrow(Sqlite sql, long bytes) throws SQLException {
+        StoreVolume.Room room = room();
+        long onlyInLog = Math.max(0, sql.sizeBytes() - file.toFile().length());
+        return room.spareBytes() - onlyInLog >= headroomBytes(room) + 2 * bytes;
+    }
+
+    /** Makes room for a migration. Earlier releases did not observe the reserve, so the file shrinks this once, if that is enough. */
+    void prepareMigration(Sqlite sql) throws SQLException {
+        long added = MIGRATION_ROW_BYTES
+                * sql.number("SELECT (SELECT count(*) FROM chunks) + (SELECT count(*) FROM streams)");
+        // The log of the migration is temporary, so it may use the reserve.
+        long wanted = headroomBytes(room()) + added + Math.max(0, added - room().reserveBytes());
+        if (room().spareBytes() >= wanted) {
+            return;
+        }
+        sql.truncateLog();
+        if (room().spareBytes() >= wanted || reclaim(wanted)) {
+            return;
+        }
+        StoreExpiry expiry = new StoreExpiry(sql, host.settings());
+        long lacking = wanted - room().spareBytes();
+        long allowed = lacking - evictedBytes();
+        boolean helps = storedBytes(sql) + sql.reusableBytes() - lacking >= floorBytes();
+        long target = sql.sizeBytes() - allowed;
+        while (sql.sizeBytes() > target) {
+            if (sql.reusableBytes() > 0) {
+                sql.shrink(stepBytes());
+            } else if (!helps || !evict(sql, expiry, STEP_BYTES_MAX)) {
+                return;
+            }
+            sql.truncateLog();
+        }
+    }
+
+    private boolean reclaim(long spareBytes) {
+        if (!host.hasElapsed(RECLAIM_PAUSE, reclaimFailedNanos)) {
+            return false;
+        }
+        boolean enough = volume.reclaim(directory, spareBytes)
+                || (deleteDamagedCopy.getAsBoolean() && room().spareBytes() >= spareBytes);
+        if (!enough) {
+            reclaimFailedNanos = host.nanos();
+        }
+        return enough;
+    }
+
+    private boolean evict(Sqlite sql, StoreExpiry expiry, long bytes) throws SQLException {
+        long before = storedBytes(sql);
+        if (before <= floorBytes() || !expiry.evictOldest(Math.max(STEP_BYTES_MIN, Math.min(bytes, stepBytes())))) {
+            return false;
+        }
+        evictedBytes.addAndGet(before - storedBytes(sql));
+        if (host.hasElapsed(WARNING_INTERVAL, warnedNanos)) {
+            warnedNanos = host.nanos();
+            LOG.warn(
+                    "the disk of {} is full, so the oldest stored messages are deleted before they expire; free some space, or lower banyan.topic.durable-max-bytes",
+                    directory);
+        }
+        return true;
+    }
+
+    private StoreVolume.Room room() {
+        return volume.room(directory);
+    }
+
+    private static long storedBytes(Sqlite sql) throws SQLException {
+        return new StoreCounters(sql).get("bytes");
+    }
+
+    private static long headroomBytes(StoreVolume.Room room) {
+        return Math.min(HEADROOM_BYTES_MAX, room.sizeBytes() / HEADROOM_DIVISOR);
+    }
+
+    private long floorBytes() {
+        return Math.min(host.settings().maxBytes(), room().sizeBytes()) / FLOOR_DIVISOR;
+    }
+
+    private long stepBytes() {
+        return Math.max(STEP_BYTES_MIN, Math.min(STEP_BYTES_MAX, room().freeBytes() / 4));
+    }
+}

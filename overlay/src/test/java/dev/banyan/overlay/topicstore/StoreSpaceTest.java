@@ -1,0 +1,139 @@
+package dev.banyan.overlay.topicstore;
+
+import static dev.banyan.overlay.topicstore.LoneStore.DISK_BYTES;
+import static dev.banyan.overlay.topicstore.LoneStore.MESSAGE_BYTES;
+import static dev.banyan.overlay.topicstore.LoneStore.MIB;
+import static dev.banyan.overlay.topicstore.LoneStore.RESERVE_BYTES;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.zip.GZIPInputStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class StoreSpaceTest {
+    private LoneStore node;
+
+    @BeforeEach
+    void create(@TempDir Path directory) {
+        node = new LoneStore(directory);
+    }
+
+    @AfterEach
+    void close() {
+        node.close();
+    }
+
+    private void start() throws Exception {
+        node.start();
+        // The log would otherwise be larger than this disk.
+        node.file.connection().script("PRAGMA synchronous = OFF; PRAGMA wal_autocheckpoint = 16");
+    }
+
+    @Test
+    void aStoreThatFillsItsDiskReplacesItsOldestMessagesAndLeavesTheReserve() throws Exception {
+        start();
+        for (int number = 1; number <= 200; number++) {
+            assertThat(node.write(number, number)).isTrue();
+            assertThat(node.freeBytes()).isGreaterThanOrEqualTo(RESERVE_BYTES);
+        }
+
+        assertThat(node.numbers()).hasSizeBetween(80, 140).endsWith(200L);
+        assertThat(node.store.status().evictedBytes()).isPositive();
+        assertThat(node.store.status().failure()).isEmpty();
+    }
+
+    @Test
+    void theCacheIsEvictedBeforeAnyMessage() throws Exception {
+        node.cacheBytes = 4 * MIB;
+        start();
+
+        assertThat(node.write(1, 80)).isTrue();
+        assertThat(node.numbers()).hasSize(80);
+    }
+
+    @Test
+    void aDiskThatAnotherProgramFillsCostsNoMessageAndWritesResumeAfterwards() throws Exception {
+        start();
+        node.write(1, 80);
+        node.foreignBytes = node.freeBytes();
+
+        assertThat(node.write(81, 83)).isFalse();
+        node.pass(Duration.ofMinutes(1));
+        assertThat(node.numbers()).hasSize(80);
+        assertThat(node.store.status().failure()).contains("disk is full", "banyan store usage");
+        assertThat(node.store.status().failures()).isGreaterThanOrEqualTo(3);
+
+        node.foreignBytes = 0;
+        node.pass(Duration.ofSeconds(1));
+        assertThat(node.numbers()).hasSize(83);
+        assertThat(node.store.status().failure()).isEmpty();
+    }
+
+    @Test
+    void aSmallStoreIsNotRotatedOnADiskThatOthersHaveFilledUpToTheReserve() throws Exception {
+        start();
+        node.write(1, 10);
+        node.foreignBytes = node.freeBytes() - RESERVE_BYTES;
+
+        assertThat(node.write(11, 20)).isFalse();
+        assertThat(node.numbers()).startsWith(1L).hasSize(10);
+    }
+
+    @Test
+    void aStoreAtItsSizeLimitNeedsNoFurtherSpace() throws Exception {
+        node.maxBytes = MIB;
+        start();
+        node.write(1, 25);
+        node.foreignBytes = node.freeBytes() - RESERVE_BYTES / 4;
+
+        assertThat(node.write(26, 30)).isTrue();
+        assertThat(node.store.status().evictedBytes()).isZero();
+    }
+
+    @Test
+    void aLoweredLimitIsReachedWithoutALargeLog() throws Exception {
+        node.diskBytes = 100 * MIB;
+        start();
+        node.write(1, 120);
+        node.maxBytes = MIB;
+        start();
+        assertThat(node.write(121, 121)).isTrue();
+        node.pass(Duration.ofSeconds(1));
+        assertThat(node.numbers()).hasSize(20).endsWith(121L);
+        assertThat(Files.size(Sqlite.logOf(node.path))).isLessThan(2 * MIB);
+    }
+
+    @Test
+    void aFileOfAnEarlierReleaseShrinksOutOfTheReserveBeforeItsMigration() throws Exception {
+        try (InputStream stored = new GZIPInputStream(getClass().getResourceAsStream("messages-1.db.gz"))) {
+            Files.copy(stored, node.path);
+        }
+        try (Sqlite sql = new Sqlite(node.path)) {
+            sql.transaction(() -> {
+                for (int number = 4; number <= 155; number++) {
+                    sql.update(
+                            "INSERT INTO chunks VALUES (NULL, 1, ?1, ?1, ?1, ?2, zeroblob(?3))",
+                            number,
+                            System.currentTimeMillis(),
+                            MESSAGE_BYTES);
+                    new StoreCounters(sql).add("bytes", MESSAGE_BYTES + MessageDatabase.ROW_BYTES);
+                }
+            });
+        }
+        assertThat(node.freeBytes()).isLessThan(RESERVE_BYTES / 2);
+
+        start();
+
+        assertThat(node.freeBytes()).isBetween(RESERVE_BYTES, DISK_BYTES / 2);
+        List<Long> kept = node.numbers();
+        assertThat(kept).endsWith(155L).hasSizeGreaterThan(90);
+        assertThat(node.write(156, 170)).isTrue();
+    }
+}
