@@ -95,6 +95,10 @@ final class LogReader {
         unlocated.add(stream);
     }
 
+    boolean isLocating(MergedStream stream) {
+        return unlocated.contains(stream);
+    }
+
     /** Notes that a stream has begun after the subscription. */
     void forgoLocating(MergedStream stream) {
         unlocated.remove(stream);

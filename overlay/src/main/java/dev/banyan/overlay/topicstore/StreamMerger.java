@@ -216,10 +216,11 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner {
                     request.policy() == SlowPolicy.BLOCK
                             || !stream.stored
                             || (!stream.storeOnline && stream.holeEnd() <= stream.sent));
-            if (!firstPass && chunk.first() == 1) {
+            if (!firstPass && start.isLatest() && chunk.first() == 1) {
                 log.forgoLocating(stream);
             }
-            if (stream.stored && isLive() && chunk.first() <= stream.firstUnqueued() && turns.size() < TURNS_MAX) {
+            boolean isNext = chunk.first() <= stream.firstUnqueued() && !log.isLocating(stream);
+            if (stream.stored && isLive() && isNext && turns.size() < TURNS_MAX) {
                 turns.add(stream, chunk.last(), true);
             } else {
                 awaitTurn(stream);
