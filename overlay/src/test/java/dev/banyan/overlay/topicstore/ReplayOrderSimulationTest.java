@@ -7,8 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.banyan.overlay.ListenOptions;
 import dev.banyan.overlay.PublisherId;
 import dev.banyan.overlay.live.MessageFormat;
-import dev.banyan.overlay.live.SubscriberListener;
-import dev.banyan.overlay.live.core.EndCause;
 import dev.banyan.overlay.live.core.GapReason;
 import dev.banyan.overlay.live.core.SlowPolicy;
 import dev.banyan.overlay.live.core.StartAt;
@@ -27,12 +25,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The promise that a replay keeps the order that publishers saw, with skewed clocks, slow subscribers, and stores that restart, join and leave. */
+@Tag("long")
 class ReplayOrderSimulationTest {
 
     private static final ListenOptions ALL = ListenOptions.after(Map.of());
@@ -61,7 +61,7 @@ class ReplayOrderSimulationTest {
     }
 
     /** A subscription that takes a few messages at a time. */
-    private final class Reader implements SubscriberListener {
+    private final class Reader extends IgnoringListener {
         final List<Message> delivered = new ArrayList<>();
         final long startedNanos = world.nanos;
         final ReadPosition position;
@@ -119,21 +119,6 @@ class ReplayOrderSimulationTest {
         public void gap(StreamId stream, StreamPosition resume, GapReason reason) {
             throw new AssertionError("a gap in " + stream + " up to " + resume);
         }
-
-        @Override
-        public void ready() {}
-
-        @Override
-        public void started(StreamId stream, StreamPosition at, long fromNumber) {}
-
-        @Override
-        public void ended(StreamId stream, EndCause cause) {}
-
-        @Override
-        public void demoted(StreamId stream, Duration stalled) {}
-
-        @Override
-        public void closed(String reason, boolean failure) {}
     }
 
     private void start(long seed, int protocol) throws Exception {

@@ -66,6 +66,7 @@ final class SimulatedStores implements AutoCloseable {
     /** One run of a node. */
     final class Node {
         final StoreContext context;
+        long requests;
         private final Map<KnownStore, StoreRepair> repairs = new HashMap<>();
         private TopicStore store;
         private ClockHandshake handshake;
@@ -99,6 +100,7 @@ final class SimulatedStores implements AutoCloseable {
         }
 
         private void ask(KnownStore to, StoreMessage request, Consumer<StoreMessage> response) {
+            requests++;
             AtomicBoolean answered = new AtomicBoolean();
             Consumer<StoreMessage> once = answer -> {
                 if (!answered.getAndSet(true)) {
@@ -125,7 +127,7 @@ final class SimulatedStores implements AutoCloseable {
                 store.tick();
                 handshake.tick();
                 List<KnownStore> peers = context.catalog.all().stream()
-                        .filter(peer -> peer.online() && !peer.equals(known))
+                        .filter(peer -> repairing && peer.online() && !peer.equals(known))
                         .toList();
                 repairs.keySet().retainAll(peers);
                 peers.forEach(peer -> repairs.computeIfAbsent(
@@ -148,6 +150,7 @@ final class SimulatedStores implements AutoCloseable {
     private final Map<StreamKey, Long> retained = new LinkedHashMap<>();
     private final Set<Tap> taps = new LinkedHashSet<>();
     private long eventCount;
+    private boolean repairing = true;
 
     /** @param protocol the {@link KnownStore#protocol} that the stores announce */
     SimulatedStores(Path directory, long seed, int protocol) {
@@ -203,6 +206,20 @@ final class SimulatedStores implements AutoCloseable {
         node.handshake.introduced();
         node.tap = new Tap((stream, chunk) -> node.handshake.submit(
                 stream, () -> node.store.write(List.of(StoreUpdate.received(stream, chunk)), synced -> {})));
+    }
+
+    TopicStore store(String name) {
+        return nodes.get(name).store;
+    }
+
+    /** Stops a node without the others noticing. */
+    void freeze(String name) {
+        nodes.get(name).down = true;
+    }
+
+    void stopRepairs() {
+        repairing = false;
+        run(Duration.ofSeconds(1));
     }
 
     void kill(String name) throws SQLException {

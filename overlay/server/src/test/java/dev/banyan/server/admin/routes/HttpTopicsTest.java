@@ -620,6 +620,31 @@ class HttpTopicsTest {
     }
 
     @Test
+    void resumingOnDurableTopicsDependsNeitherOnTheTimeInTheIdNorOnItsRoomForPublishers() throws Exception {
+        post(200, request("d.many.before/messages?ack=stored"), "before");
+        String path = "d.many.%3E/messages?pattern=true";
+        String id;
+        try (EventReader reader = ready(request(path))) {
+            for (int topic = 0; topic < 150; topic++) {
+                post(200, request("d.many." + topic + "/messages?ack=stored"), "seen");
+                assertThat(reader.nextValue()).isEqualTo("seen");
+            }
+            id = reader.lastId;
+        }
+        post(200, request("d.many.new/messages?ack=stored"), "missed");
+        // As from a node whose clock is far ahead of the publisher's.
+        String[] fields = id.split("\\.", 4);
+        fields[2] = Long.toString((System.currentTimeMillis() + 60_000) * 1000, Character.MAX_RADIX);
+
+        try (EventReader reader =
+                new EventReader(CLIENT, request(path).header("Last-Event-ID", String.join(".", fields)))) {
+            assertThat(reader.nextValue()).isEqualTo("missed");
+            post(200, request("d.many.live/messages?ack=stored"), "live");
+            assertThat(reader.nextValue()).isEqualTo("live");
+        }
+    }
+
+    @Test
     void tooFewCopiesAreAFailureThatAKeyRepeats() {
         HttpRequest.Builder request =
                 request("d.copies/messages?ack=stored&copies=2&timeout=200ms").header("Idempotency-Key", "copies");
