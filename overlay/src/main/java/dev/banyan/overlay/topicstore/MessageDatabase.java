@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -154,21 +155,12 @@ final class MessageDatabase implements AutoCloseable {
 
     /** Applies all updates or none, with one sync. */
     void write(List<StoreUpdate> updates, long nowMillis) throws SQLException {
+        Collection<StreamBatch> batches = StreamBatch.group(updates, clock);
         sql.transaction(() -> {
-            List<StoreUpdate> run = new ArrayList<>();
-            // Each run of one stream gets its own mark, so that the log keeps the order of arrival.
-            for (StoreUpdate update : updates) {
-                if (!run.isEmpty() && !run.get(0).stream().equals(update.stream())) {
-                    apply(run, nowMillis);
-                    run.clear();
-                }
-                if (update.last() > 0) {
-                    run.add(update);
-                }
+            for (StreamBatch batch : batches) {
+                apply(batch, nowMillis);
             }
-            if (!run.isEmpty()) {
-                apply(run, nowMillis);
-            }
+            counters.raise("revision", clock.next());
             expiry.enforceSizeLimits(updates.stream()
                     .flatMap(update -> update.chunks().stream())
                     .mapToLong(chunk -> chunk.bytes().length + ROW_BYTES)
@@ -178,8 +170,12 @@ final class MessageDatabase implements AutoCloseable {
 
     /** A new row has revision 0, so that a stream of which only marks are known is not listed. */
     private StreamRow findOrCreate(StreamKey key) throws SQLException {
+        Optional<StreamRow> known = find(key);
+        if (known.isPresent()) {
+            return known.get();
+        }
         sql.update(
-                "INSERT OR IGNORE INTO streams (topic, node, life, number, micros, revision, rule) VALUES (?, ?, ?, ?, ?, 0, ?)",
+                "INSERT INTO streams (topic, node, life, number, micros, revision, rule) VALUES (?, ?, ?, ?, ?, 0, ?)",
                 key.topic(),
                 key.publisher().node(),
                 key.publisher().life(),
@@ -189,8 +185,9 @@ final class MessageDatabase implements AutoCloseable {
         return find(key).orElseThrow();
     }
 
-    private void apply(List<StoreUpdate> updates, long nowMillis) throws SQLException {
-        StreamRow row = findOrCreate(updates.get(0).stream());
+    private void apply(StreamBatch batch, long nowMillis) throws SQLException {
+        List<StoreUpdate> updates = batch.updates();
+        StreamRow row = findOrCreate(batch.stream());
         StreamSummary before = row.summary();
         NumberRanges synced = before.synced();
         expiry.makeRoom(newBytes(synced, updates));
@@ -224,10 +221,11 @@ final class MessageDatabase implements AutoCloseable {
         if (messages == 0 && last == before.last() && closed == before.closed()) {
             return;
         }
-        long revision = nextRevision();
-        if (last > before.last()) {
-            log.add(row.id(), before.stream().topic(), last, revision);
+        for (Map.Entry<Long, Long> mark :
+                batch.stamps().tailMap(before.last(), false).entrySet()) {
+            log.add(row.id(), before.stream().topic(), mark.getKey(), mark.getValue());
         }
+        long revision = clock.next();
         counters.add("bytes", bytes);
 
         sql.update(

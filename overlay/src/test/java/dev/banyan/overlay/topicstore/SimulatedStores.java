@@ -80,7 +80,12 @@ final class SimulatedStores implements AutoCloseable {
                     name,
                     Optional.of(directory.resolve(name)),
                     new DurableSettings(
-                            List.of("orders.>"), Duration.ofDays(7), 1 << 30, StoreRig.STORE_WAIT, StoreRig.OUTAGE_MAX),
+                            List.of("orders.>"),
+                            Duration.ofDays(7),
+                            1 << 30,
+                            StoreRig.STORE_WAIT,
+                            StoreRig.OUTAGE_MAX,
+                            List.of()),
                     null,
                     task -> unlessDown(0, task),
                     task -> unlessDown(random.nextLong(8 * MILLIS), task),
@@ -188,11 +193,12 @@ final class SimulatedStores implements AutoCloseable {
     void startStore(String name) throws Exception {
         Node node = start(name);
         StoreHost host = node.context.host;
-        Sqlite sql = new Sqlite(directory.resolve(name + ".db"));
-        sql.script("PRAGMA synchronous = OFF");
-        connections.put(name, sql);
-        node.store = new TopicStore(
-                host, new MessageDatabase(sql, host.settings(), new StoreClock(host.nanoClock(), host.millisClock())));
+        StoreVolume volume = any -> StoreVolume.Room.UNLIMITED;
+        StoreFile file = new StoreFile(host, directory.resolve(name + ".db"), volume, () -> false);
+        file.open();
+        file.connection().script("PRAGMA synchronous = OFF");
+        connections.put(name, file.connection());
+        node.store = new TopicStore(host, file, volume);
         node.handshake = new ClockHandshake(node.context, node.store.clock());
         node.known = new KnownStore(
                 name,
