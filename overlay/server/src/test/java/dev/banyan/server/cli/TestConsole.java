@@ -10,6 +10,7 @@ import dev.banyan.server.cli.inspect.DoctorCommand;
 import dev.banyan.server.cli.inspect.JournalCommand;
 import dev.banyan.server.cli.inspect.MembersCommand;
 import dev.banyan.server.cli.inspect.StatusCommand;
+import dev.banyan.server.cli.inspect.TopicsCommand;
 import dev.banyan.server.cli.inspect.TreeCommand;
 import dev.banyan.server.cli.inspect.WhyCommand;
 import dev.banyan.server.cli.messaging.AnswerCommand;
@@ -63,6 +64,7 @@ public final class TestConsole {
                 MirrorCommand.class,
                 PublishCommand.class,
                 SubscribeCommand.class,
+                TopicsCommand.class,
                 ConsoleCommand.class,
                 WhyCommand.class,
                 StatusCommand.class,

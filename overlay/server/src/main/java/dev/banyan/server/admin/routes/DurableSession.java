@@ -31,6 +31,7 @@ final class DurableSession {
     private final Queue<Delivery<byte[]>> unacknowledged = new ArrayDeque<>();
     private final String topic;
     private Consumer<Delivery<?>> processed = delivery -> {};
+    private Runnable cancel = () -> {};
     private CompletableFuture<Done> room = CompletableFuture.completedFuture(Done.getInstance());
     private CompletionStage<Done> outcome = ended;
     private long sent;
@@ -52,6 +53,7 @@ final class DurableSession {
 
     private synchronized Subscription started(Subscription subscription) {
         processed = subscription::acknowledge;
+        cancel = subscription::cancel;
         outcome = subscription.ended();
         outcome.whenComplete((done, failure) -> ended.complete(Done.getInstance()));
         return subscription;
@@ -109,6 +111,8 @@ final class DurableSession {
 
     /** Ends the session. Completes when its name is free and its position is saved, and fails if it cannot be saved. */
     synchronized CompletionStage<Done> end() {
+        // Unlike a broken connection, this does not count against a delivery limit.
+        cancel.run();
         killSwitch.shutdown();
         CompletionStage<Done> result = outcome;
         return ended.thenCompose(free -> result);

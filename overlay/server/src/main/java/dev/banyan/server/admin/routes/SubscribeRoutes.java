@@ -41,7 +41,9 @@ import org.apache.pekko.util.ByteString;
 /** The routes that subscribe. A subscription is a streamed response with back-pressure: lines of JSON, or Server-Sent Events. */
 final class SubscribeRoutes extends AllDirectives {
     static final String DURABLE = "durable";
-    static final List<String> PARAMETERS = List.of("from", "slow", "pattern", DURABLE);
+    private static final String MAX_DELIVERIES = "max-deliveries";
+    private static final String DEAD_LETTER = "dead-letter";
+    static final List<String> PARAMETERS = List.of("from", "slow", "pattern", DURABLE, MAX_DELIVERIES, DEAD_LETTER);
 
     private static final String DISPATCHER = "pekko.actor.http-subscriber-dispatcher";
     private static final int CHUNK_BYTES = 32 << 10;
@@ -50,7 +52,8 @@ final class SubscribeRoutes extends AllDirectives {
     private static final long READY_WAIT_MILLIS = 500;
 
     /** The failures that need a change of the request or the configuration. A subscription reports them only as text. */
-    private static final Pattern PERMANENT = Pattern.compile("no node stores it|; choose another name");
+    private static final Pattern PERMANENT =
+            Pattern.compile("no node stores it|includes its dead-letter topic|; choose another name");
 
     private final ActorSystem<?> system;
     private final TopicBackend backend;
@@ -154,12 +157,27 @@ final class SubscribeRoutes extends AllDirectives {
         }
         try {
             // The name must be valid without its prefix too.
-            return query.text(DURABLE)
+            ListenOptions named = query.text(DURABLE)
                     .map(name -> options.withDurableName(name).withDurableName(access.namespace() + name))
                     .orElse(options);
+            return withDeliveryLimit(named, access, query);
         } catch (IllegalArgumentException e) {
             throw new BadRequestException(String.valueOf(e.getMessage()));
         }
+    }
+
+    private static ListenOptions withDeliveryLimit(ListenOptions options, TopicAccess access, QueryParameters query) {
+        Optional<Integer> attempts = query.positive(MAX_DELIVERIES);
+        Optional<String> deadLetter = query.text(DEAD_LETTER);
+        if (attempts.isEmpty() && deadLetter.isEmpty()) {
+            return options;
+        }
+        if (attempts.isEmpty() || deadLetter.isEmpty() || options.durableName().isEmpty()) {
+            throw new BadRequestException(
+                    "a delivery limit requires all of the parameters durable, max-deliveries and dead-letter");
+        }
+        access.checkPublish(deadLetter.get());
+        return options.withDeliveryLimit(attempts.get(), deadLetter.get());
     }
 
     private Source<SubscriptionEvent, Subscription> source(

@@ -1,5 +1,6 @@
 package dev.banyan.server.cli.messaging;
 
+import dev.banyan.overlay.DeliveryLimit;
 import dev.banyan.overlay.status.DurableReport;
 import dev.banyan.server.admin.StartPositions;
 import dev.banyan.server.admin.json.TopicLine;
@@ -47,6 +48,7 @@ import picocli.CommandLine.Spec;
             "banyan subscribe alerts",
             "banyan subscribe logs --from earliest --slow block",
             "banyan subscribe config --count 1 --json",
+            "banyan subscribe jobs --durable worker --exec ./run-job",
             "banyan subscribe 'orders.>' --pattern --durable billing --reconnect"
         })
 public final class SubscribeCommand implements Runnable {
@@ -129,6 +131,28 @@ public final class SubscribeCommand implements Runnable {
     @Option(names = "--json", description = "Print one JSON object per line, including gaps and ended publishers.")
     private boolean json;
 
+    @Option(
+            names = "--exec",
+            paramLabel = "COMMAND",
+            description =
+                    "Run this shell command for each message instead of printing it, with the message on stdin, and BANYAN_MESSAGE_TOPIC, _PUBLISHER and _NUMBER set. Exit code 0 marks the message as processed. Any other ends the subscription, unless --max-deliveries is set.")
+    private @Nullable String exec;
+
+    @Option(
+            names = "--max-deliveries",
+            paramLabel = "N",
+            description =
+                    "With --durable, move a message to the --dead-letter topic after N unsuccessful deliveries, 2 to 1000. Messages are then delivered one at a time.")
+    private @Nullable Integer maxDeliveries;
+
+    @Option(
+            names = "--dead-letter",
+            paramLabel = "TOPIC",
+            description = "The durable topic that receives the messages beyond --max-deliveries.")
+    private @Nullable String deadLetter;
+
+    private @Nullable MessageProgram program;
+
     /** The number of messages still to print. */
     private long left;
 
@@ -157,7 +181,7 @@ public final class SubscribeCommand implements Runnable {
 
     public SubscribeCommand(Console console) {
         this.console = console;
-        this.printed = new PrintedEvents(console::unreadBytes);
+        this.printed = new PrintedEvents(() -> exec == null ? console.unreadBytes() : 0);
     }
 
     @Override
@@ -170,14 +194,52 @@ public final class SubscribeCommand implements Runnable {
         if (count < 1) {
             throw new ParameterException(spec.commandLine(), "--count must be 1 or more, was " + count);
         }
+        checkProcessing();
+        program = exec == null ? null : new MessageProgram(exec);
         left = count;
         replays = durable != null || !start.equals("latest");
         lastEventNanos = System.nanoTime();
         Map<String, String> parameters = parameters(start);
-        if (reconnect) {
-            keepSubscribed(parameters);
-        } else {
-            subscribeOnce(parameters);
+        while (true) {
+            try {
+                if (reconnect) {
+                    keepSubscribed(parameters);
+                } else {
+                    subscribeOnce(parameters);
+                }
+                return;
+            } catch (MessageProgram.Failure e) {
+                if (maxDeliveries == null) {
+                    throw new CommandFailedException(
+                            e.getMessage()
+                                    + (durable == null
+                                            ? ""
+                                            : "; it will be delivered again, and --max-deliveries limits that"),
+                            e);
+                }
+                // The node repeats the message on the next connection, or moves it.
+                console.note("banyan: " + e.getMessage());
+            }
+        }
+    }
+
+    private void checkProcessing() {
+        if (exec != null && (json || exec.isBlank())) {
+            throw new ParameterException(
+                    spec.commandLine(), "--exec needs a command, and cannot be combined with --json");
+        }
+        if (maxDeliveries == null && deadLetter == null) {
+            return;
+        }
+        if (maxDeliveries == null || deadLetter == null || durable == null) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "a delivery limit requires all of --durable, --max-deliveries and --dead-letter");
+        }
+        try {
+            DeliveryLimit unused = new DeliveryLimit(maxDeliveries, deadLetter);
+        } catch (IllegalArgumentException e) {
+            throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
         }
     }
 
@@ -254,7 +316,8 @@ public final class SubscribeCommand implements Runnable {
             }
             Runnable onIdle = () -> {
                 explainDelay();
-                printed.awaitReader(IDLE_PAUSE);
+                // With a delivery limit, nothing more arrives before the acknowledgement.
+                printed.awaitReader(maxDeliveries == null ? IDLE_PAUSE : FINAL_PAUSE);
                 saver.save();
             };
             if (!reconnect || durable != null) {
@@ -279,6 +342,10 @@ public final class SubscribeCommand implements Runnable {
         if (durable != null) {
             parameters.put("durable", durable);
         }
+        if (maxDeliveries != null && deadLetter != null) {
+            parameters.put("max-deliveries", maxDeliveries.toString());
+            parameters.put("dead-letter", deadLetter);
+        }
         return parameters;
     }
 
@@ -288,7 +355,8 @@ public final class SubscribeCommand implements Runnable {
         lastEventNanos = System.nanoTime();
         ready |= TopicLine.READY.equals(event.type());
         replays &= !TopicLine.REPLAYED.equals(event.type());
-        if (!reconnect || !resumption.isRepeated(event)) {
+        // A message whose command has failed is repeated on purpose.
+        if (!reconnect || (program != null && durable != null) || !resumption.isRepeated(event)) {
             left -= show(event, line);
         }
         boolean failed = console.outFailed();
@@ -353,6 +421,8 @@ public final class SubscribeCommand implements Runnable {
             console.note(line);
         } else if (json) {
             print(line);
+        } else if (message && program != null) {
+            program.run(event, topic);
         } else if (message) {
             print(event.value() != null ? event.value() : Objects.requireNonNullElse(event.base64(), ""));
         } else if (TopicLine.READY.equals(event.type())) {

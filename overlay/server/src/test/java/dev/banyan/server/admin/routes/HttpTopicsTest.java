@@ -461,6 +461,63 @@ class HttpTopicsTest {
     }
 
     @Test
+    void aClientThatKeepsFailingOnAMessageGetsTheNextOne() throws Exception {
+        String path = "d.poison/messages?durable=poison&from=earliest&max-deliveries=2&dead-letter=";
+        post(200, request("d.poison/batch?ack=stored"), "{\"messages\":[{\"value\":\"poison\"},{\"value\":\"next\"}]}");
+        for (String expected : List.of("poison", "poison", "next")) {
+            try (EventReader reader = new EventReader(CLIENT, request(path + "d.dead"))) {
+                assertThat(reader.nextValue()).isEqualTo(expected);
+            }
+        }
+
+        try (EventReader dead = new EventReader(CLIENT, request("d.dead/messages?from=earliest"))) {
+            assertThat(dead.next("message")
+                            .path("headers")
+                            .path("dead-letter-topic")
+                            .asText())
+                    .isEqualTo("d.poison");
+        }
+        assertThat(CLIENT.send(request(path + "forbidden").build(), HttpResponse.BodyHandlers.discarding())
+                        .statusCode())
+                .isEqualTo(403);
+    }
+
+    @Test
+    void execRepeatsAMessageUntilItsCommandSucceedsOrTheLimitIsReached() throws Exception {
+        Path seen = directory.resolve("seen");
+        Path script = Files.writeString(
+                directory.resolve("job"), "read m; echo $m$BANYAN_MESSAGE_NUMBER >> " + seen + "; [ $m != bad ]");
+        assertThat(script.toFile().setExecutable(true)).isTrue();
+        post(
+                200,
+                request("d.exec/batch?ack=stored"),
+                "{\"messages\":[{\"value\":\"a\"},{\"value\":\"bad\"},{\"value\":\"b\"}]}");
+        String command = "subscribe d.exec --durable exec --from earliest --exec " + script;
+
+        assertThat(node.run(ExitCode.FAILED, command).err()).contains("exited with code 1 on message 2");
+        node.run(ExitCode.OK, command + " --count 1 --reconnect --max-deliveries 2 --dead-letter d.failed");
+        assertThat(Files.readAllLines(seen)).containsExactly("a1", "bad2", "bad2", "bad2", "b3");
+        assertThat(node.run(ExitCode.OK, "subscribe d.failed --from earliest --count 1")
+                        .out())
+                .isEqualTo("bad\n");
+        assertThat(node.run(ExitCode.USAGE, command + " --max-deliveries 2").err())
+                .contains("--dead-letter");
+    }
+
+    @Test
+    void theCommandPurgesATopic() {
+        post(200, request("d.purged/messages?ack=stored"), "old");
+        assertThat(node.run(ExitCode.OK, "topics purge d.purged").out()).isEqualTo("purged d.purged on a\n");
+        post(200, request("d.purged/messages?ack=stored"), "new");
+
+        assertThat(node.run(ExitCode.OK, "subscribe d.purged --from earliest --count 1")
+                        .out())
+                .isEqualTo("new\n");
+        assertThat(node.run(ExitCode.OK, "topics purges --json").out()).contains("d.purged", "complete");
+        assertThat(node.run(ExitCode.FAILED, "topics purge d.>").err()).contains("add --pattern");
+    }
+
+    @Test
     void theLastAcknowledgementFailsIfThePositionCannotBeSaved() throws Exception {
         post(200, request("d.unsaved/messages?ack=stored"), "1");
         try (EventReader reader = new EventReader(CLIENT, request("d.unsaved/messages?durable=unsaved&from=earliest"));

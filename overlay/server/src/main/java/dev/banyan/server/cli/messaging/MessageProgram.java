@@ -1,0 +1,80 @@
+package dev.banyan.server.cli.messaging;
+
+import dev.banyan.server.admin.json.TopicLine;
+import dev.banyan.server.cli.CommandFailedException;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+
+/** The shell command of {@code subscribe --exec}, which runs once for each message. Not thread-safe. */
+final class MessageProgram {
+    private static final long PAUSE_MILLIS_MIN = 100;
+    private static final long PAUSE_MILLIS_MAX = 30_000;
+
+    /** The command has rejected a message. */
+    static final class Failure extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        Failure(String message) {
+            super(message);
+        }
+    }
+
+    private final String command;
+    private String lastMessage = "";
+    private long pauseMillis;
+
+    MessageProgram(String command) {
+        this.command = command;
+    }
+
+    /**
+     * Runs the command with the message on its stdin. A repeated message is first delayed, for twice as long each time.
+     *
+     * @throws Failure unless it exits with 0
+     */
+    void run(TopicLine message, String topic) {
+        String name = "message " + message.number() + " of " + message.publisher();
+        pauseMillis =
+                name.equals(lastMessage) ? Math.min(PAUSE_MILLIS_MAX, Math.max(PAUSE_MILLIS_MIN, 2 * pauseMillis)) : 0;
+        lastMessage = name;
+        ProcessBuilder builder = new ProcessBuilder("/bin/sh", "-c", command)
+                .redirectOutput(ProcessBuilder.Redirect.INHERIT)
+                .redirectError(ProcessBuilder.Redirect.INHERIT);
+        builder.environment()
+                .putAll(Map.of(
+                        "BANYAN_MESSAGE_TOPIC", Objects.requireNonNullElse(message.topic(), topic),
+                        "BANYAN_MESSAGE_PUBLISHER", String.valueOf(message.publisher()),
+                        "BANYAN_MESSAGE_NUMBER", String.valueOf(message.number())));
+        try {
+            TimeUnit.MILLISECONDS.sleep(pauseMillis);
+            Process program = builder.start();
+            write(program, message);
+            int status = program.waitFor();
+            if (status != 0) {
+                throw new Failure("the command of --exec exited with code " + status + " on " + name);
+            }
+        } catch (IOException e) {
+            throw new CommandFailedException("cannot run the command of --exec: " + e.getMessage());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CommandFailedException("interrupted", e);
+        }
+    }
+
+    private static void write(Process program, TopicLine message) {
+        String text = message.value();
+        try (OutputStream stdin = program.getOutputStream()) {
+            stdin.write(
+                    text != null
+                            ? text.getBytes(StandardCharsets.UTF_8)
+                            : Base64.getDecoder().decode(Objects.requireNonNullElse(message.base64(), "")));
+        } catch (IOException e) {
+            // The command is not required to read the message; its exit code decides.
+        }
+    }
+}
