@@ -61,10 +61,7 @@ final class RemoteWork {
                         StreamLimitReachedException.class,
                         e -> new OverlayException("the node accepts uploads of up to " + bytesMax + " bytes ("
                                 + UploadLimits.SETTING + ")"))
-                // Unlike idleTimeout, this does not fire while the node is too busy to take a part.
-                .keepAlive(STALL_TIMEOUT, () -> {
-                    throw new OverlayException("the upload has stalled for " + Durations.text(STALL_TIMEOUT));
-                })
+                .via(new StallTimeout(STALL_TIMEOUT))
                 .via(upload)
                 .mapError(new PFBuilder<Throwable, Throwable>()
                         .matchAny(RemoteWork::withoutOtherNames)

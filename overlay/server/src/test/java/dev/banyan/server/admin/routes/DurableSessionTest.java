@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.banyan.overlay.Delivery;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
+import org.apache.pekko.Done;
 import org.junit.jupiter.api.Test;
 
 class DurableSessionTest {
@@ -32,5 +33,26 @@ class DurableSessionTest {
     void acceptsOnlyTheLinesThatItHasSent() {
         assertThat(session.acknowledge(send(session) + "0")).isFalse();
         assertThat(session.acknowledge(send(new DurableSession("t")))).isFalse();
+    }
+
+    private static String sendAndEnd(DurableSessions sessions, String name) {
+        DurableSession opened = sessions.open(name, "t");
+        String ack = send(opened);
+        opened.ended().toCompletableFuture().complete(Done.getInstance());
+        return ack;
+    }
+
+    @Test
+    void aClientThatReconnectsInALoopDisplacesOnlyItsOwnEndedSessions() {
+        DurableSessions sessions = new DurableSessions();
+        String quiet = sendAndEnd(sessions, "quiet");
+        String first = sendAndEnd(sessions, "busy");
+        IntStream.range(0, DurableSessions.ENDED_MAX).forEach(i -> sendAndEnd(sessions, "busy"));
+        assertThat(sessions.find("busy", "t", first)).isEmpty();
+        assertThat(sessions.find("busy", "t", quiet)).isEmpty();
+        assertThat(sessions.find("quiet", "t", quiet)).isPresent();
+
+        IntStream.range(0, DurableSessions.ENDED_MAX).forEach(i -> sendAndEnd(sessions, "other" + i));
+        assertThat(sessions.find("quiet", "t", quiet)).isEmpty();
     }
 }

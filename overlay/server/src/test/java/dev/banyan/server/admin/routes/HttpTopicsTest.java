@@ -441,6 +441,20 @@ class HttpTopicsTest {
     }
 
     @Test
+    void anOriginThatNoBrowserWouldSendIsRejected() throws Exception {
+        Path file = directory.resolve("topic-tokens.conf");
+        try {
+            for (String origin : List.of("*", "null", PAGE + "/", PAGE + ":443", "https://App.example")) {
+                Files.writeString(file, TOKENS.replace(PAGE, origin));
+                assertThat(node.run(ExitCode.FAILED, "reload").err())
+                        .contains("the origin '" + origin + "' is invalid");
+            }
+        } finally {
+            Files.writeString(file, TOKENS);
+        }
+    }
+
+    @Test
     void onlyListedOriginsCanReadResponses() throws Exception {
         String header = "Access-Control-Allow-Origin";
         HttpRequest.Builder preflight = HttpRequest.newBuilder(URI.create(node.url + "/v1/topics/t.a/messages"))
