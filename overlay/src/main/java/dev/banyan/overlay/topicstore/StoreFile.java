@@ -21,6 +21,9 @@ final class StoreFile {
     private static final Logger LOG = LoggerFactory.getLogger(StoreFile.class);
     private static final Duration RETRY = Duration.ofSeconds(5);
 
+    /** The pause after a slow attempt, such as a migration that did not fit, is this many times as long. */
+    private static final int RETRY_FACTOR = 3;
+
     /** A disk that damages every file must not keep the other stores busy refilling it. */
     static final Duration REPLACEMENT_PAUSE = Duration.ofMinutes(10);
 
@@ -38,7 +41,7 @@ final class StoreFile {
     private @Nullable Open open;
     private boolean damaged;
     private boolean salvaging;
-    private long triedNanos;
+    private long retryNanos;
     private long replacedNanos;
     private volatile String unavailable = "it is not open";
     private volatile long id;
@@ -53,7 +56,7 @@ final class StoreFile {
         this.space = new StoreSpace(
                 host, file, volume, () -> !isOnlyCopy.getAsBoolean() && deleteDamagedCopy("to make room"));
         this.clock = new StoreClock(host.nanoClock(), host.millisClock());
-        this.triedNanos = host.nanos();
+        this.retryNanos = host.nanos();
         this.replacedNanos = host.nanos() - REPLACEMENT_PAUSE.toNanos();
     }
 
@@ -122,7 +125,7 @@ final class StoreFile {
         expireDamagedCopy();
         boolean due = damaged
                 ? host.hasElapsed(REPLACEMENT_PAUSE, replacedNanos)
-                : open == null && host.hasElapsed(RETRY, triedNanos);
+                : open == null && host.nanos() - retryNanos >= 0;
         if (due) {
             attempt(damaged);
         }
@@ -148,7 +151,7 @@ final class StoreFile {
     }
 
     private void attempt(boolean replace) {
-        triedNanos = host.nanos();
+        long beganNanos = host.nanos();
         try {
             if (replace) {
                 setAside();
@@ -164,6 +167,7 @@ final class StoreFile {
             close();
             unavailable = "cannot open " + file + ": " + e.getMessage();
             failed(e);
+            retryNanos = host.nanos() + Math.max(RETRY.toNanos(), RETRY_FACTOR * (host.nanos() - beganNanos));
         }
     }
 
@@ -188,6 +192,9 @@ final class StoreFile {
             }
             return new Open(sql, database);
         } catch (IOException | SQLException | RuntimeException e) {
+            if (Sqlite.isFull(e)) {
+                space.migrationDidNotFit();
+            }
             sql.close();
             throw e;
         }

@@ -33,6 +33,9 @@ final class StoreSpace {
     /** What a migration adds for each chunk and each stream. */
     private static final int MIGRATION_ROW_BYTES = 72;
 
+    /** Streams with long names take more. */
+    private static final int MIGRATION_ROW_BYTES_MAX = 8 * MIGRATION_ROW_BYTES;
+
     private static final Duration RECLAIM_PAUSE = Duration.ofSeconds(10);
     private static final Duration WARNING_INTERVAL = Duration.ofHours(1);
 
@@ -42,6 +45,7 @@ final class StoreSpace {
     private final StoreVolume volume;
     private final BooleanSupplier deleteDamagedCopy;
     private final AtomicLong evictedBytes = new AtomicLong();
+    private long migrationRowBytes = MIGRATION_ROW_BYTES;
     private long reclaimFailedNanos;
     private long warnedNanos;
 
@@ -99,10 +103,10 @@ final class StoreSpace {
 
     /** Makes room for a migration. Earlier releases did not observe the reserve, so the file shrinks this once, if that is enough. */
     void prepareMigration(Sqlite sql) throws SQLException {
-        long added = MIGRATION_ROW_BYTES
-                * sql.number("SELECT (SELECT count(*) FROM chunks) + (SELECT count(*) FROM streams)");
+        long added =
+                migrationRowBytes * sql.number("SELECT (SELECT count(*) FROM chunks) + (SELECT count(*) FROM streams)");
         // The log of the migration is temporary, so it may use the reserve.
-        long wanted = headroomBytes(room()) + added + Math.max(0, added - room().reserveBytes());
+        long wanted = added + Math.max(headroomBytes(room()), added - room().reserveBytes());
         if (room().spareBytes() >= wanted) {
             return;
         }
@@ -112,17 +116,27 @@ final class StoreSpace {
         }
         StoreExpiry expiry = new StoreExpiry(sql, host.settings());
         long lacking = wanted - room().spareBytes();
-        long allowed = lacking - evictedBytes();
+        // Repeated attempts must not keep feeding a program that fills the disk.
+        long allowed = Math.min(lacking, wanted + room().reserveBytes() - evictedBytes());
         boolean helps = storedBytes(sql) + sql.reusableBytes() - lacking >= floorBytes();
         long target = sql.sizeBytes() - allowed;
         while (sql.sizeBytes() > target) {
+            long size = sql.sizeBytes();
             if (sql.reusableBytes() > 0) {
                 sql.shrink(stepBytes());
+                if (sql.sizeBytes() == size) {
+                    return;
+                }
             } else if (!helps || !evict(sql, expiry, STEP_BYTES_MAX)) {
                 return;
             }
             sql.truncateLog();
         }
+    }
+
+    /** Has the next {@link #prepareMigration} make more room. */
+    void migrationDidNotFit() {
+        migrationRowBytes = Math.min(2 * migrationRowBytes, MIGRATION_ROW_BYTES_MAX);
     }
 
     private boolean reclaim(long spareBytes) {
