@@ -143,8 +143,8 @@ public final class AdminClient {
         return connection.get("/v1/durable", DurableReport.class);
     }
 
-    public PurgeReport purge(PurgeRequest request) {
-        return connection.post("/v1/durable/purges", request, PurgeReport.class);
+    public PurgeReport purge(String topic, boolean pattern) {
+        return connection.post("/v1/durable/purges", new PurgeRequest(topic, pattern), PurgeReport.class);
     }
 
     public List<PurgeReport> purges() {

@@ -1,7 +1,6 @@
 package dev.banyan.server.cli.inspect;
 
 import dev.banyan.server.admin.json.PurgeReport;
-import dev.banyan.server.admin.request.PurgeRequest;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.text.Format;
@@ -41,7 +40,7 @@ final class TopicPurgeCommand implements Runnable {
 
     @Override
     public void run() {
-        PurgeReport report = parent.clientForSubcommand().purge(new PurgeRequest(topic, pattern));
+        PurgeReport report = parent.clientForSubcommand().purge(topic, pattern);
         if (json || parent.printsJson()) {
             console.printJson(report);
         } else if (!report.purged().isEmpty()) {
