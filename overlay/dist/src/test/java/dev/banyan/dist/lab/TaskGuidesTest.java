@@ -265,6 +265,7 @@ class TaskGuidesTest {
             assertThat(page.run(db, "--from earliest").lines()).contains("order 17");
             assertThat(page.run(db, "--durable").lines().filter(line -> line.startsWith("order ")))
                     .containsExactly("order 17", "order 18");
+            assertThat(page.run(db, "topics purge")).contains("purged orders.eu on", "web-1", "web-2");
             assertThat(page.run(db, "--delete")).contains("web-1", "web-2", "billing");
             assertThat(db.run("banyan topics")).doesNotContain("billing");
         }
