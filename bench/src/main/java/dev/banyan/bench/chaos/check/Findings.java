@@ -79,8 +79,13 @@ final class Findings {
         }
     }
 
+    /** Counts further checks, which one call of {@link #always} decides together. */
+    void count(Promise promise, long count) {
+        checks.merge(promise, count, Long::sum);
+    }
+
     private boolean counted(Promise promise, boolean holds) {
-        checks.merge(promise, 1L, Long::sum);
+        count(promise, 1);
         return holds;
     }
 

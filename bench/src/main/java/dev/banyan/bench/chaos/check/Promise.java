@@ -23,6 +23,7 @@ public enum Promise {
     T3("An acknowledgement counts only members that the message has reached"),
     T4("A message with a stored acknowledgement can be replayed"),
     T5("A durable name receives every stored message at least once"),
+    T6("A replay delivers a stored message before all that were published after its acknowledgement"),
     S1("A replica holds only written values, and never returns to an older one"),
     S2("All replicas converge on the newest values"),
     Q1("A query returns each member's own response, and runs each responder at most once"),

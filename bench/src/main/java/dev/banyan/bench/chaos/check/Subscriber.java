@@ -60,8 +60,10 @@ final class Subscriber {
         return opened.node();
     }
 
-    String topic() {
-        return opened.fact().topic();
+    /** Returns whether it subscribes to a topic, by name or by a pattern that ends with a wildcard. */
+    boolean covers(String topic) {
+        String own = opened.fact().topic();
+        return own.endsWith("*") ? topic.startsWith(own.substring(0, own.length() - 1)) : own.equals(topic);
     }
 
     List<Event<Delivered>> deliveries() {

@@ -57,9 +57,13 @@ final class TopicChecks {
 
     void run() {
         subscribers.forEach(this::inOrder);
-        Map<String, List<Subscriber>> byTopic = subscribers.stream().collect(Collectors.groupingBy(Subscriber::topic));
+        Map<String, List<Subscriber>> byTopic = new HashMap<>();
         for (Event<Published> batch : history.all(Published.class)) {
-            List<Subscriber> own = byTopic.getOrDefault(batch.fact().topic(), List.of());
+            List<Subscriber> own = byTopic.computeIfAbsent(
+                    batch.fact().topic(),
+                    topic -> subscribers.stream()
+                            .filter(subscriber -> subscriber.covers(topic))
+                            .toList());
             for (int index = 0; index < batch.fact().acknowledged(); index++) {
                 if (batch.start() >= upgradedAt) {
                     for (Subscriber subscriber : own) {

@@ -1,6 +1,7 @@
 package dev.banyan.bench.chaos.cluster;
 
 import dev.banyan.bench.chaos.history.Feature;
+import dev.banyan.bench.chaos.history.Operation.Published;
 import dev.banyan.bench.chaos.history.Recorder;
 import dev.banyan.bench.live.BenchException;
 import dev.banyan.bench.live.LogExcerpt;
@@ -154,6 +155,11 @@ public final class Cluster {
         return hooks.stepLog();
     }
 
+    /** Returns whether {@link Node#offsetClock} has an effect. */
+    public boolean hasOwnClocks() {
+        return testbed.clockLibrary() != null;
+    }
+
     public String clientAddress() {
         return testbed.clientAddress();
     }
@@ -259,7 +265,7 @@ public final class Cluster {
             lines.add("banyan.mirror.port = " + node.host().mirrorPort());
         }
         if (features.contains(Feature.DURABLE_TOPIC) && writers().contains(node)) {
-            lines.add("banyan.topic.durable = [" + DURABLE_TOPIC + "]");
+            lines.add("banyan.topic.durable = " + Wire.tree(List.of(DURABLE_TOPIC, Published.LEDGER_PATTERN)));
         }
         return String.join("\n", lines) + "\n";
     }

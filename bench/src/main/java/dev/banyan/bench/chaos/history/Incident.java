@@ -57,6 +57,14 @@ public sealed interface Incident extends Fact {
         }
     }
 
+    /** A time before the faults and the other workloads, in which all wall clocks differ. */
+    record Skewed() implements Incident {
+        @Override
+        public String text() {
+            return "the clocks of all nodes differ";
+        }
+    }
+
     /** The end of all faults and workloads. From here on, the nodes must converge. */
     record Healed() implements Incident {
         @Override

@@ -172,6 +172,12 @@ public sealed interface Operation extends Fact {
             int acknowledged,
             List<Integer> members)
             implements Operation {
+        /** The topics on which each batch is one request, whose duration is therefore that of its acknowledgement. */
+        public static final List<String> LEDGER = List.of("ledger.debit", "ledger.credit");
+
+        /** Matches the {@link #LEDGER}. */
+        public static final String LEDGER_PATTERN = "ledger.*";
+
         @Override
         public String text() {
             return "publish batch " + batch + " on " + topic + " with ack " + ack + ": " + result + "; " + acknowledged

@@ -84,6 +84,17 @@ final class Publisher implements Workload {
         long start = clients.recorder().now();
         Receipts receipts =
                 command ? byCommand(node, ack, batch) : post ? byPost(node, batch) : bySocket(node, ack, batch, count);
+        record(node, start, batch, count, ack, receipts);
+    }
+
+    /** Stores one message by POST. Any thread. */
+    void post(Node node) {
+        long batch = batches.incrementAndGet();
+        long start = clients.recorder().now();
+        record(node, start, batch, 1, Ack.STORED, byPost(node, batch));
+    }
+
+    private void record(Node node, long start, long batch, int count, Ack ack, Receipts receipts) {
         List<Integer> members = ack == Ack.ALL
                 ? receipts.each().stream()
                         .map(each -> each.path("members").asInt())

@@ -24,17 +24,27 @@ final class Subscriptions {
 
     /** Follows one subscription until the node ends it or, from {@link Start#EARLIEST}, until the replay is complete. */
     void follow(Node node, String topic, Start start) {
+        follow(node, topic, start, () -> {});
+    }
+
+    /** Follows a subscription from {@link Start#EARLIEST}, and runs {@code work} after each event. */
+    void replay(Node node, String topic, Runnable work) {
+        follow(node, topic, Start.EARLIEST, work);
+    }
+
+    private void follow(Node node, String topic, Start start, Runnable work) {
         long id = ids.incrementAndGet();
         String path = "/v1/topics/" + topic;
         String query = switch (start) {
             case LATEST -> "";
             case NAME -> "?from=earliest&durable=" + DURABLE_NAME;
-            case EARLIEST -> "?from=earliest";
+            case EARLIEST -> "?from=earliest" + (topic.endsWith("*") ? "&pattern=true" : "");
         };
         AtomicLong events = new AtomicLong();
         recorder.add(node.name(), new Observation.Opened(id, topic, start));
         Lines.follow(node, path + "/messages" + query, line -> {
             record(node, id, line);
+            work.run();
             if (line.hasNonNull("ack") && events.incrementAndGet() % ACK_EVERY == 0) {
                 node.admin()
                         .post(

@@ -8,6 +8,7 @@ import dev.banyan.bench.chaos.history.Feature;
 import dev.banyan.bench.chaos.history.Observation.Start;
 import dev.banyan.bench.chaos.history.Observation.View;
 import dev.banyan.bench.chaos.history.Operation.Ack;
+import dev.banyan.bench.chaos.history.Operation.Published;
 import dev.banyan.bench.chaos.history.Recorder;
 import dev.banyan.bench.live.Pause;
 import java.io.IOException;
@@ -95,9 +96,22 @@ public final class Workloads {
                         Feature.DURABLE_TOPIC, Cluster.DURABLE_TOPIC, List.of(Ack.STORED), countMax);
                 workloads.add(new Publisher(clients(), style, batches));
             }
+            startLedger(batches);
         }
         follow();
         workloads.forEach(this::repeat);
+    }
+
+    private void startLedger(AtomicLong batches) throws IOException {
+        List<Publisher> publishers = Published.LEDGER.stream()
+                .map(topic -> new Publisher.Style(Feature.DURABLE_TOPIC, topic, List.of(Ack.STORED), 1))
+                .map(style -> new Publisher(clients(), style, batches))
+                .toList();
+        Ledger ledger = new Ledger(clients(), subscriptions, publishers);
+        ledger.open();
+        workloads.add(ledger);
+        Node reader = cluster.nodes().get(2);
+        whileServing(reader, () -> ledger.replaySlowly(reader));
     }
 
     private Clients clients() {

@@ -31,8 +31,12 @@ abstract class ConstructedHistory {
     private boolean healed;
 
     void add(String node, Fact fact) {
-        events.add(new Event<>(now, now + 500, node, fact));
-        now += 1_000;
+        add(node, 500, fact);
+    }
+
+    void add(String node, long millis, Fact fact) {
+        events.add(new Event<>(now, now + millis, node, fact));
+        now += millis + 500;
     }
 
     void heal() {

@@ -1,0 +1,153 @@
+package dev.banyan.bench.chaos.check;
+
+import dev.banyan.bench.chaos.check.Subscriber.Message;
+import dev.banyan.bench.chaos.history.Event;
+import dev.banyan.bench.chaos.history.FaultKind;
+import dev.banyan.bench.chaos.history.History;
+import dev.banyan.bench.chaos.history.Incident;
+import dev.banyan.bench.chaos.history.Observation.Delivered;
+import dev.banyan.bench.chaos.history.Observation.Start;
+import dev.banyan.bench.chaos.history.Operation.Ack;
+import dev.banyan.bench.chaos.history.Operation.Published;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** Checks the order of replays: T6. Each pair of messages that no fault excuses counts as one check. */
+final class OrderChecks {
+    /** A publisher leaves out a store that is silent for this long, which a busy machine can cause without a fault. */
+    private static final long FENCE_MILLIS = 1_000;
+
+    /** How long a store can stay left out, or lack a message that others have acknowledged. */
+    private static final long LAG_MILLIS = 3_000;
+
+    /**
+     * The messages that were acknowledged by some time.
+     *
+     * @param position that of the one which a subscription delivered last; {@link Integer#MAX_VALUE} if one is missing
+     * @param batch of that message
+     */
+    private record Earlier(long count, int position, Event<Published> batch) {}
+
+    private final History history;
+    private final Findings findings;
+    private final Outages outages;
+
+    private final List<Event<Published>> slowPosts;
+    private final long skewedAt;
+    private final Map<Long, Event<Published>> checked = new HashMap<>();
+
+    OrderChecks(History history, Findings findings) {
+        this.history = history;
+        this.findings = findings;
+        outages = new Outages(history);
+        slowPosts = history.all(
+                Published.class,
+                batch ->
+                        Published.LEDGER.contains(batch.fact().topic()) && batch.end() - batch.start() >= FENCE_MILLIS);
+        skewedAt = Stream.concat(
+                        history.all(Incident.Skewed.class).stream(),
+                        history
+                                .all(Incident.Fault.class, fault -> fault.fact().kind() == FaultKind.CLOCK_JUMP)
+                                .stream())
+                .mapToLong(Event::start)
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
+
+    void run() {
+        // Stores of 0.2.0 keep no order.
+        long upgradedAt = history.last(Incident.Upgraded.class, any -> true)
+                .map(Event::end)
+                .orElse(0L);
+        history.all(Published.class, batch -> batch.fact().ack() == Ack.STORED && batch.start() >= upgradedAt).stream()
+                .filter(batch -> !dependsOnClocks(batch))
+                .forEach(batch -> checked.put(batch.fact().batch(), batch));
+        Subscriber.of(history).stream()
+                .filter(subscriber -> subscriber.opened().fact().start() == Start.EARLIEST)
+                .forEach(this::check);
+    }
+
+    /** Leaving out a store does no harm while all clocks agree. Afterwards, a store's clock can stay ahead for good. */
+    private boolean dependsOnClocks(Event<Published> batch) {
+        long until = batch.end() + LAG_MILLIS;
+        return skewedAt <= until
+                && (mayMissAStore(batch.node(), batch.start(), until)
+                        || slowPosts.stream().anyMatch(slow -> slow.overlaps(batch.start() - LAG_MILLIS, batch.end())));
+    }
+
+    /** Any node can be a store, or the relay on the way to one. */
+    private boolean mayMissAStore(String node, long from, long to) {
+        return history.nodes().stream().anyMatch(other -> outages.disturbed(node, other, from, to));
+    }
+
+    private void check(Subscriber subscriber) {
+        NavigableMap<Long, Earlier> byTime = acknowledgedBefore(subscriber);
+        List<Event<Delivered>> deliveries = subscriber.deliveries();
+        for (int position = 0; position < deliveries.size(); position++) {
+            Event<Delivered> delivery = deliveries.get(position);
+            if (mayMissAStore(subscriber.node(), subscriber.opened().start(), delivery.end())) {
+                return;
+            }
+            Event<Published> later = checked.get(delivery.fact().batch());
+            Map.Entry<Long, Earlier> before = later == null ? null : byTime.lowerEntry(later.start());
+            if (later != null && before != null) {
+                Earlier earlier = before.getValue();
+                findings.count(Promise.T6, earlier.count() - 1);
+                findings.always(
+                        Promise.T6,
+                        earlier.position() < position,
+                        () -> "a replay on " + subscriber.node() + " delivered batch "
+                                + later.fact().batch() + " before batch "
+                                + earlier.batch().fact().batch() + ", which was stored before it was published",
+                        earlier.batch(),
+                        later,
+                        subscriber.opened(),
+                        delivery);
+            }
+        }
+    }
+
+    /** Summarizes the messages that were stored before a subscription, by the time of their acknowledgement. */
+    private NavigableMap<Long, Earlier> acknowledgedBefore(Subscriber subscriber) {
+        Map<Message, Integer> positions = new HashMap<>();
+        List<Event<Delivered>> deliveries = subscriber.deliveries();
+        for (int position = 0; position < deliveries.size(); position++) {
+            Delivered message = deliveries.get(position).fact();
+            positions.putIfAbsent(new Message(message.batch(), message.index()), position);
+        }
+        List<Event<Published>> batches = checked.values().stream()
+                .filter(batch -> subscriber.covers(batch.fact().topic())
+                        && batch.end() < subscriber.opened().start())
+                .sorted(Comparator.comparingLong(Event::end))
+                .toList();
+        NavigableMap<Long, Earlier> byTime = new TreeMap<>();
+        Earlier all = null;
+        for (Event<Published> batch : batches) {
+            for (int index = 0; index < batch.fact().acknowledged(); index++) {
+                Integer position = positions.get(new Message(batch.fact().batch(), index));
+                // A message that has become a gap is a matter for T4.
+                if (position == null && isGap(subscriber, batch, index)) {
+                    continue;
+                }
+                Earlier own = new Earlier(1, position == null ? Integer.MAX_VALUE : position, batch);
+                Earlier last = all == null || own.position() > all.position() ? own : all;
+                all = new Earlier(all == null ? 1 : all.count() + 1, last.position(), last.batch());
+                byTime.put(batch.end(), all);
+            }
+        }
+        return byTime;
+    }
+
+    private static boolean isGap(Subscriber subscriber, Event<Published> batch, int index) {
+        return subscriber
+                .gap(
+                        publisher -> publisher.startsWith(batch.node() + "#"),
+                        batch.fact().firstNumber() + index)
+                .isPresent();
+    }
+}

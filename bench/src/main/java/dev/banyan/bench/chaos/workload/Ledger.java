@@ -1,0 +1,102 @@
+package dev.banyan.bench.chaos.workload;
+
+import dev.banyan.bench.chaos.cluster.Node;
+import dev.banyan.bench.chaos.cluster.Parallel;
+import dev.banyan.bench.chaos.history.Feature;
+import dev.banyan.bench.chaos.history.Incident;
+import dev.banyan.bench.chaos.history.Operation.Published;
+import dev.banyan.bench.live.Pause;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** Stores one message after the other, from changing nodes on changing topics, and replays them all with a slow consumer. */
+final class Ledger implements Workload {
+    /** Between the clocks of two neighbouring nodes. */
+    private static final Duration SKEW = Duration.ofSeconds(10);
+
+    private static final int SKEW_STEPS = 4;
+    private static final int SKEW_ROUNDS = 2;
+    private static final int MESSAGES_PER_ROUND = 24;
+
+    /** A node reads its clock's offset once a second, so the clocks jump in the middle of a round. */
+    private static final Duration SKEWED_PAUSE = Duration.ofMillis(50);
+
+    private static final Duration CLOCK_DELAY = Duration.ofMillis(1100);
+    private static final Duration CONSUMER_PAUSE = Duration.ofMillis(40);
+    private static final Duration REPLAY_WAIT_MAX = Duration.ofSeconds(30);
+
+    private final Clients clients;
+    private final Subscriptions subscriptions;
+    private final List<Publisher> publishers;
+    private CompletableFuture<Void> replay = CompletableFuture.allOf();
+
+    /** @param publishers one for each topic of {@link Published#LEDGER} */
+    Ledger(Clients clients, Subscriptions subscriptions, List<Publisher> publishers) {
+        this.clients = clients;
+        this.subscriptions = subscriptions;
+        this.publishers = publishers;
+    }
+
+    @Override
+    public List<Feature> features() {
+        return List.of(Feature.DURABLE_TOPIC);
+    }
+
+    @Override
+    public Duration pause() {
+        return Duration.ofMillis(500);
+    }
+
+    /** Publishes and replays with skewed clocks. It precedes the faults, which excuse most disorder in a short run. */
+    void open() throws IOException {
+        List<Node> nodes = clients.cluster().nodes();
+        Parallel.forEach(nodes, node -> publishers.forEach(publisher -> publisher.post(node)));
+        long start = clients.recorder().now();
+        for (int round = 0; round < SKEW_ROUNDS; round++) {
+            for (int i = 0; i < nodes.size(); i++) {
+                nodes.get(i).offsetClock(SKEW.multipliedBy((i + round) % SKEW_STEPS + round));
+            }
+            for (int i = 0; i < MESSAGES_PER_ROUND; i++) {
+                Pause.of(SKEWED_PAUSE);
+                clients.oneOf(publishers).post(nodes.get(i % nodes.size()));
+            }
+        }
+        Pause.of(SKEWED_PAUSE);
+        // A replay that hangs must not hang the run; the last one is required to end.
+        Parallel.start("ledger", () -> Parallel.forEach(nodes, this::replaySlowly))
+                .completeOnTimeout(null, REPLAY_WAIT_MAX.toMillis(), TimeUnit.MILLISECONDS)
+                .join();
+        if (clients.cluster().hasOwnClocks()) {
+            for (Node node : nodes) {
+                node.offsetClock(Duration.ZERO);
+            }
+            Pause.of(CLOCK_DELAY);
+            clients.recorder().add(start, "", new Incident.Skewed());
+        }
+    }
+
+    /** Replays all messages on a node, unless the faults have ended. Any thread. */
+    void replaySlowly(Node node) {
+        if (!clients.faults().ended()) {
+            subscriptions.replay(
+                    node, Published.LEDGER_PATTERN, () -> clients.faults().continuesAfter(CONSUMER_PAUSE));
+        }
+    }
+
+    @Override
+    public void step() {
+        clients.any(clients.cluster().nodes()).ifPresent(clients.oneOf(publishers)::post);
+    }
+
+    @Override
+    public void observe() {
+        if (replay.isDone()) {
+            Parallel.join(List.of(replay));
+            Node reader = clients.oneOf(clients.cluster().nodes());
+            replay = Parallel.start("ledger", () -> subscriptions.replay(reader, Published.LEDGER_PATTERN, () -> {}));
+        }
+    }
+}
