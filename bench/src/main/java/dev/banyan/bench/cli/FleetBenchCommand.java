@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
             "Run and verify a fleet of real nodes.",
             "Starts core and edge nodes with the default settings, each with its own actor system, sockets and"
                     + " directories. Measures the time to one tree, a member listing, a file, a topic, a state change"
-                    + " and the idle cost. Then kills a quarter of the nodes, the core nodes and all nodes, and"
+                    + " and the idle cost. Then lets half of the nodes catch up on a durable topic, kills a quarter of the nodes, the core nodes and all nodes, and"
                     + " partitions the network. Exits with 1 if a phase fails.",
             "The partition requires root, and is skipped otherwise."
         },

@@ -24,9 +24,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.PrimitiveIterator;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.IntStream;
 
 /** A {@code banyan node} process, used through the client that the commands use. */
 final class AdminApiNode implements FleetNode {
@@ -102,8 +104,11 @@ final class AdminApiNode implements FleetNode {
     }
 
     @Override
-    public CompletableFuture<?> subscribe(MessageCheck check) {
-        LineStream lines = client().topics().subscribe(CHANNEL, Map.of("from", "latest"));
+    public CompletableFuture<?> subscribe(String topic, Optional<String> durableName, MessageCheck check) {
+        // The messages of a phase fit the window of a durable name, so none is acknowledged.
+        LineStream lines = client().topics()
+                .subscribe(
+                        topic, durableName.map(name -> Map.of("durable", name)).orElse(Map.of("from", "latest")));
         CompletableFuture<Boolean> ready = new CompletableFuture<>();
         Loopback.daemon("subscriber", () -> {
             try {
@@ -112,10 +117,17 @@ final class AdminApiNode implements FleetNode {
                     switch (parsed.type()) {
                         case TopicLine.READY -> ready.complete(true);
                         case TopicLine.MESSAGE -> check.received(String.valueOf(parsed.value()));
-                        case TopicLine.ENDED -> {}
+                        case TopicLine.ENDED, TopicLine.REPLAYED -> {}
+                        case TopicLine.GAP -> {
+                            if (TopicLine.INTERRUPTED.equals(parsed.cause())) {
+                                check.interrupted();
+                            } else {
+                                check.violated("received " + line);
+                            }
+                        }
                         default -> check.violated("received " + line);
                     }
-                    return check.count() < MessageCheck.MESSAGES;
+                    return !check.isComplete();
                 });
             } catch (CommandFailedException e) {
                 check.violated(String.valueOf(e.getMessage()));
@@ -143,6 +155,20 @@ final class AdminApiNode implements FleetNode {
                 last.number(),
                 last.members(),
                 last.departed().stream().map(PublishReport.Departed::member).toList());
+    }
+
+    @Override
+    public void publish(String topic, IntStream numbers, int copies, Duration timeout) {
+        client().topics()
+                .publish(
+                        topic,
+                        sink -> {
+                            for (PrimitiveIterator.OfInt next = numbers.iterator(); next.hasNext(); ) {
+                                sink.accept(MessageCheck.message(next.nextInt()).getBytes(StandardCharsets.UTF_8));
+                            }
+                        },
+                        copies == 0 ? Map.of() : Map.of("ack", "stored", "copies", Integer.toString(copies)),
+                        receipt -> {});
     }
 
     @Override

@@ -1,10 +1,13 @@
 package dev.banyan.bench.fleet;
 
 import dev.banyan.overlay.Ack;
+import dev.banyan.overlay.AckRequirement;
+import dev.banyan.overlay.BlockingPublisher;
 import dev.banyan.overlay.Delivery;
 import dev.banyan.overlay.DeployOptions;
 import dev.banyan.overlay.Deployments;
 import dev.banyan.overlay.Group;
+import dev.banyan.overlay.ListenOptions;
 import dev.banyan.overlay.MemberInfo;
 import dev.banyan.overlay.MemberValue;
 import dev.banyan.overlay.OverlaySettings;
@@ -13,7 +16,6 @@ import dev.banyan.overlay.PublisherOptions;
 import dev.banyan.overlay.Receipt;
 import dev.banyan.overlay.SendOptions;
 import dev.banyan.overlay.StateTable;
-import dev.banyan.overlay.SubscribeOptions;
 import dev.banyan.overlay.Topic;
 import dev.banyan.overlay.TopicCodec;
 import dev.banyan.overlay.Transfer;
@@ -30,6 +32,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -127,12 +130,20 @@ final class EmbeddedNode implements FleetNode {
     }
 
     @Override
-    public CompletableFuture<?> subscribe(MessageCheck check) {
-        return topic().listen(SubscribeOptions.latest(), delivery -> {
+    public CompletableFuture<?> subscribe(String topic, Optional<String> durableName, MessageCheck check) {
+        ListenOptions options =
+                durableName.map(ListenOptions.latest()::withDurableName).orElse(ListenOptions.latest());
+        return group.topic(topic, TopicCodec.text())
+                .listen(options, delivery -> {
                     if (delivery instanceof Delivery.Message<String> message) {
                         check.received(message.value());
-                    } else if (delivery instanceof Delivery.Gap<String> gap) {
-                        check.violated("missed messages " + gap.from() + " to " + gap.to() + " (" + gap.reason() + ")");
+                    } else if (delivery instanceof Delivery.Gap<String> gap && !gap.marksEndOfReplay()) {
+                        if (gap.marksInterruption()) {
+                            check.interrupted();
+                        } else {
+                            check.violated(
+                                    "missed messages " + gap.from() + " to " + gap.to() + " (" + gap.reason() + ")");
+                        }
                     }
                 })
                 .ready()
@@ -153,6 +164,17 @@ final class EmbeddedNode implements FleetNode {
                 last.number(),
                 last.members(),
                 last.departed().stream().map(Receipt.Departed::member).toList());
+    }
+
+    @Override
+    public void publish(String topic, IntStream numbers, int copies, Duration timeout) {
+        Topic<String> target = group.topic(topic, TopicCodec.text());
+        PublisherOptions options = PublisherOptions.defaults().withTimeout(timeout);
+        try (BlockingPublisher<String> publisher = copies == 0
+                ? target.blockingPublisher(options)
+                : target.blockingPublisher(options, AckRequirement.stored(copies))) {
+            numbers.mapToObj(MessageCheck::message).forEach(publisher::publish);
+        }
     }
 
     @Override

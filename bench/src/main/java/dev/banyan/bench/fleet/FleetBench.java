@@ -25,7 +25,7 @@ public final class FleetBench {
     public FleetBench(FleetOptions options, Watcher watcher) {
         this.options = options;
         this.watcher = watcher;
-        this.layout = Layout.of(options.nodes());
+        this.layout = Layout.of(options.nodes(), options.phases().contains(Phase.DURABLE));
     }
 
     /**
@@ -125,6 +125,7 @@ public final class FleetBench {
             case STATE -> features::state;
             case DEPLOY -> new DeployPhase(fleet, directory, options.fileBytes())::run;
             case IDLE -> features::idle;
+            case DURABLE -> new DurablePhase(fleet)::run;
             case KILL -> faults::kill;
             case CORE -> faults::core;
             case RESTART ->

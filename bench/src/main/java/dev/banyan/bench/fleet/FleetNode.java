@@ -6,7 +6,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** What the benchmark does with a node, whether embedded or standalone. Methods block unless they return a future. */
@@ -77,8 +79,11 @@ interface FleetNode {
 
     Sending sending();
 
-    /** Subscribes to the topic. The future completes when the subscription is ready. */
-    CompletableFuture<?> subscribe(MessageCheck check);
+    /** Subscribes to new messages, or resumes a durable name. The future completes when the subscription is ready. */
+    CompletableFuture<?> subscribe(String topic, Optional<String> durableName, MessageCheck check);
+
+    /** Publishes the messages of {@link MessageCheck} with these numbers, and waits for their stored copies, if any. */
+    void publish(String topic, IntStream numbers, int copies, Duration timeout);
 
     /** Publishes the messages of {@link MessageCheck}, and waits until all subscribers have acknowledged them. */
     Acknowledged publish(int subscribers, Duration timeout);

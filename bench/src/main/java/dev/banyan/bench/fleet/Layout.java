@@ -4,16 +4,22 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The assignment of nodes to JVMs. Faults kill whole JVMs, so the seeds and the quarter that is killed have JVMs of
  * their own.
  */
 record Layout(List<Jvm> jvms) {
+    private static final int STORES_MAX = 2;
+    private static final String SEED_PREFIX = "core-";
+
     /** The purpose of the nodes in a JVM. */
     enum Kind {
         SEEDS,
         QUARTER,
+        /** Makes the quarter a half. */
+        SECOND_QUARTER,
         REST
     }
 
@@ -24,14 +30,17 @@ record Layout(List<Jvm> jvms) {
      */
     record Jvm(String name, Kind kind, int side, List<String> nodes) {}
 
-    static Layout of(FleetOptions.Nodes nodes) {
-        List<String> seeds = names("core-", nodes.seeds());
+    /** @param halved whether {@link #half} is needed, which can take a further JVM */
+    static Layout of(FleetOptions.Nodes nodes, boolean halved) {
+        List<String> seeds = names(SEED_PREFIX, nodes.seeds());
         List<String> others = names(nodes.edges() ? "edge-" : "node-", nodes.count() - nodes.seeds());
         int quarter = FleetOptions.Nodes.quarterOf(nodes.count());
         List<Jvm> jvms = new ArrayList<>();
         add(jvms, Kind.SEEDS, seeds, nodes.perJvm());
         add(jvms, Kind.QUARTER, others.subList(0, quarter), nodes.perJvm());
-        add(jvms, Kind.REST, others.subList(quarter, others.size()), nodes.perJvm());
+        int half = halved ? Math.max(quarter, Math.min(nodes.count() / 2, others.size() - 1)) : quarter;
+        add(jvms, Kind.SECOND_QUARTER, others.subList(quarter, half), nodes.perJvm());
+        add(jvms, Kind.REST, others.subList(half, others.size()), nodes.perJvm());
         return new Layout(List.copyOf(jvms));
     }
 
@@ -53,6 +62,21 @@ record Layout(List<Jvm> jvms) {
 
     List<Jvm> of(Kind kind) {
         return jvms.stream().filter(jvm -> jvm.kind() == kind).toList();
+    }
+
+    /** Returns the JVMs of half of the nodes, or of as many as there are besides the seeds and the source. */
+    List<Jvm> half() {
+        return Stream.concat(of(Kind.QUARTER).stream(), of(Kind.SECOND_QUARTER).stream())
+                .toList();
+    }
+
+    /** Returns the nodes that store the durable topic. */
+    List<String> stores() {
+        return nodesOf(of(Kind.SEEDS)).stream().limit(STORES_MAX).toList();
+    }
+
+    static boolean isSeed(String node) {
+        return node.startsWith(SEED_PREFIX);
     }
 
     List<Jvm> onSide(int side) {

@@ -1,14 +1,30 @@
 package dev.banyan.bench.fleet;
 
-/** Verifies that a subscriber receives the messages of the topic phase once each and in order. Thread-safe. */
+import java.time.Duration;
+
+/** Verifies that a subscriber receives the messages of a phase once each and in order. Thread-safe. */
 final class MessageCheck {
     /** The number of messages that are published. */
     static final int MESSAGES = 1_000;
 
     private static final String PADDING = ".".repeat(96);
 
+    private final int expected;
+    private final boolean faults;
     private int received;
+    private long receivedNanos;
+    private long longestPauseNanos;
     private String violation = "";
+
+    MessageCheck() {
+        this(MESSAGES, false);
+    }
+
+    /** @param faults whether nodes are killed, which can interrupt a subscription without a loss */
+    MessageCheck(int expected, boolean faults) {
+        this.faults = faults;
+        this.expected = expected;
+    }
 
     /** Returns the text of a message, of about 100 bytes. Numbers start at 1. */
     static String message(int number) {
@@ -16,10 +32,19 @@ final class MessageCheck {
     }
 
     synchronized void received(String message) {
-        if (received < MESSAGES && message.equals(message(received + 1))) {
+        if (!isComplete() && message.equals(message(received + 1))) {
+            long now = System.nanoTime();
+            longestPauseNanos = received == 0 ? 0 : Math.max(longestPauseNanos, now - receivedNanos);
+            receivedNanos = now;
             received++;
         } else {
             violated("received '" + message.replace(PADDING, "") + "' after message " + received);
+        }
+    }
+
+    void interrupted() {
+        if (!faults) {
+            violated("was interrupted");
         }
     }
 
@@ -33,6 +58,15 @@ final class MessageCheck {
     /** Returns the number of messages that have arrived in order. */
     synchronized int count() {
         return received;
+    }
+
+    synchronized boolean isComplete() {
+        return received == expected;
+    }
+
+    /** Returns the longest time between two messages. */
+    synchronized Duration longestPause() {
+        return Duration.ofNanos(longestPauseNanos);
     }
 
     /** Returns the first violation; empty if there is none. */

@@ -67,6 +67,9 @@ final class NodeConfigs {
         if (options.phases().contains(Phase.KILL)) {
             of(layout.preferredRoot()).put("banyan.tree.root-preference", 1);
         }
+        if (options.phases().contains(Phase.DURABLE)) {
+            layout.stores().forEach(store -> of(store).put("banyan.topic.durable", List.of(DurableCheck.STORED)));
+        }
         if (nodes.tls()) {
             issueCertificates(directory);
         }

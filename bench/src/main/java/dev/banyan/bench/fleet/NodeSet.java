@@ -6,10 +6,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 
 /** Executes orders on the nodes of one JVM. Nodes may be added by any thread; orders come one at a time. */
 final class NodeSet {
@@ -23,7 +26,10 @@ final class NodeSet {
         final MessageCheck messages = new MessageCheck();
         CompletableFuture<FleetNode.Position> position = CompletableFuture.completedFuture(FleetNode.Position.UNKNOWN);
 
+        final DurableCheck durable;
+
         Entry(FleetNode node) {
+            this.durable = new DurableCheck(node);
             this.node = node;
         }
     }
@@ -34,10 +40,25 @@ final class NodeSet {
 
     /** Returns the response to an order, as an object that can be written as JSON. */
     Object execute(Order order) {
+        Duration timeout = Duration.ofMillis(order.timeoutMillis());
         return switch (order.kind()) {
             case SAMPLE -> sample();
-            case VALUES -> values(order.source());
-            case SUBSCRIBE -> done(() -> subscribe(order.source(), order.timeoutMillis()));
+            case VALUES -> byName(entry -> entry.node.valueOf(order.source()));
+            case SUBSCRIBE ->
+                onAll(
+                        order,
+                        (name, entry) -> name.equals(order.source())
+                                ? CompletableFuture.allOf()
+                                : entry.node.subscribe(FleetNode.CHANNEL, Optional.empty(), entry.messages));
+            case CORES ->
+                byName(entry ->
+                        entry.node.names().stream().filter(Layout::isSeed).toList());
+            case NAME -> onAll(order, (name, entry) -> entry.durable.name());
+            case LISTEN -> onAll(order, (name, entry) -> entry.durable.listen());
+            case PROGRESS -> byName(entry -> entry.durable.progress());
+            case STORE -> done(() -> entry(order).durable.store((int) order.number(), timeout));
+            case START_TICKS -> done(() -> entry(order).durable.startTicks(timeout));
+            case STOP_TICKS -> entry(order).durable.stopTicks();
             case MEMBERS -> source(order).members();
             case NAMES -> new Fleet.Names(source(order).names());
             case SURVEY -> new Fleet.Names(source(order).survey());
@@ -46,7 +67,7 @@ final class NodeSet {
             case DEPLOYMENT -> source(order).deployment();
             case UNLIMIT -> done(source(order)::unlimit);
             case SENDING -> source(order).sending();
-            case PUBLISH -> source(order).publish((int) order.number(), Duration.ofMillis(order.timeoutMillis()));
+            case PUBLISH -> source(order).publish((int) order.number(), timeout);
             case PUT -> done(() -> source(order).put(order.text()));
         };
     }
@@ -57,7 +78,11 @@ final class NodeSet {
     }
 
     private FleetNode source(Order order) {
-        return Objects.requireNonNull(nodes.get(order.source()), order.source() + " has not started").node;
+        return entry(order).node;
+    }
+
+    private Entry entry(Order order) {
+        return Objects.requireNonNull(nodes.get(order.source()), order.source() + " has not started");
     }
 
     private List<NodeSample> sample() {
@@ -82,21 +107,18 @@ final class NodeSet {
         return samples;
     }
 
-    private Map<String, String> values(String source) {
-        Map<String, String> values = new TreeMap<>();
-        nodes.forEach((name, entry) -> values.put(name, entry.node.valueOf(source)));
+    private <T> Map<String, T> byName(Function<Entry, T> value) {
+        Map<String, T> values = new TreeMap<>();
+        nodes.forEach((name, entry) -> values.put(name, value.apply(entry)));
         return values;
     }
 
-    private void subscribe(String source, long timeoutMillis) {
+    /** Starts a step on all nodes, and waits for all. */
+    private Object onAll(Order order, BiFunction<String, Entry, CompletableFuture<?>> step) {
         List<CompletableFuture<?>> ready = new ArrayList<>();
-        nodes.forEach((name, entry) -> {
-            if (!name.equals(source)) {
-                ready.add(entry.node.subscribe(entry.messages));
-            }
-        });
-        CompletableFuture.allOf(ready.toArray(CompletableFuture<?>[]::new))
-                .orTimeout(timeoutMillis, TimeUnit.MILLISECONDS)
-                .join();
+        nodes.forEach((name, entry) -> ready.add(step.apply(name, entry)));
+        return done(() -> CompletableFuture.allOf(ready.toArray(CompletableFuture<?>[]::new))
+                .orTimeout(order.timeoutMillis(), TimeUnit.MILLISECONDS)
+                .join());
     }
 }

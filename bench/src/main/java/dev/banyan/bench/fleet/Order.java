@@ -16,6 +16,14 @@ record Order(Kind kind, String source, String text, long number, long timeoutMil
         VALUES,
         /** Subscribes on all nodes except the source. */
         SUBSCRIBE,
+        /** Responds with the core nodes that each node lists as members, by node name. */
+        CORES,
+        /** Creates or resumes a durable name on all nodes. */
+        NAME,
+        /** Subscribes to the plain topic of the phase {@code durable} on all nodes. */
+        LISTEN,
+        /** Responds with the {@link DurableCheck.Progress} of each node, by node name. */
+        PROGRESS,
         MEMBERS,
         NAMES,
         SURVEY,
@@ -24,6 +32,11 @@ record Order(Kind kind, String source, String text, long number, long timeoutMil
         SENDING,
         PUBLISH,
         PUT,
+        /** Publishes the durable messages, and waits for {@code number} copies. */
+        STORE,
+        START_TICKS,
+        /** Responds with the number of plain messages. */
+        STOP_TICKS,
         /** Starts a deployment of the directory {@code text}. */
         DEPLOY,
         /** Reports on that deployment. */

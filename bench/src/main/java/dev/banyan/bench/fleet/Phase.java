@@ -19,6 +19,8 @@ public enum Phase {
     DEPLOY,
     /** The fleet is left alone. */
     IDLE,
+    /** Every node has a durable name, and half of them miss all messages. */
+    DURABLE,
     /** A quarter of the nodes, including the root, is killed during a transfer. */
     KILL,
     /** All core nodes are killed. */

@@ -91,6 +91,17 @@ class FleetRunTest {
     }
 
     @Test
+    void halfOfTheNodesCatchUpOnADurableTopic() throws Exception {
+        start("--nodes=8", "--phases=durable");
+
+        JsonNode figures = report(0).at("/phases/1/figures");
+
+        assertThat(figures.path("names").asInt()).isEqualTo(8);
+        assertThat(figures.path("away").asInt()).isEqualTo(4);
+        assertThat(figures.path("plainMessages").asInt()).isPositive();
+    }
+
+    @Test
     void aFleetWithoutFaultsLogsNoWarnings() throws Exception {
         start("--nodes=8", "--phases=members,file,topic,state,deploy,idle", "--settle=0", "--idle=1", "--keep");
 

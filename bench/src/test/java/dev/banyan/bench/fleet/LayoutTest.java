@@ -8,7 +8,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class LayoutTest {
     private static Layout layout(int nodes, int perJvm) {
-        return Layout.of(new FleetOptions.Nodes(nodes, 3, true, perJvm, false));
+        return Layout.of(new FleetOptions.Nodes(nodes, 3, true, perJvm, false), false);
     }
 
     @Test
@@ -17,6 +17,17 @@ class LayoutTest {
 
         assertThat(layout.jvms()).extracting(jvm -> jvm.nodes().size()).containsExactly(3, 250, 249, 249, 249);
         assertThat(Layout.nodesOf(layout.onSide(1))).hasSize(499);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"500, 250", "9, 4", "6, 2"})
+    void theHalfThatIsKilledHasNeitherTheSourceNorAStore(int nodes, int half) {
+        Layout layout = Layout.of(new FleetOptions.Nodes(nodes, 3, true, 250, false), true);
+
+        assertThat(Layout.nodesOf(layout.half()))
+                .hasSize(half)
+                .doesNotContain(layout.source())
+                .doesNotContainAnyElementsOf(layout.stores());
     }
 
     @ParameterizedTest

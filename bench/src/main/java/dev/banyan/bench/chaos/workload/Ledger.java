@@ -24,6 +24,9 @@ final class Ledger implements Workload {
     /** A node reads its clock's offset once a second, so the clocks jump in the middle of a round. */
     private static final Duration SKEWED_PAUSE = Duration.ofMillis(50);
 
+    /** The first acknowledgements of a node are slow, which excuses disorder for a while. */
+    private static final Duration WARM_UP_PAUSE = Duration.ofSeconds(3);
+
     private static final Duration CLOCK_DELAY = Duration.ofMillis(1100);
     private static final Duration CONSUMER_PAUSE = Duration.ofMillis(40);
     private static final Duration REPLAY_WAIT_MAX = Duration.ofSeconds(30);
@@ -54,6 +57,7 @@ final class Ledger implements Workload {
     void open() throws IOException {
         List<Node> nodes = clients.cluster().nodes();
         Parallel.forEach(nodes, node -> publishers.forEach(publisher -> publisher.post(node)));
+        Pause.of(WARM_UP_PAUSE);
         long start = clients.recorder().now();
         for (int round = 0; round < SKEW_ROUNDS; round++) {
             for (int i = 0; i < nodes.size(); i++) {
