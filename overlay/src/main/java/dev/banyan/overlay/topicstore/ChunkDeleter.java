@@ -46,7 +46,7 @@ final class ChunkDeleter {
                     rest.first(),
                     rest.micros(),
                     rest.bytes(),
-                    MessageDatabase.checksum(stream, rest),
+                    StoredChunk.checksum(stream, rest),
                     head.id());
             last = upTo;
             micros = whole.slice(head.first(), upTo).micros();
@@ -69,8 +69,7 @@ final class ChunkDeleter {
 
     /** Returns null for a corrupt chunk, which must not get a new checksum. */
     private @Nullable Chunk readIntact(long id) throws SQLException {
-        MessageDatabase.StoredChunk stored = sql.query(
-                        "SELECT * FROM chunks WHERE id = ?", MessageDatabase.StoredChunk::read, id)
+        StoredChunk stored = sql.query("SELECT * FROM chunks WHERE id = ?", StoredChunk::read, id)
                 .get(0);
         return stored.intact() ? stored.chunk() : null;
     }

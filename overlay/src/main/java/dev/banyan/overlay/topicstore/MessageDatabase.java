@@ -1,23 +1,17 @@
 package dev.banyan.overlay.topicstore;
 
-import dev.banyan.overlay.PublisherId;
 import dev.banyan.overlay.status.DurableReport;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
-import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,59 +29,14 @@ final class MessageDatabase implements AutoCloseable {
 
     private static final long HEARTBEAT_MILLIS = 10_000;
 
-    private record StreamRow(
-            long id, StreamSummary summary, long bytes, long expired, long expiredMicros, Removed removed) {
-        static StreamRow read(ResultSet row) throws SQLException {
-            StreamKey key = new StreamKey(
-                    row.getString("topic"),
-                    new PublisherId(row.getString("node"), row.getLong("life"), row.getInt("number")));
-            NumberRanges synced = NumberRanges.decode(Objects.requireNonNullElse(row.getBytes("synced"), new byte[0]));
-            Removed removed = new Removed(row.getLong("purged"), row.getLong("trimmed"));
-            StreamSummary summary = new StreamSummary(
-                    key,
-                    row.getLong("revision"),
-                    // Removed messages count as synced, so that they are neither recorded nor copied again.
-                    removed.upTo() == 0 ? synced : synced.plus(1, removed.upTo()),
-                    row.getLong("last"),
-                    row.getBoolean("closed"),
-                    row.getLong("micros"),
-                    0,
-                    List.of(),
-                    removed.ifAny());
-            return new StreamRow(
-                    row.getLong("id"),
-                    summary,
-                    row.getLong("bytes"),
-                    row.getLong("expired"),
-                    row.getLong("expired_micros"),
-                    removed);
-        }
-    }
-
-    record StoredChunk(long id, long stream, Chunk chunk, boolean intact) {
-        static StoredChunk read(ResultSet row) throws SQLException {
-            Chunk chunk = new Chunk(
-                    row.getLong("first"),
-                    row.getLong("last"),
-                    row.getLong("micros"),
-                    row.getLong("stored"),
-                    Objects.requireNonNullElse(row.getBytes("content"), new byte[0]));
-            long stream = row.getLong("stream");
-            long checksum = row.getLong("checksum");
-            return new StoredChunk(
-                    row.getLong("id"),
-                    stream,
-                    chunk,
-                    row.getObject("checksum") == null ? chunk.isWellFormed() : checksum == checksum(stream, chunk));
-        }
-    }
-
     private final Sqlite sql;
     private final DurableSettings settings;
     private final StoreCounters counters;
     private final StoreExpiry expiry;
     private final StoreLog log;
     private final StorePurges purges;
+    private final ForgottenStreams forgotten;
+    private final StoreWriter writer;
     private final StoreClock clock;
     private final long id;
 
@@ -100,6 +49,8 @@ final class MessageDatabase implements AutoCloseable {
         this.settings = settings;
         this.counters = new StoreCounters(sql);
         this.expiry = new StoreExpiry(sql, settings);
+        this.forgotten = new ForgottenStreams(sql);
+        this.writer = new StoreWriter(sql, settings, clock, expiry, purges);
         try {
             StoreSchema.migrate(sql);
             this.id = counters.get("id");
@@ -136,121 +87,13 @@ final class MessageDatabase implements AutoCloseable {
         return expiry;
     }
 
-    private Optional<StreamRow> find(StreamKey key) throws SQLException {
-        return sql
-                .query(
-                        "SELECT * FROM streams WHERE topic = ? AND node = ? AND life = ? AND number = ?",
-                        StreamRow::read,
-                        key.topic(),
-                        key.publisher().node(),
-                        key.publisher().life(),
-                        key.publisher().number())
-                .stream()
-                .findFirst();
-    }
-
     NumberRanges synced(StreamKey key) throws SQLException {
-        return find(key).map(row -> row.summary().synced()).orElse(NumberRanges.NONE);
+        return StreamRow.find(sql, key).map(row -> row.summary().synced()).orElse(NumberRanges.NONE);
     }
 
-    /** Applies all updates or none, with one sync. */
+    /** See {@link StoreWriter#write}. */
     void write(List<StoreUpdate> updates, long nowMillis) throws SQLException {
-        Collection<StreamBatch> batches = StreamBatch.group(updates, clock);
-        sql.transaction(() -> {
-            for (StreamBatch batch : batches) {
-                apply(batch, nowMillis);
-            }
-            counters.raise("revision", clock.next());
-            expiry.enforceSizeLimits(updates.stream()
-                    .flatMap(update -> update.chunks().stream())
-                    .mapToLong(chunk -> chunk.bytes().length + ROW_BYTES)
-                    .sum());
-        });
-    }
-
-    /** A new row has revision 0, so that a stream of which only marks are known is not listed. */
-    private StreamRow findOrCreate(StreamKey key) throws SQLException {
-        Optional<StreamRow> known = find(key);
-        if (known.isPresent()) {
-            return known.get();
-        }
-        sql.update(
-                "INSERT INTO streams (topic, node, life, number, micros, revision, rule) VALUES (?, ?, ?, ?, ?, 0, ?)",
-                key.topic(),
-                key.publisher().node(),
-                key.publisher().life(),
-                key.publisher().number(),
-                StreamSummary.UNKNOWN_TIME,
-                settings.ruleOf(key.topic()));
-        return find(key).orElseThrow();
-    }
-
-    private void apply(StreamBatch batch, long nowMillis) throws SQLException {
-        List<StoreUpdate> updates = batch.updates();
-        StreamRow row = findOrCreate(batch.stream());
-        StreamSummary before = row.summary();
-        NumberRanges synced = before.synced();
-        expiry.makeRoom(newBytes(synced, updates));
-        long last = before.last();
-        long micros = before.micros();
-        boolean closed = before.closed();
-        long messages = 0;
-        long bytes = 0;
-        for (StoreUpdate update : updates) {
-            for (Chunk chunk : update.chunks()) {
-                for (NumberRanges.Range range : synced.missing(chunk.first(), chunk.last())) {
-                    Chunk part = chunk.slice(range.from(), range.to());
-                    sql.update(
-                            "INSERT INTO chunks VALUES (NULL, ?, ?, ?, ?, ?, ?, ?)",
-                            row.id(),
-                            part.first(),
-                            part.last(),
-                            part.micros(),
-                            part.storedMillis() == 0 ? nowMillis : Math.min(nowMillis, part.storedMillis()),
-                            part.bytes(),
-                            checksum(row.id(), part));
-                    synced = synced.plus(part.first(), part.last());
-                    messages += part.last() - part.first() + 1;
-                    bytes += part.bytes().length + ROW_BYTES;
-                }
-            }
-            last = Math.max(last, update.last());
-            micros = Math.max(micros, update.micros());
-            closed |= update.closed();
-        }
-        if (messages == 0 && last == before.last() && closed == before.closed()) {
-            return;
-        }
-        for (Map.Entry<Long, Long> mark :
-                batch.stamps().tailMap(before.last(), false).entrySet()) {
-            log.add(row.id(), before.stream().topic(), mark.getKey(), mark.getValue());
-        }
-        long revision = clock.next();
-        counters.add("bytes", bytes);
-
-        sql.update(
-                "UPDATE streams SET revision = ?, synced = ?, last = ?, closed = ?, micros = ?, messages = messages + ?, bytes = bytes + ? WHERE id = ?",
-                revision,
-                synced.encode(),
-                last,
-                closed,
-                micros,
-                messages,
-                bytes,
-                row.id());
-    }
-
-    /** The size of the chunks that a store lacks entirely. */
-    private static long newBytes(NumberRanges synced, List<StoreUpdate> updates) {
-        long bytes = 0;
-        long highest = synced.highest();
-        for (StoreUpdate update : updates) {
-            for (Chunk chunk : update.chunks()) {
-                bytes += chunk.first() > highest ? chunk.bytes().length + ROW_BYTES : 0;
-                highest = Math.max(highest, chunk.last());
-            }
-        }
-        return bytes;
+        writer.write(updates, nowMillis);
     }
 
     /** Adds the marks of another store, with one sync. They precede their messages, so that a store never has a message without its order. */
@@ -258,25 +101,8 @@ final class MessageDatabase implements AutoCloseable {
         clock.observe(page.upTo());
         sql.transaction(() -> {
             sql.update("REPLACE INTO peer_logs VALUES (?, ?, ?)", peer.node(), scope(peer), page.upTo());
-            List<StreamRow> rows = new ArrayList<>();
-            for (StreamSummary source : page.streams()) {
-                rows.add(findOrCreate(source.stream()));
-            }
-            for (StoreMessage.Mark mark : page.marks()) {
-                StreamRow row = rows.get(mark.stream());
-                if (mark.last() >= row.expired()) {
-                    log.add(row.id(), row.summary().stream().topic(), mark.last(), mark.stamp());
-                }
-                purges.marked(row.id(), row.summary().stream().topic(), mark.last(), mark.stamp());
-            }
+            writer.addMarks(page);
         });
-    }
-
-    /** Following the clock, revisions do not repeat after the file is restored from a backup. */
-    private long nextRevision() throws SQLException {
-        long revision = clock.next();
-        counters.raise("revision", revision);
-        return revision;
     }
 
     private long outages(long nowMillis) throws SQLException {
@@ -307,8 +133,9 @@ final class MessageDatabase implements AutoCloseable {
     /** Records that streams have gone unrecorded, which subscriptions report as an interruption. */
     void recordUnknownLoss(long nowMillis) throws SQLException {
         sql.transaction(() -> {
-            counters.raise("forgotten-revision", nextRevision());
-            counters.raise("forgotten-micros", TimeUnit.MILLISECONDS.toMicros(nowMillis));
+            long revision = clock.next();
+            counters.raise("revision", revision);
+            forgotten.addForAllTopics(new ForgottenStreams.Extent(revision, TimeUnit.MILLISECONDS.toMicros(nowMillis)));
         });
     }
 
@@ -333,12 +160,13 @@ final class MessageDatabase implements AutoCloseable {
         }
         // Closing a publisher changes its revision, but should not move its messages behind later ones.
         listed.sort(Comparator.comparingLong(StreamSummary::stamp));
+        ForgottenStreams.Extent unlisted = forgotten.of(request);
         return new StoreMessage.Page(
                 listed,
                 revision,
                 rows.size() == ROWS_MAX || bytes >= RESPONSE_BYTES,
-                counters.get("forgotten-revision"),
-                counters.get("forgotten-micros"),
+                unlisted.revision(),
+                unlisted.micros(),
                 new StoreEpoch(run, outages(nowMillis)),
                 clock.next());
     }
@@ -377,7 +205,7 @@ final class MessageDatabase implements AutoCloseable {
     StoreMessage.Found findStamps(StoreMessage.FindStamps request) throws SQLException {
         List<Long> stamps = new ArrayList<>();
         for (StoreMessage.Read read : limited(request.reads())) {
-            StreamRow row = find(read.stream()).orElse(null);
+            StreamRow row = StreamRow.find(sql, read.stream()).orElse(null);
             stamps.add(row == null ? 0 : log.stampOf(row.id(), Math.max(read.from(), tooEarly(row, read) + 1)));
         }
         return new StoreMessage.Found(stamps);
@@ -386,7 +214,7 @@ final class MessageDatabase implements AutoCloseable {
     StoreMessage.Found findNumbers(StoreMessage.FindNumbers request) throws SQLException {
         List<Long> numbers = new ArrayList<>();
         for (StreamKey stream : limited(request.streams())) {
-            StreamRow row = find(stream).orElse(null);
+            StreamRow row = StreamRow.find(sql, stream).orElse(null);
             numbers.add(row == null ? 0 : log.lastAt(row.id(), request.stamp()));
         }
         return new StoreMessage.Found(numbers);
@@ -414,7 +242,7 @@ final class MessageDatabase implements AutoCloseable {
     }
 
     private StoreMessage.Content read(StoreMessage.Read request, long roomBytes) throws SQLException {
-        StreamRow row = find(request.stream()).orElse(null);
+        StreamRow row = StreamRow.find(sql, request.stream()).orElse(null);
         if (row == null) {
             return new StoreMessage.Content(List.of(), 0, 0, null);
         }
@@ -474,22 +302,11 @@ final class MessageDatabase implements AutoCloseable {
         return chunks;
     }
 
-    static long checksum(long stream, Chunk chunk) {
-        CRC32C crc = new CRC32C();
-        crc.update(ByteBuffer.allocate(3 * Long.BYTES)
-                .putLong(stream)
-                .putLong(chunk.first())
-                .putLong(chunk.last())
-                .flip());
-        crc.update(chunk.bytes());
-        return crc.getValue();
-    }
-
     /** Deletes a corrupt chunk, and has the repair compare everything with the other stores again. */
     private void discard(StreamKey key, StoredChunk corrupt) throws SQLException {
         Chunk chunk = corrupt.chunk();
         long bytes = (long) chunk.bytes().length + ROW_BYTES;
-        StreamRow stream = find(key).orElseThrow();
+        StreamRow stream = StreamRow.find(sql, key).orElseThrow();
         sql.transaction(() -> {
             sql.update("DELETE FROM chunks WHERE id = ?", corrupt.id());
             sql.update(

@@ -248,13 +248,7 @@ final class StoreExpiry {
                 "SELECT revision FROM streams WHERE messages = 0 ORDER BY revision DESC LIMIT 1 OFFSET ?",
                 tombstonesMax);
         if (excess > 0) {
-            sql.transaction(() -> {
-                counters.raise("forgotten-revision", excess);
-                counters.raise(
-                        "forgotten-micros",
-                        sql.number("SELECT max(micros) FROM streams WHERE messages = 0 AND revision <= ?", excess));
-                sql.update("DELETE FROM streams WHERE messages = 0 AND revision <= ?", excess);
-            });
+            sql.transaction(() -> new ForgottenStreams(sql).forgetUpTo(excess));
         }
         tombstonesCheckedAt = state;
     }

@@ -36,12 +36,10 @@ final class StoreSalvage implements AutoCloseable {
         long step = 1;
         for (int failures = 0; !ended && bytes < BATCH_BYTES; ) {
             try {
-                List<MessageDatabase.StoredChunk> found = sql.query(
-                        "SELECT * FROM chunks WHERE id > ? ORDER BY id LIMIT 1",
-                        MessageDatabase.StoredChunk::read,
-                        after);
+                List<StoredChunk> found =
+                        sql.query("SELECT * FROM chunks WHERE id > ? ORDER BY id LIMIT 1", StoredChunk::read, after);
                 ended = found.isEmpty();
-                for (MessageDatabase.StoredChunk stored : found) {
+                for (StoredChunk stored : found) {
                     after = Math.max(after + 1, stored.id());
                     if (stored.intact() && !isPurged(stored)) {
                         update(stored.stream(), stored.chunk()).ifPresent(batch::add);
@@ -60,7 +58,7 @@ final class StoreSalvage implements AutoCloseable {
     }
 
     /** A purge deletes its messages some time after it is recorded. */
-    private boolean isPurged(MessageDatabase.StoredChunk stored) {
+    private boolean isPurged(StoredChunk stored) {
         try {
             return stored.chunk().first() <= sql.number("SELECT purged FROM streams WHERE id = ?", stored.stream());
         } catch (SQLException unknown) {

@@ -48,6 +48,8 @@ final class StoreSchema {
         max(revision, coalesce((SELECT max(stamp) FROM marks WHERE stream = streams.id), 0)), topics.id
         FROM streams JOIN topics ON topics.name = streams.topic WHERE last > 0;
     CREATE TABLE peer_logs (node TEXT PRIMARY KEY, scope TEXT, stamp INTEGER) WITHOUT ROWID;
+    CREATE TABLE forgotten (topic TEXT PRIMARY KEY, revision INTEGER, micros INTEGER) WITHOUT ROWID;
+    CREATE INDEX forgotten_changes ON forgotten (revision);
     CREATE INDEX log ON marks (stamp);
     CREATE INDEX topic_log ON marks (topic, stamp);
     CREATE TRIGGER new_topic AFTER INSERT ON streams BEGIN

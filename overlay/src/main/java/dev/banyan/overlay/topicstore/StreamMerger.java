@@ -8,12 +8,10 @@ import dev.banyan.overlay.live.core.SlowPolicy;
 import dev.banyan.overlay.live.core.StartAt;
 import java.time.Duration;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -32,9 +30,6 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner {
     /** With more turns, a subscription counts as having a backlog. */
     private static final int TURNS_MAX = 65_536;
 
-    /** A cursor is renewed at once after live messages of this many publishers, because its holder can remember only a few. */
-    private static final int UNCOVERED_MAX = 16;
-
     private final StoreContext context;
     private final ReadPosition position;
     private final ReplayRequest request;
@@ -42,6 +37,8 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner {
     private final StoreListing listing;
     private final TurnQueue turns;
     private final LogReader log;
+    private final LossNotices notices;
+    private final CursorIssuer cursors;
     private final Runnable advanced;
 
     /** Each has a bookmark, which bounds this table and the sets. */
@@ -49,9 +46,6 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner {
 
     /** The streams with messages that have no turn. */
     private final Set<MergedStream> waiting = new LinkedHashSet<>();
-
-    /** The streams with live messages since the last pass, up to {@link #UNCOVERED_MAX}. */
-    private final Set<MergedStream> uncovered = new HashSet<>();
 
     /** The streams that have not reached what was listed. */
     private final Set<MergedStream> owing = new LinkedHashSet<>();
@@ -65,17 +59,6 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner {
     private boolean firstPass = true;
     private boolean replaying = true;
     private boolean allListed;
-    private boolean absenceChecked;
-
-    /** Whether an interruption is unreported because the stores are expected to make up for it. */
-    private boolean noticeDeferred;
-
-    private long unacknowledgedNotices;
-
-    /** The digest of the stores that a resumed cursor has accounted for. */
-    private OptionalInt cursorStores;
-
-    private long cursorStamp;
     private boolean draining;
     private boolean cancelled;
 
@@ -92,14 +75,12 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner {
         this.listing = new StoreListing(context, position, true, this);
         this.turns = new TurnQueue(context, output, this::placed, this::advance);
         this.log = new LogReader(context, position, turns, this);
-        this.cursorStores = request.cursor().filter(cursor -> position.floorStamp > 0).stream()
-                .mapToInt(ReplayCursor::stores)
-                .findFirst();
-        this.cursorStamp = position.floorStamp;
+        this.notices = new LossNotices(context, output);
+        this.cursors = new CursorIssuer(context, position, request);
         this.openedNanos = context.host.nanos();
         this.retriedNanos = openedNanos;
         if (position.owesNotice) {
-            notifyInterruption();
+            notices.send();
         }
         position.bookmarks().stream()
                 .filter(bookmark -> bookmark.done < bookmark.known)
@@ -157,17 +138,8 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner {
         log.restart();
     }
 
-    private void notifyInterruption() {
-        noticeDeferred = false;
-        unacknowledgedNotices++;
-        position.owesNotice = true;
-        position.dirty = true;
-        output.listener.interrupted();
-    }
-
     void noticeAcknowledged() {
-        unacknowledgedNotices = Math.max(0, unacknowledgedNotices - 1);
-        position.owesNotice = unacknowledgedNotices > 0;
+        notices.acknowledged();
     }
 
     /** Live delivery covers all new messages from now on, so a listing finds the rest. */
@@ -196,7 +168,7 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner {
                 stream(known != null ? known : position.bookmark(key, byNumber || !stored ? before : 0), isNew);
         stream.live = true;
         stream.lost = false;
-        if (isNew && cursorStores.isEmpty()) {
+        if (isNew && !cursors.isResumed()) {
             stream.optionalUpTo = before;
         }
     }
@@ -239,10 +211,7 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner {
     /** Only a listing lets a position move past live messages. */
     private void renewPosition(MergedStream stream) {
         listing.later();
-        if (request.options().tracksCursor()
-                && uncovered.size() < UNCOVERED_MAX
-                && uncovered.add(stream)
-                && uncovered.size() == UNCOVERED_MAX) {
+        if (cursors.needsRenewalAfter(stream)) {
             listing.hurry();
         }
     }
@@ -292,17 +261,10 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner {
     void interrupted() {
         listing.hurry();
         catchUp();
-        if (output.acknowledges || !isFullyStored()) {
-            notifyInterruption();
-        } else {
-            noticeDeferred = true;
+        if (notices.liveInterrupted()) {
             allListed = false;
             listing.relist();
         }
-    }
-
-    private boolean isFullyStored() {
-        return context.catalog.of(position.key).stream().anyMatch(store -> store.storesAllOf(position.key));
     }
 
     long pinnedBytes() {
@@ -312,7 +274,7 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner {
     @Override
     public void listed(List<StreamSummary> summaries, boolean forgotten) {
         if (forgotten && !isEarliest()) {
-            notifyInterruption();
+            notices.send();
         }
         for (StreamSummary summary : summaries) {
             MergedStream stream = streamOf(summary);
@@ -392,77 +354,23 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner {
 
     @Override
     public void deliveredUpTo(long stamp) {
-        if (request.options().tracksCursor() && stamp > cursorStamp && !draining) {
-            List<KnownStore> stores = context.awaitedStores(position.key);
-            int digest = ReplayCursor.digest(stores);
-            if (stores.stream().allMatch(KnownStore::keepsOrder) && cursorStores.orElse(digest) == digest) {
-                cursorStamp = stamp;
-                output.listener.cursorMoved(new ReplayCursor(stamp, digest, position.sinceMicros).text());
-            }
-        }
-    }
-
-    /** A store that a cursor does not account for may hold messages that the cursor has skipped. */
-    private void checkCursorStores() {
-        int digest = ReplayCursor.digest(context.awaitedStores(position.key));
-        if (cursorStores.orElse(digest) != digest) {
-            cursorStores = OptionalInt.of(digest);
-            notifyInterruption();
+        if (!draining) {
+            cursors.deliveredUpTo(stamp);
         }
     }
 
     @Override
     public void passEnded(boolean complete) {
         endFirstPass();
-        uncovered.clear();
-        checkCursorStores();
+        if (!cursors.passEnded()) {
+            notices.send();
+        }
         List<KnownStore> unlisted = listing.unlisted();
         allListed = replaying && liveReady && unlisted.stream().noneMatch(context::isAwaited);
-        if (complete || allListed) {
-            reportLostStores();
-        }
-        if (noticeDeferred) {
-            boolean unrecoverable = unlisted.isEmpty()
-                    ? !isCovered()
-                    : !replaying && !unlisted.stream().allMatch(context::isAwaited);
-            if (!isFullyStored() || unrecoverable) {
-                notifyInterruption();
-            } else if (unlisted.isEmpty()) {
-                noticeDeferred = false;
-            }
-        }
-        if (complete && !noticeDeferred) {
-            position.confirmEpochs();
-        }
-        if (noticeDeferred || (replaying && !allListed)) {
+        notices.passEnded(complete, allListed, replaying, unlisted);
+        if (notices.isDeferred() || (replaying && !allListed)) {
             listing.later();
         }
-    }
-
-    /** Whether some store has recorded all the topics, without an interruption, since the last complete pass. */
-    private boolean isCovered() {
-        return context.catalog.of(position.key).stream()
-                .anyMatch(store ->
-                        store.online() && position.isContinuous(store.id()) && store.storesAllOf(position.key));
-    }
-
-    /** A store that is gone is a loss, unless another one has stored the same topics all along. */
-    private void reportLostStores() {
-        List<KnownStore> stores = context.catalog.of(position.key);
-        // After its replay, a subscription without a name reports each lapse of live delivery itself.
-        boolean lost = position.forgetStoresExcept(stores) && !isCovered() && (replaying || !output.acknowledges);
-        if (lost || (!absenceChecked && wentUnrecorded(stores))) {
-            notifyInterruption();
-        }
-        absenceChecked = true;
-    }
-
-    /** Whether there may have been a time, while the name was not in use, at which no store recorded its topics. */
-    private boolean wentUnrecorded(List<KnownStore> stores) {
-        return stores.stream().anyMatch(store -> position.outagesOf(store.id()).orElse(0) > 0)
-                && stores.stream()
-                        .noneMatch(store ->
-                                position.outagesOf(store.id()).orElse(1) == 0 && store.storesAllOf(position.key));
     }
 
     /** As for live streams, a start number does not apply to an open publisher that has not reached it. */
@@ -555,7 +463,7 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner {
     private void endReplay() {
         replaying = false;
         if (!listing.unlisted().isEmpty()) {
-            notifyInterruption();
+            notices.send();
         }
         output.listener.replayEnded();
     }

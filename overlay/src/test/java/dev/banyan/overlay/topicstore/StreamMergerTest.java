@@ -337,6 +337,17 @@ class StreamMergerTest {
     }
 
     @Test
+    void aForgottenStreamOfAnotherTopicIsNoInterruption() throws Exception {
+        expireTwoStreams();
+        rig.databases.get("a").expiry().expire(0, 0, 0);
+        pattern = "orders.us";
+
+        subscribe(ALL);
+
+        assertThat(heard).containsExactly("replayed");
+    }
+
+    @Test
     void aStartTimeAppliesOnlyToPublishersWithoutANumber() {
         rig.store("a", 1, chunk(1, 3));
         rig.store("a", 2, chunk(1, 3));
