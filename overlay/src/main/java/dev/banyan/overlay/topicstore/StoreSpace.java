@@ -101,7 +101,10 @@ final class StoreSpace {
         return room.spareBytes() - onlyInLog >= headroomBytes(room) + 2 * bytes;
     }
 
-    /** Makes room for a migration. Earlier releases did not observe the reserve, so the file shrinks this once, if that is enough. */
+    /**
+     * Makes room for a migration, or fails. Earlier releases did not observe the reserve, so the file shrinks if it would breach the reserve on its own. What
+     * other programs have filled costs no message, as in {@link #admit}.
+     */
     void prepareMigration(Sqlite sql) throws SQLException {
         long added =
                 migrationRowBytes * sql.number("SELECT (SELECT count(*) FROM chunks) + (SELECT count(*) FROM streams)");
@@ -114,20 +117,29 @@ final class StoreSpace {
         if (room().spareBytes() >= wanted || reclaim(wanted)) {
             return;
         }
+        shrink(
+                sql,
+                wanted - room().spareBytes(),
+                room().sizeBytes() - room().reserveBytes() - headroomBytes(room()) - added);
+        if (room().freeBytes() < 2 * added) {
+            throw new SQLException("its migration needs " + 2 * added + " bytes, but the disk has " + room().freeBytes()
+                    + "; free some space, or lower banyan.topic.durable-max-bytes");
+        }
+    }
+
+    /** Returns up to so many bytes to the file system. Deletes only the messages beyond the size limit, or beyond a size of the file. */
+    private void shrink(Sqlite sql, long bytes, long fileBytesMax) throws SQLException {
         StoreExpiry expiry = new StoreExpiry(sql, host.settings());
-        long lacking = wanted - room().spareBytes();
-        // Repeated attempts must not keep feeding a program that fills the disk.
-        long allowed = Math.min(lacking, wanted + room().reserveBytes() - evictedBytes());
-        boolean helps = storedBytes(sql) + sql.reusableBytes() - lacking >= floorBytes();
-        long target = sql.sizeBytes() - allowed;
-        while (sql.sizeBytes() > target) {
-            long size = sql.sizeBytes();
+        long target = sql.sizeBytes() - bytes;
+        for (long size = sql.sizeBytes(); size > target; size = sql.sizeBytes()) {
+            long excess = Math.max(
+                    size - fileBytesMax, storedBytes(sql) - host.settings().maxBytes());
             if (sql.reusableBytes() > 0) {
                 sql.shrink(stepBytes());
                 if (sql.sizeBytes() == size) {
                     return;
                 }
-            } else if (!helps || !evict(sql, expiry, STEP_BYTES_MAX)) {
+            } else if (excess <= 0 || !evict(sql, expiry, excess)) {
                 return;
             }
             sql.truncateLog();

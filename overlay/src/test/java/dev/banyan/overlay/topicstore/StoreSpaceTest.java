@@ -110,14 +110,13 @@ class StoreSpaceTest {
         assertThat(Files.size(Sqlite.logOf(node.path))).isLessThan(2 * MIB);
     }
 
-    @Test
-    void aFileOfAnEarlierReleaseShrinksOutOfTheReserveBeforeItsMigration() throws Exception {
+    private void storeAsEarlierRelease(int last) throws Exception {
         try (InputStream stored = new GZIPInputStream(getClass().getResourceAsStream("messages-1.db.gz"))) {
             Files.copy(stored, node.path);
         }
         try (Sqlite sql = new Sqlite(node.path)) {
             sql.transaction(() -> {
-                for (int number = 4; number <= 155; number++) {
+                for (int number = 4; number <= last; number++) {
                     sql.update(
                             "INSERT INTO chunks VALUES (NULL, 1, ?1, ?1, ?1, ?2, zeroblob(?3))",
                             number,
@@ -127,6 +126,11 @@ class StoreSpaceTest {
                 }
             });
         }
+    }
+
+    @Test
+    void aFileOfAnEarlierReleaseShrinksOutOfTheReserveBeforeItsMigration() throws Exception {
+        storeAsEarlierRelease(155);
         assertThat(node.freeBytes()).isLessThan(RESERVE_BYTES / 2);
 
         start();
@@ -135,5 +139,30 @@ class StoreSpaceTest {
         List<Long> kept = node.numbers();
         assertThat(kept).endsWith(155L).hasSizeGreaterThan(90);
         assertThat(node.write(156, 170)).isTrue();
+    }
+
+    @Test
+    void aMigrationDeletesNothingOnADiskThatAnotherProgramHasFilled() throws Exception {
+        storeAsEarlierRelease(100);
+        node.foreignBytes = node.freeBytes();
+        node.start();
+        assertThat(node.store.status().failure()).contains("migration needs", "free some space");
+
+        node.foreignBytes -= RESERVE_BYTES / 2;
+        node.pass(Duration.ofSeconds(5));
+
+        assertThat(node.numbers()).hasSize(97).startsWith(4L);
+        assertThat(node.store.status().evictedBytes()).isZero();
+    }
+
+    @Test
+    void aLoweredLimitMakesRoomForAMigration() throws Exception {
+        storeAsEarlierRelease(100);
+        node.foreignBytes = node.freeBytes();
+        node.maxBytes = 4 * MIB;
+
+        start();
+
+        assertThat(node.numbers()).endsWith(100L).hasSizeBetween(80, 84);
     }
 }
