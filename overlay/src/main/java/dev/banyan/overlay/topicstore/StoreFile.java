@@ -27,6 +27,9 @@ final class StoreFile {
     /** A disk that damages every file must not keep the other stores busy refilling it. */
     static final Duration REPLACEMENT_PAUSE = Duration.ofMinutes(10);
 
+    /** The counter that is 1 until a salvage has ended, so that it continues after a restart. */
+    private static final String SALVAGING = "salvaging";
+
     private record Open(Sqlite sql, MessageDatabase database) {}
 
     private final StoreHost host;
@@ -158,7 +161,7 @@ final class StoreFile {
             }
             Open opened = connect();
             open = opened;
-            if (salvaging) {
+            if (salvaging || (Files.exists(damagedCopy) && new StoreCounters(opened.sql()).get(SALVAGING) != 0)) {
                 salvage(opened);
             }
             id = opened.database().id();
@@ -244,6 +247,8 @@ final class StoreFile {
     }
 
     private void salvage(Open into) throws SQLException {
+        StoreCounters counters = new StoreCounters(into.sql());
+        counters.set(SALVAGING, 1);
         into.database().recordUnknownLoss(host.millis());
         long messages = 0;
         try (StoreSalvage salvage = new StoreSalvage(damagedCopy)) {
@@ -258,6 +263,7 @@ final class StoreFile {
         } catch (SQLException e) {
             LOG.warn("cannot salvage more from {}: {}", damagedCopy, e.getMessage());
         }
+        counters.set(SALVAGING, 0);
         salvaging = false;
         LOG.warn("salvaged {} messages from {}", messages, damagedCopy);
     }

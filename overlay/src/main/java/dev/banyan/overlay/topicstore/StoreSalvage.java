@@ -18,12 +18,15 @@ final class StoreSalvage implements AutoCloseable {
     /** More than the rows of one page. Beyond so many unreadable rows, the search takes steps that double. */
     private static final int SINGLE_STEPS_MAX = 4096;
 
-    private static final int INDEXED_STREAMS_MAX = 200_000;
+    private static final int STREAMS_MAX = 200_000;
 
     private final Sqlite sql;
     private @Nullable Map<Long, StreamKey> indexed;
     private long after;
     private boolean ended;
+
+    /** The streams whose last chunk has not been read. Their ends come last, because an earlier one would give all of a stream's messages one stamp. */
+    private final Map<StreamKey, StoreUpdate> unfinished = new HashMap<>();
 
     StoreSalvage(Path file) throws SQLException {
         this.sql = Sqlite.damaged(file);
@@ -41,8 +44,10 @@ final class StoreSalvage implements AutoCloseable {
                 ended = found.isEmpty();
                 for (StoredChunk stored : found) {
                     after = Math.max(after + 1, stored.id());
-                    if (stored.intact() && !isPurged(stored)) {
-                        update(stored.stream(), stored.chunk()).ifPresent(batch::add);
+                    long purged = purgedOf(stored.stream());
+                    if (stored.intact() && stored.chunk().last() > purged) {
+                        update(stored.stream(), stored.chunk().slice(purged + 1, Long.MAX_VALUE))
+                                .ifPresent(batch::add);
                         bytes += batch.isEmpty() ? 0 : stored.chunk().bytes().length + MessageDatabase.ROW_BYTES;
                     }
                 }
@@ -54,15 +59,19 @@ final class StoreSalvage implements AutoCloseable {
                 ended = after < 0;
             }
         }
+        if (ended) {
+            batch.addAll(unfinished.values());
+            unfinished.clear();
+        }
         return batch;
     }
 
     /** A purge deletes its messages some time after it is recorded. */
-    private boolean isPurged(StoredChunk stored) {
+    private long purgedOf(long stream) {
         try {
-            return stored.chunk().first() <= sql.number("SELECT purged FROM streams WHERE id = ?", stored.stream());
+            return sql.number("SELECT purged FROM streams WHERE id = ?", stream);
         } catch (SQLException unknown) {
-            return false;
+            return 0;
         }
     }
 
@@ -70,15 +79,25 @@ final class StoreSalvage implements AutoCloseable {
         try {
             return sql
                     .query(
-                            "SELECT topic, node, life, number, last, closed, micros FROM streams WHERE id = ?",
-                            row -> new StoreUpdate(
-                                    key(row), List.of(chunk), row.getLong(5), row.getBoolean(6), row.getLong(7)),
+                            "SELECT topic, node, life, number, last, closed FROM streams WHERE id = ?",
+                            row -> StoreUpdate.reached(key(row), row.getLong(5), row.getBoolean(6)),
                             stream)
                     .stream()
-                    .findFirst();
+                    .findFirst()
+                    .map(end -> update(end, chunk));
         } catch (SQLException | RuntimeException unreadable) {
             return Optional.ofNullable(index().get(stream)).map(key -> StoreUpdate.received(key, chunk));
         }
+    }
+
+    private StoreUpdate update(StoreUpdate end, Chunk chunk) {
+        boolean isLast = chunk.last() >= end.last();
+        if (isLast) {
+            unfinished.remove(end.stream());
+        } else if (unfinished.size() < STREAMS_MAX) {
+            unfinished.put(end.stream(), end);
+        }
+        return new StoreUpdate(end.stream(), List.of(chunk), chunk.last(), isLast && end.closed(), chunk.micros());
     }
 
     /** The unique index of the streams is a second copy of their keys. */
@@ -90,7 +109,7 @@ final class StoreSalvage implements AutoCloseable {
                 sql.query(
                         "SELECT topic, node, life, number, id FROM streams ORDER BY 1, 2, 3, 4 LIMIT ?",
                         row -> keys.put(row.getLong(5), key(row)) == null,
-                        INDEXED_STREAMS_MAX);
+                        STREAMS_MAX);
             } catch (SQLException | RuntimeException unreadable) {
                 return keys;
             }

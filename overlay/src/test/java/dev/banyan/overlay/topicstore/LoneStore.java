@@ -36,6 +36,10 @@ final class LoneStore implements AutoCloseable {
     long diskBytes = DISK_BYTES;
     long maxBytes = 100 * MIB;
     boolean isOnlyCopy = true;
+
+    /** Runs whenever the store looks at its disk. */
+    Runnable onRoom = () -> {};
+
     StoreFile file;
     TopicStore store;
     private long millis = System.currentTimeMillis();
@@ -59,6 +63,7 @@ final class LoneStore implements AutoCloseable {
         StoreVolume volume = new StoreVolume() {
             @Override
             public Room room(Path directory) {
+                onRoom.run();
                 return new Room(diskBytes, freeBytes(), RESERVE_BYTES);
             }
 

@@ -18,6 +18,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.sqlite.SQLiteErrorCode;
+import org.sqlite.SQLiteException;
 
 /** Damage, backup and restore. */
 class StoreFileTest {
@@ -248,5 +250,44 @@ class StoreFileTest {
 
         assertThatThrownBy(() -> backUp(backups.resolve("new")).getNow(null)).hasMessageContaining("cannot back up");
         assertThat(backups).isEmptyDirectory();
+    }
+
+    @Test
+    void aSalvageKeepsTheOrderAcrossPublishersAndTheirEnds() throws Exception {
+        for (StoreUpdate update : List.of(
+                StoreUpdate.received(stream(2), chunk(1, 1)),
+                StoreUpdate.received(stream(1), chunk(11, 11)),
+                StoreUpdate.reached(stream(2), 3, true))) {
+            node.store.write(List.of(update), synced -> {});
+            node.run();
+        }
+        node.file.failed(new SQLiteException("injected", SQLiteErrorCode.SQLITE_CORRUPT));
+
+        node.pass(SECOND);
+
+        assertThat(node.store.id()).isNotEqualTo(id);
+        StoreMessage.Found stamps = (StoreMessage.Found) node.ask(new StoreMessage.FindStamps(List.of(
+                new StoreMessage.Read(stream(1), 10, 10, StoreMessage.ANY_TIME),
+                new StoreMessage.Read(stream(2), 1, 1, StoreMessage.ANY_TIME),
+                new StoreMessage.Read(stream(1), 11, 11, StoreMessage.ANY_TIME))));
+        assertThat(stamps.values()).doesNotHaveDuplicates().isSorted();
+        assertThat(((StoreMessage.Page) node.list()).streams())
+                .extracting(summary -> summary.last() + " " + summary.closed())
+                .containsExactlyInAnyOrder("11 false", "3 true");
+    }
+
+    @Test
+    void aSalvageContinuesAfterARestart() throws Exception {
+        eraseRootOf("streams");
+        node.list();
+        node.onRoom = () -> {
+            throw new IllegalStateException("killed");
+        };
+        node.pass(SECOND);
+
+        node.onRoom = () -> {};
+        node.start();
+
+        assertThat(node.numbers()).hasSize(10);
     }
 }
