@@ -16,6 +16,9 @@ import java.util.Arrays;
 record Chunk(long first, long last, long micros, long storedMillis, byte[] bytes) {
     /** Whether the bytes are exactly the whole messages that the numbers claim. */
     boolean isWellFormed() {
+        if (bytes == null) {
+            return false;
+        }
         ByteBuffer view = ByteBuffer.wrap(bytes);
         long count = 0;
         for (int at = 0; at < bytes.length; at = next(view, at)) {

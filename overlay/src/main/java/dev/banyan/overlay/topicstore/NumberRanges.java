@@ -15,6 +15,11 @@ record NumberRanges(List<Range> ranges) {
     /** Both ends are inclusive. */
     record Range(long from, long to) {}
 
+    /** Whether a record from a peer has all its fields. */
+    boolean isValid() {
+        return StoreMessage.hasOnly(ranges, range -> range.from() <= range.to());
+    }
+
     boolean contains(long from, long to) {
         for (Range range : ranges) {
             if (range.from() <= from && to <= range.to()) {

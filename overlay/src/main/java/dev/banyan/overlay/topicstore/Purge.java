@@ -1,8 +1,5 @@
 package dev.banyan.overlay.topicstore;
 
-import dev.banyan.overlay.live.core.StreamId;
-import dev.banyan.overlay.live.core.TopicFilter;
-
 /**
  * An order to delete the messages of some topics whose stamp in the {@link StoreLog} is at most {@code stamp}. It means the same whenever a store learns of it,
  * and replaces an earlier one with the same key.
@@ -12,18 +9,10 @@ import dev.banyan.overlay.live.core.TopicFilter;
  * @param millis when, by that node's clock; only for display
  */
 record Purge(String key, long stamp, String author, long millis) {
+    private static final int AUTHOR_CHARS_MAX = 255;
+
     /** Whether a record from a peer is usable. */
     boolean isValid() {
-        if (key == null || author == null || stamp <= 0) {
-            return false;
-        }
-        try {
-            if (TopicFilter.ofKey(key) == null) {
-                StreamId.checkedTopic(key);
-            }
-            return true;
-        } catch (IllegalArgumentException e) {
-            return false;
-        }
+        return StoreMessage.isKey(key) && author != null && author.length() <= AUTHOR_CHARS_MAX && stamp > 0;
     }
 }

@@ -12,7 +12,14 @@ final class SegmentAssembler {
     /** Two executions of a call can differ, so segments that took different paths are not joined. */
     private record Key(Destination.Path from, long call) {}
 
-    private record Partial(ByteArrayOutputStream bytes, long activeNanos) {}
+    private record Partial(ByteArrayOutputStream bytes, long activeNanos) {
+        /** Includes the entry and its path, so that empty segments are bounded too. */
+        long size() {
+            return bytes.size() + ENTRY_BYTES;
+        }
+    }
+
+    private static final long ENTRY_BYTES = 4 << 10;
 
     private final StoreHost host;
     private final SegmentSender sender;
@@ -48,8 +55,9 @@ final class SegmentAssembler {
         if (segment.has(Segment.LAST)) {
             return bytes.toByteArray();
         }
-        partials.put(key, new Partial(bytes, host.nanos()));
-        partialBytes += bytes.size();
+        Partial partial = new Partial(bytes, host.nanos());
+        partials.put(key, partial);
+        partialBytes += partial.size();
         while (partialBytes > bytesMax) {
             remove(partials.keySet().iterator().next());
         }
@@ -59,7 +67,7 @@ final class SegmentAssembler {
     private @Nullable Partial remove(Key key) {
         Partial partial = partials.remove(key);
         if (partial != null) {
-            partialBytes -= partial.bytes().size();
+            partialBytes -= partial.size();
         }
         return partial;
     }

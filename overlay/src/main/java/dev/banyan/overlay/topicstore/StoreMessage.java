@@ -3,9 +3,9 @@ package dev.banyan.overlay.topicstore;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import dev.banyan.overlay.PublisherId;
+import dev.banyan.overlay.live.core.StreamId;
 import dev.banyan.overlay.live.core.TopicFilter;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -48,9 +48,31 @@ sealed interface StoreMessage {
         return this instanceof ListStreams || this instanceof Read || this instanceof ReadMany;
     }
 
+    /** Whether a request from a peer has all its fields, and is within their limits. */
+    default boolean isValid() {
+        return true;
+    }
+
+    /** Whether a text from a peer is a topic name, or the key of a pattern. */
+    static boolean isKey(@Nullable String key) {
+        try {
+            if (key != null && TopicFilter.ofKey(key) == null) {
+                StreamId.checkedTopic(key);
+            }
+            return key != null;
+        } catch (IllegalArgumentException e) {
+            return false;
+        }
+    }
+
+    /** Whether a list from a peer exists, and has only items that pass a test. */
+    static <T> boolean hasOnly(@Nullable List<T> items, Predicate<T> test) {
+        return items != null && items.stream().allMatch(item -> item != null && test.test(item));
+    }
+
     /** Whether this response has only well-formed chunks, and only of what was requested. */
     default boolean answers(StoreMessage request) {
-        return true;
+        return false;
     }
 
     /**
@@ -62,6 +84,11 @@ sealed interface StoreMessage {
     record ListStreams(
             List<String> keys, long afterRevision, long sinceMicros, Set<PublisherId> always, boolean withContent)
             implements StoreMessage {
+        @Override
+        public boolean isValid() {
+            return hasOnly(keys, StoreMessage::isKey) && keys.size() <= DurableSettings.PATTERNS_MAX && always != null;
+        }
+
         boolean covers(String topic) {
             return keys.stream().anyMatch(key -> {
                 TopicFilter pattern = TopicFilter.ofKey(key);
@@ -105,14 +132,20 @@ sealed interface StoreMessage {
         public boolean answers(StoreMessage request) {
             return request instanceof ListStreams list
                     && epoch != null
-                    && streams.stream()
-                            .allMatch(summary -> list.covers(summary.stream().topic())
-                                    && summary.content().stream().allMatch(Chunk::isWellFormed));
+                    && hasOnly(
+                            streams,
+                            summary -> summary.isValid()
+                                    && list.covers(summary.stream().topic()));
         }
     }
 
     /** Reads the first stored messages within a range. */
-    record Read(StreamKey stream, long from, long to, long sinceMicros) implements StoreMessage {}
+    record Read(StreamKey stream, long from, long to, long sinceMicros) implements StoreMessage {
+        @Override
+        public boolean isValid() {
+            return stream != null && stream.isValid();
+        }
+    }
 
     /**
      * Answers {@link Read}.
@@ -130,12 +163,17 @@ sealed interface StoreMessage {
         @Override
         public boolean answers(StoreMessage request) {
             return request instanceof Read read
-                    && chunks.stream().allMatch(chunk -> chunk.isWellFormed() && chunk.last() >= read.from());
+                    && hasOnly(chunks, chunk -> chunk.isWellFormed() && chunk.last() >= read.from());
         }
     }
 
     /** Asks for a response when a range is synced, or its write has failed, or a few seconds have passed. */
-    record Confirm(StreamKey stream, long from, long to) implements StoreMessage {}
+    record Confirm(StreamKey stream, long from, long to) implements StoreMessage {
+        @Override
+        public boolean isValid() {
+            return stream != null && stream.isValid();
+        }
+    }
 
     /**
      * Answers {@link Confirm}.
@@ -143,20 +181,35 @@ sealed interface StoreMessage {
      * @param failedUpTo the highest number that could not be written; 0 for none
      * @param clock exceeds the stamps of the synced messages; 0 from a store that keeps no order
      */
-    record Confirmed(NumberRanges synced, long failedUpTo, String cause, long clock) implements StoreMessage {}
+    record Confirmed(NumberRanges synced, long failedUpTo, String cause, long clock) implements StoreMessage {
+        @Override
+        public boolean answers(StoreMessage request) {
+            return request instanceof Confirm && synced != null && synced.isValid() && cause != null;
+        }
+    }
 
     /** Makes the store's later stamps exceed a time, and asks for its clock. It does not wait for the disk. */
     record RaiseClock(long micros) implements StoreMessage {}
 
     /** Answers {@link RaiseClock}. */
-    record Clock(long micros) implements StoreMessage {}
+    record Clock(long micros) implements StoreMessage {
+        @Override
+        public boolean answers(StoreMessage request) {
+            return request instanceof RaiseClock;
+        }
+    }
 
     /**
      * Reads the {@link StoreLog} of the streams that a listing would include.
      *
      * @param clock as in {@link RaiseClock}
      */
-    record ReadLog(ListStreams streams, long afterStamp, long clock) implements StoreMessage {}
+    record ReadLog(ListStreams streams, long afterStamp, long clock) implements StoreMessage {
+        @Override
+        public boolean isValid() {
+            return streams != null && streams.isValid();
+        }
+    }
 
     /** A mark of the {@link StoreLog}. Its stream is an index into {@link LogPage#streams}. */
     record Mark(int stream, long last, long stamp) {}
@@ -172,11 +225,13 @@ sealed interface StoreMessage {
         public boolean answers(StoreMessage request) {
             return request instanceof ReadLog read
                     && (!more || upTo > read.afterStamp())
-                    && streams.stream()
-                            .allMatch(summary ->
-                                    read.streams().covers(summary.stream().topic()))
-                    && marks.stream()
-                            .allMatch(mark -> mark.stream() >= 0
+                    && hasOnly(
+                            streams,
+                            summary -> summary.isValid()
+                                    && read.streams().covers(summary.stream().topic()))
+                    && hasOnly(
+                            marks,
+                            mark -> mark.stream() >= 0
                                     && mark.stream() < streams.size()
                                     && mark.stamp() > 0
                                     && mark.last() > 0
@@ -185,13 +240,19 @@ sealed interface StoreMessage {
     }
 
     /** Performs as many of the reads as fit one response. */
-    record ReadMany(List<Read> reads) implements StoreMessage {}
+    record ReadMany(List<Read> reads) implements StoreMessage {
+        @Override
+        public boolean isValid() {
+            return hasOnly(reads, Read::isValid);
+        }
+    }
 
     /** Answers the first reads of a {@link ReadMany}. */
     record Contents(List<Content> contents) implements StoreMessage {
         @Override
         public boolean answers(StoreMessage request) {
             return request instanceof ReadMany many
+                    && hasOnly(contents, content -> true)
                     && contents.size() <= many.reads().size()
                     && IntStream.range(0, contents.size())
                             .allMatch(i -> contents.get(i).answers(many.reads().get(i)));
@@ -199,10 +260,20 @@ sealed interface StoreMessage {
     }
 
     /** Asks for the stamp of the first message that each read wants. */
-    record FindStamps(List<Read> reads) implements StoreMessage {}
+    record FindStamps(List<Read> reads) implements StoreMessage {
+        @Override
+        public boolean isValid() {
+            return hasOnly(reads, Read::isValid);
+        }
+    }
 
     /** Asks for the number of each stream's last message with at most this stamp. */
-    record FindNumbers(List<StreamKey> streams, long stamp) implements StoreMessage {}
+    record FindNumbers(List<StreamKey> streams, long stamp) implements StoreMessage {
+        @Override
+        public boolean isValid() {
+            return hasOnly(streams, StreamKey::isValid);
+        }
+    }
 
     /** Answers {@link FindStamps} and {@link FindNumbers}, with 0 where there is no such message. */
     record Found(List<Long> values) implements StoreMessage {
@@ -211,7 +282,7 @@ sealed interface StoreMessage {
             int asked = request instanceof FindStamps stamps
                     ? stamps.reads().size()
                     : request instanceof FindNumbers numbers ? numbers.streams().size() : -1;
-            return values.size() == asked && values.stream().allMatch(Objects::nonNull);
+            return hasOnly(values, value -> true) && values.size() == asked;
         }
     }
 
@@ -230,22 +301,35 @@ sealed interface StoreMessage {
     record Purges(List<Purge> purges, long sequence, boolean more, long clock) implements StoreMessage {
         @Override
         public boolean answers(StoreMessage request) {
-            return request instanceof ListPurges
-                    && purges != null
-                    && purges.stream().allMatch(purge -> purge != null && purge.isValid());
+            return request instanceof ListPurges && hasOnly(purges, Purge::isValid);
         }
     }
 
     /** Applies the purges that the store lacks, and asks how far it is. */
-    record ApplyPurges(List<Purge> purges) implements StoreMessage {}
+    record ApplyPurges(List<Purge> purges) implements StoreMessage {
+        @Override
+        public boolean isValid() {
+            return hasOnly(purges, Purge::isValid) && purges.size() <= BATCH_MAX;
+        }
+    }
 
     /**
      * Answers {@link ApplyPurges}.
      *
      * @param completeUpTo those of the purges with at most this stamp have left no message in the store's files
      */
-    record Purged(long completeUpTo) implements StoreMessage {}
+    record Purged(long completeUpTo) implements StoreMessage {
+        @Override
+        public boolean answers(StoreMessage request) {
+            return request instanceof ApplyPurges;
+        }
+    }
 
     /** Answers any request, and stands in for a response that did not arrive. */
-    record Failed(String cause) implements StoreMessage {}
+    record Failed(String cause) implements StoreMessage {
+        @Override
+        public boolean answers(StoreMessage request) {
+            return cause != null;
+        }
+    }
 }

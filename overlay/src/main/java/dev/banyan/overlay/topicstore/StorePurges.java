@@ -50,8 +50,9 @@ final class StorePurges {
     /** Applies the purges that are new, each in one transaction. */
     void apply(List<Purge> purges) throws SQLException {
         for (Purge purge : purges) {
-            if (purge.isValid() && purge.stamp() > stampOf(purge.key())) {
-                clock.observe(purge.stamp());
+            clock.observe(purge.stamp());
+            // A stamp that the clock cannot pass would cover all future messages.
+            if (purge.isValid() && purge.stamp() < clock.next() && purge.stamp() > stampOf(purge.key())) {
                 sql.transaction(() -> add(purge));
                 LOG.info(
                         "purging the stored messages of {}, as requested on node {}",

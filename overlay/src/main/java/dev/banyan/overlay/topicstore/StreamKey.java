@@ -15,4 +15,9 @@ record StreamKey(String topic, PublisherId publisher) {
     StreamId toStreamId() {
         return new StreamId(topic, NodeId.outbound(publisher.node(), publisher.life()), publisher.number());
     }
+
+    /** Whether a record from a peer has all its fields. */
+    boolean isValid() {
+        return topic != null && publisher != null && publisher.node() != null;
+    }
 }

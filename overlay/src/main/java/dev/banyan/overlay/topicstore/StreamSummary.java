@@ -26,6 +26,15 @@ record StreamSummary(
         @Nullable Removed removed) {
     static final long UNKNOWN_TIME = Long.MIN_VALUE;
 
+    /** Whether a record from a peer has all its fields, and only well-formed chunks. */
+    boolean isValid() {
+        return stream != null
+                && stream.isValid()
+                && synced != null
+                && synced.isValid()
+                && StoreMessage.hasOnly(content, Chunk::isWellFormed);
+    }
+
     StreamSummary reaching(long number) {
         return number <= last
                 ? this

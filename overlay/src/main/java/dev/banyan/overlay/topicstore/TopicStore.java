@@ -230,6 +230,10 @@ final class TopicStore {
     }
 
     void serve(StoreMessage request, Consumer<StoreMessage> caller) {
+        if (request == null || !request.isValid()) {
+            host.loop().execute(() -> caller.accept(new StoreMessage.Failed("the request is malformed")));
+            return;
+        }
         if (holdsReads && request.readsMessages() && heldReads.size() < REQUESTS_MAX) {
             heldReads.add(() -> serve(request, caller));
             return;

@@ -22,8 +22,10 @@ final class UnusedSpace {
     private static final byte ROOT_PAGE = 1;
     private static final byte FREE_PAGE = 2;
     private static final byte TREE_PAGE = 5;
-    private static final byte TABLE_LEAF = 13;
+    private static final Set<Integer> LEAF_TYPES = Set.of(10, 13);
+    private static final Set<Integer> INTERIOR_TYPES = Set.of(2, 5);
     private static final int LEAF_HEADER_BYTES = 8;
+    private static final int INTERIOR_HEADER_BYTES = 12;
     private static final int TRUNK_HEADER_BYTES = 8;
     private static final int FREEBLOCK_HEADER_BYTES = 4;
     private static final int FIRST_TRUNK_OFFSET = 32;
@@ -76,7 +78,7 @@ final class UnusedSpace {
         for (long page = map + 1; page < next && page <= pageCount; page++) {
             byte type = page == lockPage ? 0 : types.get((int) (page - map - 1) * MAP_ENTRY_BYTES);
             if (type == ROOT_PAGE || type == TREE_PAGE) {
-                clearLeaf(page, read(page, pageBytes));
+                clearTreePage(page, read(page, pageBytes));
             } else if (type == FREE_PAGE) {
                 ByteBuffer content = read(page, pageBytes);
                 long used = trunks.contains(page)
@@ -99,14 +101,19 @@ final class UnusedSpace {
     }
 
     /** Clears the gap between the cell pointers and the cells, and the freeblocks. A page that looks damaged is left for the salvage. */
-    private void clearLeaf(long page, ByteBuffer content) throws IOException {
-        int pointersEnd = LEAF_HEADER_BYTES + Character.BYTES * content.getChar(3);
+    private void clearTreePage(long page, ByteBuffer content) throws IOException {
+        // A root page keeps the rows that it had as a leaf.
+        boolean isInterior = INTERIOR_TYPES.contains((int) content.get(0));
+        int headerBytes = isInterior ? INTERIOR_HEADER_BYTES : LEAF_HEADER_BYTES;
+        int pointersEnd = headerBytes + Character.BYTES * content.getChar(3);
         int cellsStart = content.getChar(5);
-        if (content.get(0) != TABLE_LEAF || pointersEnd > cellsStart || cellsStart > pageBytes) {
+        if (!(isInterior || LEAF_TYPES.contains((int) content.get(0)))
+                || pointersEnd > cellsStart
+                || cellsStart > pageBytes) {
             return;
         }
         BitSet cells = new BitSet(pageBytes);
-        for (int pointer = LEAF_HEADER_BYTES; pointer < pointersEnd; pointer += Character.BYTES) {
+        for (int pointer = headerBytes; pointer < pointersEnd; pointer += Character.BYTES) {
             cells.set(content.getChar(pointer));
         }
         if (cells.previousSetBit(cellsStart - 1) >= 0) {

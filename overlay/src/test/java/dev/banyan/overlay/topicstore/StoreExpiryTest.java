@@ -287,4 +287,33 @@ class StoreExpiryTest {
             assertThat(stored(node)).isEqualTo(3);
         }
     }
+
+    @Test
+    void textThatAnEarlierReleaseLeftInAnInteriorPageLeavesTheFile() throws Exception {
+        rig.connections.get("a").script("PRAGMA secure_delete = OFF");
+        for (int number = 1; number <= 40; number++) {
+            store("a", key("other", 2), text(number, "public".repeat(200)));
+            store("a", key("eu", 1), text(number, "secret".repeat(200)));
+        }
+        rig.connections.get("a").script("PRAGMA secure_delete = ON");
+
+        purge("a", "orders.eu");
+        rig.pass(Duration.ofSeconds(1));
+
+        assertThat(rig.databases.get("a").expiry().isScrubbed()).isTrue();
+        assertThat(occurrences("a", "secret")).isZero();
+        assertThat(served("a", key("other", 2))).hasSize(40);
+        assertThat(rig.connections.get("a").query("PRAGMA integrity_check", row -> row.getString(1)))
+                .containsExactly("ok");
+    }
+
+    @Test
+    void aPurgeThatNoClockCanPassIsIgnored() throws Exception {
+        rig.databases.get("b").purges().apply(List.of(new Purge("orders.eu", Long.MAX_VALUE, "p", 0)));
+
+        store("a", key("eu", 1), chunk(1, 1));
+        rig.repair("b", "a");
+
+        assertThat(served("b", key("eu", 1))).containsExactly(1L);
+    }
 }
