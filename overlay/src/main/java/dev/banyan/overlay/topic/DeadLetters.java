@@ -8,6 +8,9 @@ import dev.banyan.overlay.PublisherId;
 import dev.banyan.overlay.PublisherOptions;
 import dev.banyan.overlay.Receipt;
 import dev.banyan.overlay.TopicCodec;
+import dev.banyan.overlay.live.MessageFormat;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -24,9 +27,11 @@ final class DeadLetters {
 
     private final LiveTopic<byte[]> topic;
     private final String durableName;
+    private final int messageBytesMax;
 
     DeadLetters(TopicWiring source, String name, String durableName) {
         this.durableName = durableName;
+        this.messageBytesMax = source.settings().messageBytesMax();
         this.topic = new LiveTopic<>(
                 new TopicWiring(
                         name,
@@ -43,12 +48,7 @@ final class DeadLetters {
     /** Completes when a store has synced the dead letter. Each has its own publisher, so that an idle name holds none. */
     CompletionStage<Receipt> publish(Original original, int attempts) {
         try {
-            Headers headers = original.headers()
-                    .with(DeliveryLimit.TOPIC, original.topic())
-                    .with(DeliveryLimit.PUBLISHER, original.publisher().toString())
-                    .with(DeliveryLimit.NUMBER, Long.toString(original.number()))
-                    .with(DeliveryLimit.ATTEMPTS, Integer.toString(attempts))
-                    .with(DeliveryLimit.NAME, durableName);
+            Headers headers = headers(original, attempts);
             Publisher<byte[]> publisher = topic.publisher(PublisherOptions.defaults(), AckRequirement.stored(1));
             return CompletableFuture.completedFuture(publisher)
                     .thenCompose(open -> open.publish(original.body(), headers))
@@ -56,5 +56,30 @@ final class DeadLetters {
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }
+    }
+
+    /** Adds the origin if it fits. A publisher could otherwise block a name with a message that is at a limit. */
+    private Headers headers(Original original, int attempts) {
+        Headers origin = Headers.of(DeliveryLimit.TOPIC, original.topic())
+                .with(DeliveryLimit.PUBLISHER, original.publisher().toString())
+                .with(DeliveryLimit.NUMBER, Long.toString(original.number()))
+                .with(DeliveryLimit.ATTEMPTS, Integer.toString(attempts))
+                .with(DeliveryLimit.NAME, durableName);
+        Map<String, byte[]> values = new LinkedHashMap<>();
+        copy(original.headers(), values);
+        values.keySet().removeAll(origin.names());
+        Headers own = Headers.of(values);
+        copy(origin, values);
+        try {
+            Headers all = Headers.of(values);
+            long bytes = (long) MessageFormat.HEADER_BYTES + HeaderBlock.encode(all).length + original.body().length;
+            return bytes <= messageBytesMax ? all : own;
+        } catch (IllegalArgumentException beyondLimit) {
+            return own;
+        }
+    }
+
+    private static void copy(Headers headers, Map<String, byte[]> into) {
+        headers.names().forEach(name -> into.put(name, headers.bytes(name).orElseThrow()));
     }
 }

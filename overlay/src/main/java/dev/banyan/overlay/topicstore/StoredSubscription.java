@@ -8,6 +8,7 @@ import dev.banyan.overlay.live.IncomingStreams;
 import dev.banyan.overlay.live.core.EndCause;
 import dev.banyan.overlay.live.core.GapReason;
 import dev.banyan.overlay.live.core.StartAt;
+import dev.banyan.overlay.live.core.StreamId;
 import dev.banyan.overlay.live.core.TopicFilter;
 import java.time.Duration;
 import java.util.Optional;
@@ -117,6 +118,12 @@ public final class StoredSubscription implements IncomingStreams {
                 .orElse(null);
         if (topic == null) {
             return true;
+        }
+        try {
+            StreamId.checkedTopic(topic);
+        } catch (IllegalArgumentException e) {
+            close("its dead-letter topic is invalid: " + e.getMessage() + "; choose another name", true);
+            return false;
         }
         if (TopicFilter.selects(request.key(), topic)) {
             close("it includes its dead-letter topic " + topic + "; choose a topic outside the subscription", true);

@@ -18,6 +18,9 @@ import dev.banyan.overlay.PublisherOptions;
 import dev.banyan.overlay.Subscription;
 import dev.banyan.overlay.Topic;
 import dev.banyan.overlay.TopicCodec;
+import dev.banyan.overlay.live.MessageFormat;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -164,17 +167,50 @@ class DeliveryLimitTest {
     }
 
     @Test
-    void aMessageStaysIfItsDeadLetterFails() {
-        store("stays", Headers.of("large", "x".repeat(Headers.BYTES_MAX - 20)), "poison");
-        Subscription failing = topic("jobs.stays").onMessage(limited("stays"), message -> {
-            throw new IllegalStateException("rejected");
-        });
+    void aMessageWithoutRoomForMoreHeadersMovesWholeAndWithoutAForgedOrigin() {
+        Headers large = Headers.of("large", "x".repeat(Headers.BYTES_MAX - 40));
+        String longest =
+                "x".repeat(nodes.node("a").settings().group().topic().messageBytesMax() - MessageFormat.HEADER_BYTES);
+        store("headers", large.with(DeliveryLimit.TOPIC, "no"), "poison");
+        store("body", Headers.NONE, longest);
+
+        for (String name : List.of("headers", "body")) {
+            Subscription subscription = topic("jobs." + name).onMessage(limited(name), message -> {
+                throw new IllegalStateException("rejected");
+            });
+            Delivery.Message<String> letter = firstDeadLetter(name);
+            subscription.cancel();
+            assertThat(letter.value().equals(name.equals("body") ? longest : "poison"))
+                    .isTrue();
+            assertThat(letter.headers().text("large").isPresent()).isEqualTo(name.equals("headers"));
+            assertThat(letter.headers().text(DeliveryLimit.TOPIC)).isEmpty();
+        }
+    }
+
+    @Test
+    void aMessageStaysIfItsDeadLetterFails() throws IOException {
+        Path broken = directory.resolve("b");
+        Files.createDirectories(broken.resolve("topics/g/messages.db"));
+        nodes.start(
+                "b",
+                settings -> settings.with("banyan.state-directory", broken.toString())
+                        .with("banyan.topic.durable", List.of("broken")));
+        Group other = Nodes.joined("b", nodes.node("b").join("g"));
+        Publisher<String> probe = topic("broken").publisher(PublisherOptions.defaults(), AckRequirement.stored(1));
+        await().untilAsserted(() -> assertThatThrownBy(() -> Await.result(probe.publish("probe"), SOON))
+                .hasMessageContaining("cannot open"));
+        store("stays", Headers.NONE, "poison");
+        Subscription failing = topic("jobs.stays")
+                .onMessage(limited("stays").withDeliveryLimit(2, "broken"), message -> {
+                    throw new IllegalStateException("rejected");
+                });
         assertThatThrownBy(() -> Await.result(failing.ended(), SOON)).hasMessageContaining("stays unprocessed");
 
         Subscription next = topic("jobs.stays")
                 .onMessage(ListenOptions.latest().withDurableName("stays"), message -> heard.add(message.value()));
         await().until(() -> heard.contains("poison"));
         next.cancel();
+        other.leave();
     }
 
     @Test
@@ -186,6 +222,10 @@ class DeliveryLimitTest {
 
         assertThatThrownBy(() -> loop.waitUntilReady(SOON)).hasMessageContaining("includes its dead-letter topic");
         assertThatThrownBy(() -> unstored.waitUntilReady(SOON)).hasMessageContaining("no node stores its dead-letter");
+        assertThatThrownBy(() -> topic("jobs.x")
+                        .listen(named.withDeliveryLimit(2, "dead.a\nb"), delivery -> {})
+                        .waitUntilReady(SOON))
+                .hasMessageContaining("control characters");
         assertThatThrownBy(() -> named.withDeliveryLimit(1, "dead.x")).hasMessageContaining("2 to 1000, was 1");
     }
 }
