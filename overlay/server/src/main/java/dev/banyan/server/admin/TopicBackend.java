@@ -34,6 +34,9 @@ public interface TopicBackend {
     /** As {@link #subscribe}, for all topics that match a pattern. */
     Source<TopicDelivery<byte[]>, Subscription> subscribeMatching(String pattern, ListenOptions options);
 
+    /** Returns the name that the publishers of this node have in their IDs. */
+    String nodeName();
+
     /** Returns how long the messages of a closed publisher are retained. */
     Duration topicRetention();
 

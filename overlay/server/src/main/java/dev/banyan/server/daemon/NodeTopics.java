@@ -31,10 +31,12 @@ import org.apache.pekko.stream.javadsl.Source;
 
 /** Executes the admin API's requests about topics. Thread-safe. */
 final class NodeTopics implements TopicBackend {
+    private final String nodeName;
     private final GroupSettings settings;
     private final GroupMember group;
 
-    NodeTopics(GroupSettings settings, GroupMember group) {
+    NodeTopics(String nodeName, GroupSettings settings, GroupMember group) {
+        this.nodeName = nodeName;
         this.settings = settings;
         this.group = group;
     }
@@ -47,6 +49,11 @@ final class NodeTopics implements TopicBackend {
     @Override
     public Source<TopicDelivery<byte[]>, Subscription> subscribeMatching(String pattern, ListenOptions options) {
         return group.topics(pattern, TopicCodec.bytes()).subscribe(options);
+    }
+
+    @Override
+    public String nodeName() {
+        return nodeName;
     }
 
     @Override

@@ -32,7 +32,7 @@ import org.apache.pekko.stream.javadsl.Source;
  * and each message carries its hash. After a restart, the journal has the receipt, or a replay shows what was published.
  */
 final class KeyedPublication {
-    /** Its value is the hash of the key, a dot, and the index of the message in its request. */
+    /** Its value is a hash of the key and the request, a dot, and the index of the message in its request. */
     static final String HEADER = "banyan-idempotency-key";
 
     private static final int HASH_BYTES = 16;
@@ -49,6 +49,10 @@ final class KeyedPublication {
     private final Request request;
     private final PublishTarget target;
     private final String hash;
+
+    /** Covers the request too, because clients of other nodes may use the same key for other messages. */
+    private final String headerPrefix;
+
     private final Function<List<PostedMessage>, CompletionStage<HttpResponse>> publish;
 
     /** @param publish fails only if it has published nothing */
@@ -64,8 +68,13 @@ final class KeyedPublication {
         this.request = request;
         this.target = request.target();
         this.publish = publish;
-        byte[] digest = Sha256.create().digest(request.key().getBytes(StandardCharsets.UTF_8));
-        this.hash = Base64.getUrlEncoder().withoutPadding().encodeToString(Arrays.copyOf(digest, HASH_BYTES));
+        this.hash = hash(request.key());
+        this.headerPrefix = hash(request.key() + "\n" + request.fingerprint()) + ".";
+    }
+
+    private static String hash(String text) {
+        byte[] digest = Sha256.create().digest(text.getBytes(StandardCharsets.UTF_8));
+        return Base64.getUrlEncoder().withoutPadding().encodeToString(Arrays.copyOf(digest, HASH_BYTES));
     }
 
     /** Fails only if this request has published nothing. */
@@ -85,7 +94,7 @@ final class KeyedPublication {
 
     private CompletionStage<HttpResponse> journalled() {
         List<PostedMessage> tagged = IntStream.range(0, request.messages().size())
-                .mapToObj(index -> request.messages().get(index).withOwnHeader(HEADER, hash + "." + index))
+                .mapToObj(index -> request.messages().get(index).withOwnHeader(HEADER, headerPrefix + index))
                 .toList();
         return journal.begin(hash, request.fingerprint())
                 .thenComposeAsync(synced -> publish.apply(tagged), system.executionContext())
@@ -137,9 +146,11 @@ final class KeyedPublication {
                 .runWith(Sink.seq(), system);
     }
 
+    /** The messages of other nodes do not count: their Java publishers can set any header. */
     private Optional<Receipt> receiptOf(Delivery<byte[]> delivery) {
         return delivery instanceof Delivery.Message<byte[]> message
-                        && message.headers().text(HEADER).orElse("").startsWith(hash + ".")
+                        && message.publisher().node().equals(backend.nodeName())
+                        && message.headers().text(HEADER).orElse("").startsWith(headerPrefix)
                 ? Optional.of(new Receipt(
                         target.topic(), message.publisher(), message.number(), Ack.SENT, 0, List.of(), false))
                 : Optional.empty();

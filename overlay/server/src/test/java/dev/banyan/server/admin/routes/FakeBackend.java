@@ -399,6 +399,11 @@ final class FakeBackend implements AdminBackend, TransferBackend, TopicBackend {
     }
 
     @Override
+    public String nodeName() {
+        return "a";
+    }
+
+    @Override
     public Duration topicRetention() {
         return Duration.ofMinutes(5);
     }

@@ -210,6 +210,38 @@ class HttpTopicsTest {
     }
 
     @Test
+    void aKeyThatAnotherNodeHasSeenDoesNotStandForALostMessage() throws Exception {
+        int linkPort = FreePorts.next();
+        String path = "d.k/messages?ack=stored";
+        try (TopicNode store =
+                        new TopicNode(directory, "keeper", "topic.durable = [\"d.>\"], link.port = " + linkPort);
+                TopicNode edge = new TopicNode(
+                        directory, "crasher", "role = edge, edge-seeds = [\"127.0.0.1:" + linkPort + "\"]")) {
+            post(200, keyed(edge, path, "1"), "mine");
+            edge.close();
+            // As after a crash that came before the message had left the node.
+            assertThat(store.client().purge("d.k", false).complete()).isTrue();
+            Path journal = directory.resolve("crasher").resolve(KeyJournal.FILE);
+            Files.write(
+                    journal,
+                    Files.readAllLines(journal).stream()
+                            .filter(line -> line.contains("BEGUN"))
+                            .toList());
+            post(200, keyed(store, path, "1"), "theirs");
+            edge.start();
+
+            assertThat(post(200, keyed(edge, path, "1"), "mine")
+                            .path("publisher")
+                            .asText())
+                    .startsWith("crasher");
+            try (EventReader reader = ready(request(store, SHOP, "d.k/messages?from=earliest"))) {
+                assertThat(reader.next("message").path("headers"))
+                        .isNotEqualTo(reader.next("message").path("headers"));
+            }
+        }
+    }
+
+    @Test
     void aValidTraceContextIsForwardedAndMayDifferInARepetition() throws Exception {
         String parent = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01";
         try (EventReader reader = ready(request("t.traced/messages"))) {
