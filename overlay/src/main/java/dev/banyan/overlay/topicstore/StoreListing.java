@@ -8,9 +8,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 
-/** Lists the stores for one subscription, in passes. Passes become rare, and then stop, while nothing suggests that live delivery has missed a stream. */
+/** Lists the stores for one subscription, in passes. Passes become rare while nothing suggests that live delivery has missed a stream. */
 final class StoreListing {
     private static final Backoff BACKOFF = Backoff.of(Duration.ofMillis(250), Duration.ofSeconds(16));
+
+    /** Without a reason for a pass. A slow or full store can still add messages that were published before the subscription. */
+    private static final Duration IDLE_PAUSE = Duration.ofMinutes(5);
 
     interface Owner {
         /** Takes one page. For {@code forgotten}, see {@link ReadPosition#advance}. */
@@ -94,7 +97,9 @@ final class StoreListing {
 
     /** Requests the next page, if one is due. */
     void next() {
-        if (asking || cancelled || (remaining.isEmpty() && !(due && context.host.hasElapsed(pause, endedNanos)))) {
+        if (asking
+                || cancelled
+                || (remaining.isEmpty() && !context.host.hasElapsed(due ? pause : IDLE_PAUSE, endedNanos))) {
             return;
         }
         if (remaining.isEmpty()) {

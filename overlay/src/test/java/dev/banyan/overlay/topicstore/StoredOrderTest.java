@@ -10,11 +10,14 @@ import dev.banyan.overlay.ListenOptions;
 import dev.banyan.overlay.PublisherId;
 import dev.banyan.overlay.live.core.SlowPolicy;
 import dev.banyan.overlay.live.core.StartAt;
+import dev.banyan.overlay.live.core.StreamId;
+import io.netty.buffer.ByteBuf;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -164,7 +167,7 @@ class StoredOrderTest {
     }
 
     @Test
-    void anIdleSubscriptionStopsAskingTheStoresUntilAMessageArrives() {
+    void anIdleSubscriptionAsksTheStoresNothingForMinutesUnlessAMessageArrives() {
         ReplayRequest request = new ReplayRequest(
                 KEY, ListenOptions.after(Map.of()), new StartAt(1), SlowPolicy.DEMOTE, 100, new IgnoringListener());
         StreamMerger merger =
@@ -184,6 +187,33 @@ class StoredOrderTest {
         merger.received(stream(1), chunk(1, 1));
         wait.accept(60);
         assertThat(client.requests).as("one listing of each store").isEqualTo(settled + 2);
+    }
+
+    @Test
+    void anIdleSubscriptionGetsAnEarlierMessageThatAStoreWritesLate() {
+        List<StreamId> heard = new ArrayList<>();
+        IgnoringListener listener = new IgnoringListener() {
+            @Override
+            public void delivered(StreamId stream, ByteBuf bytes) {
+                heard.add(stream);
+            }
+        };
+        ReplayRequest request =
+                new ReplayRequest(KEY, ListenOptions.after(Map.of()), new StartAt(1), SlowPolicy.DEMOTE, 100, listener);
+        StreamMerger merger =
+                new StreamMerger(client.context, request.newPosition(), request, request.start(), () -> {});
+        merger.grant(Long.MAX_VALUE);
+        merger.liveReady();
+
+        for (int second = 0; second < 400; second += 2) {
+            if (second == 60) {
+                write("a", stream(1), chunk(1, 1));
+            }
+            merger.tick();
+            world.run(Duration.ofSeconds(2));
+        }
+
+        assertThat(heard).containsExactly(stream(1).toStreamId());
     }
 
     @ParameterizedTest
