@@ -27,8 +27,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The durable topics of one group on this node. They start when the node is configured to store, has files from an earlier run, learns of a store
@@ -60,7 +63,14 @@ public final class DurableTopics implements PacketListener {
             LongSupplier nanoClock,
             BooleanSupplier awaitsContact) {}
 
+    /** An overloaded parent is asked this many times. Until then, a topic without a known store may yet have one. */
+    private static final int DISCOVERY_ATTEMPTS = 15;
+
     private final Wiring wiring;
+
+    /** The parent that has yet to name its stores. */
+    private final AtomicReference<@Nullable String> discovery = new AtomicReference<>();
+
     private final Lazy<StoreService> service;
 
     /**
@@ -71,7 +81,8 @@ public final class DurableTopics implements PacketListener {
     public DurableTopics(Wiring wiring) {
         long joinedNanos = wiring.nanoClock().getAsLong();
         this.wiring = wiring;
-        this.service = new Lazy<>(() -> new StoreService(wiring, joinedNanos));
+        this.service = new Lazy<>(() -> new StoreService(
+                wiring, joinedNanos, () -> wiring.awaitsContact().getAsBoolean() || discovery.get() != null));
         if (!wiring.settings().patterns().isEmpty()
                 || wiring.directory().filter(Files::exists).isPresent()) {
             service.start();
@@ -109,23 +120,41 @@ public final class DurableTopics implements PacketListener {
     /** Exchanges the known stores, including offline ones, with a new parent. The result never fails. */
     public CompletionStage<Boolean> discover(String parent) {
         CompletableFuture<Boolean> discovered = new CompletableFuture<>();
+        discovery.set(parent);
+        ask(parent, discovered, 1);
+        return discovered;
+    }
+
+    private void ask(String parent, CompletableFuture<Boolean> discovered, int attempt) {
         AtomicBoolean responded = new AtomicBoolean();
+        long askedNanos = wiring.nanoClock().getAsLong();
+        Consumer<Boolean> end = known -> {
+            discovery.updateAndGet(asked -> parent.equals(asked) ? null : asked);
+            discovered.complete(known);
+        };
         try {
             wiring.queries()
                     .poll(QUERY, this::export, DISCOVERY_TIMEOUT, Optional.of(parent), answer -> {
                         responded.set(true);
-                        var unused = learn(parent, answer)
-                                .whenComplete((done, failure) -> discovered.complete(failure == null));
+                        var unused = learn(parent, answer).whenComplete((done, failure) -> end.accept(failure == null));
                     })
                     .thenRun(() -> {
-                        if (!responded.get()) {
+                        if (responded.get()) {
+                            return;
+                        }
+                        // A parent of an earlier release, or one that has left, ends the query at once.
+                        boolean timedOut =
+                                wiring.nanoClock().getAsLong() - askedNanos >= DISCOVERY_TIMEOUT.toNanos() / 2;
+                        if (timedOut && attempt < DISCOVERY_ATTEMPTS && parent.equals(discovery.get())) {
                             discovered.complete(false);
+                            ask(parent, discovered, attempt + 1);
+                        } else {
+                            end.accept(false);
                         }
                     });
         } catch (OverlayException left) {
-            discovered.complete(false);
+            end.accept(false);
         }
-        return discovered;
     }
 
     private byte[] export(int bytesMax) {

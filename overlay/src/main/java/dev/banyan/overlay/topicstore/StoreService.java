@@ -67,7 +67,7 @@ final class StoreService {
      *
      * @throws OverlayException if the node lacks a state directory or the driver for its store
      */
-    StoreService(DurableTopics.Wiring wiring, long joinedNanos) {
+    StoreService(DurableTopics.Wiring wiring, long joinedNanos, BooleanSupplier awaitsContact) {
         Executor serial = new SerialExecutor(ListenerThreads.POOL);
         Executor files = new SerialExecutor(ListenerThreads.POOL);
         DurableSettings settings = wiring.settings();
@@ -101,7 +101,7 @@ final class StoreService {
                         KnownStore.PROTOCOL))
                 : Optional.empty();
         this.calls = new StoreCalls(host, catalog, wiring.packets(), address, store == null ? null : store::serve);
-        this.context = new StoreContext(host, catalog, calls, wiring.awaitsContact(), this::startTicks);
+        this.context = new StoreContext(host, catalog, calls, awaitsContact, this::startTicks);
         this.survey = new DurableSurvey(context, names, store, wiring.queries(), wiring.responseBytesMax());
         this.handshake = store == null ? null : new ClockHandshake(context, store.clock());
         this.purgeSync = store == null ? null : new PurgeSync(context, store);
