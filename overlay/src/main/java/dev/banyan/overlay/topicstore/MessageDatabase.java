@@ -168,7 +168,8 @@ final class MessageDatabase implements AutoCloseable {
                 unlisted.revision(),
                 unlisted.micros(),
                 new StoreEpoch(run, outages(nowMillis)),
-                clock.next());
+                clock.next(),
+                false);
     }
 
     StoreMessage.LogPage readLog(StoreMessage.ReadLog request) throws SQLException {

@@ -8,12 +8,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 
-/** Lists the stores for one subscription, in passes. Passes become rare while nothing suggests that live delivery has missed a stream. */
+/** Lists the stores for one subscription, in passes. Passes become rare, and then stop, while nothing suggests that live delivery has missed a stream. */
 final class StoreListing {
     private static final Backoff BACKOFF = Backoff.of(Duration.ofMillis(250), Duration.ofSeconds(16));
-
-    /** Without a reason for a pass. A slow or full store can still add messages that were published before the subscription. */
-    private static final Duration IDLE_PAUSE = Duration.ofMinutes(5);
 
     interface Owner {
         /** Takes one page. For {@code forgotten}, see {@link ReadPosition#advance}. */
@@ -40,6 +37,7 @@ final class StoreListing {
     /** The lowest clock among the stores that this pass has listed to their end. */
     private long passClock;
 
+    private long hurriedNanos;
     private boolean due = true;
     private boolean complete;
     private boolean asking;
@@ -55,10 +53,12 @@ final class StoreListing {
         this.withContent = withContent;
         this.owner = owner;
         this.endedNanos = context.host.nanos();
+        this.hurriedNanos = endedNanos;
     }
 
     void hurry() {
         pause = Duration.ZERO;
+        hurriedNanos = context.host.nanos();
         due = true;
     }
 
@@ -97,9 +97,7 @@ final class StoreListing {
 
     /** Requests the next page, if one is due. */
     void next() {
-        if (asking
-                || cancelled
-                || (remaining.isEmpty() && !context.host.hasElapsed(due ? pause : IDLE_PAUSE, endedNanos))) {
+        if (asking || cancelled || (remaining.isEmpty() && !(due && context.host.hasElapsed(pause, endedNanos)))) {
             return;
         }
         if (remaining.isEmpty()) {
@@ -107,7 +105,9 @@ final class StoreListing {
             stores.stream().filter(KnownStore::online).forEach(remaining::add);
             complete = stores.stream().allMatch(store -> store.online() || !context.isAwaited(store));
             passClock = Long.MAX_VALUE;
-            due = pause.toNanos() < BACKOFF.maxNanos();
+            // Stores can still obtain earlier messages for as long as nodes retain them.
+            due = !context.host.hasElapsed(context.host.settings().outageMax().multipliedBy(2), hurriedNanos)
+                    || pause.toNanos() < BACKOFF.maxNanos();
             pause = Duration.ofNanos(BACKOFF.nextNanos(pause.toNanos()));
         }
         KnownStore store = remaining.peek();
@@ -129,6 +129,7 @@ final class StoreListing {
             return;
         }
         if (response instanceof StoreMessage.Page page) {
+            due |= page.unwritten();
             owner.listed(page.streams(), position.advance(store.id(), page));
             if (!page.more() && !stale) {
                 finished.put(store.node(), store.id());

@@ -118,6 +118,7 @@ sealed interface StoreMessage {
      * @param forgottenRevision the highest revision among the expired streams that the store can no longer list
      * @param forgottenMicros their latest publication time
      * @param clock the store's own later marks and revisions exceed it; 0 from a store that keeps no order
+     * @param unwritten whether the store holds messages that it has failed to write so far
      */
     record Page(
             List<StreamSummary> streams,
@@ -126,8 +127,13 @@ sealed interface StoreMessage {
             long forgottenRevision,
             long forgottenMicros,
             StoreEpoch epoch,
-            long clock)
+            long clock,
+            boolean unwritten)
             implements StoreMessage {
+        Page withUnwritten(boolean some) {
+            return new Page(streams, revision, more, forgottenRevision, forgottenMicros, epoch, clock, some);
+        }
+
         @Override
         public boolean answers(StoreMessage request) {
             return request instanceof ListStreams list

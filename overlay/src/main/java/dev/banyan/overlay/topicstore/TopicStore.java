@@ -255,7 +255,10 @@ final class TopicStore {
                                             NumberRanges.NONE, confirm.to(), unavailable, clock().next())
                                     : new StoreMessage.Failed(unavailable)));
         } else if (request instanceof StoreMessage.ListStreams list) {
-            access(stored -> stored.list(list, run, host.millis()), response, failed);
+            access(
+                    stored -> stored.list(list, run, host.millis()).withUnwritten(!unwritten.isEmpty()),
+                    response,
+                    failed);
         } else if (request instanceof StoreMessage.Read read) {
             access(stored -> stored.read(read), response, failed);
         } else if (request instanceof StoreMessage.ReadMany reads) {

@@ -218,6 +218,10 @@ final class SimulatedStores implements AutoCloseable {
         return nodes.get(name).store;
     }
 
+    Sqlite connection(String name) {
+        return connections.get(name);
+    }
+
     /** Stops a node without the others noticing. */
     void freeze(String name) {
         nodes.get(name).down = true;

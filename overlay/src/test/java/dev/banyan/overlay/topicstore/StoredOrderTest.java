@@ -167,7 +167,7 @@ class StoredOrderTest {
     }
 
     @Test
-    void anIdleSubscriptionAsksTheStoresNothingForMinutesUnlessAMessageArrives() {
+    void anIdleSubscriptionStopsAskingTheStoresUntilAMessageArrives() {
         ReplayRequest request = new ReplayRequest(
                 KEY, ListenOptions.after(Map.of()), new StartAt(1), SlowPolicy.DEMOTE, 100, new IgnoringListener());
         StreamMerger merger =
@@ -178,10 +178,10 @@ class StoredOrderTest {
         });
         merger.grant(Long.MAX_VALUE);
         merger.liveReady();
-        wait.accept(60);
+        wait.accept(220);
         long settled = client.requests;
 
-        wait.accept(120);
+        wait.accept(400);
         assertThat(client.requests).isEqualTo(settled);
 
         merger.received(stream(1), chunk(1, 1));
@@ -189,8 +189,9 @@ class StoredOrderTest {
         assertThat(client.requests).as("one listing of each store").isEqualTo(settled + 2);
     }
 
-    @Test
-    void anIdleSubscriptionGetsAnEarlierMessageThatAStoreWritesLate() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anIdleSubscriptionGetsAnEarlierMessageThatAStoreReceivesOrWritesLate(boolean diskFull) throws SQLException {
         List<StreamId> heard = new ArrayList<>();
         IgnoringListener listener = new IgnoringListener() {
             @Override
@@ -207,7 +208,11 @@ class StoredOrderTest {
 
         for (int second = 0; second < 400; second += 2) {
             if (second == 60) {
-                write("a", stream(1), chunk(1, 1));
+                world.connection("a").script("PRAGMA max_page_count = " + (diskFull ? 1 : 1000));
+                write("a", stream(1), chunk(1, 1, 100_000));
+            } else if (second == 300) {
+                assertThat(heard).hasSize(diskFull ? 0 : 1);
+                world.connection("a").script("PRAGMA max_page_count = 1000");
             }
             merger.tick();
             world.run(Duration.ofSeconds(2));
