@@ -129,13 +129,14 @@ final class SubscribeRoutes extends AllDirectives {
         String name =
                 query.text(DURABLE).orElseThrow(() -> new BadRequestException("the parameter 'durable' is missing"));
         AckRequest request = RequestReader.read(body, AckRequest.class);
-        String ack = request.ack();
+        String ack = request.checkedAck().orElse(null);
         String fullName = access.namespace() + name;
-        DurableSession session = sessions.find(fullName, topic, ack).orElse(null);
-        if (session == null || !session.acknowledge(ack)) {
-            throw new OverlayException(
-                    "no open or recent subscription " + BadRequestException.quoted(name) + " to this topic has sent "
-                            + BadRequestException.quoted(ack) + "; unacknowledged messages will be delivered again");
+        DurableSession session =
+                (ack == null ? sessions.current(fullName, topic) : sessions.find(fullName, topic, ack)).orElse(null);
+        if (session == null || (ack != null && !session.acknowledge(ack))) {
+            throw new OverlayException("no open or recent subscription " + BadRequestException.quoted(name)
+                    + " to this topic " + (ack == null ? "can be ended" : "has sent " + BadRequestException.quoted(ack))
+                    + "; unacknowledged messages will be delivered again");
         }
         Route done = complete(Responses.json(StatusCodes.OK, Map.of()));
         if (!request.end()) {

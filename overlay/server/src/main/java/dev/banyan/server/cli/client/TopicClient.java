@@ -6,6 +6,7 @@ import dev.banyan.server.cli.Json;
 import dev.banyan.server.cli.client.MessageSocket.Messages;
 import java.io.IOException;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -57,8 +58,9 @@ public final class TopicClient {
     }
 
     /** Acknowledges the lines of a durable subscription, up to the one with this {@code ack} value, and optionally ends it. */
-    public void acknowledge(String topic, String durableName, String ack, boolean end) {
-        connection.post(target(topic, "ack", Map.of("durable", durableName)), new AckRequest(ack, end));
+    public void acknowledge(String topic, String durableName, @Nullable String ack, boolean end) {
+        connection.post(
+                target(topic, "ack", Map.of("durable", durableName)), new AckRequest(Optional.ofNullable(ack), end));
     }
 
     private static String target(String topic, String action, Map<String, String> parameters) {

@@ -8,12 +8,25 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /** The shell command of {@code subscribe --exec}, which runs once for each message. Not thread-safe. */
 final class MessageProgram {
     private static final long PAUSE_MILLIS_MIN = 100;
     private static final long PAUSE_MILLIS_MAX = 30_000;
+
+    /** The exit codes of a shell for a program that is not executable, or not found. */
+    private static final Set<Integer> NOT_STARTED = Set.of(126, 127);
+
+    /** The command has not run, which says nothing about the message. */
+    static final class NotStarted extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        NotStarted(String cause) {
+            super("cannot run the command of --exec: " + cause);
+        }
+    }
 
     /** The command has rejected a message. */
     static final class Failure extends RuntimeException {
@@ -35,7 +48,8 @@ final class MessageProgram {
     /**
      * Runs the command with the message on its stdin. A repeated message is first delayed, for twice as long each time.
      *
-     * @throws Failure unless it exits with 0
+     * @throws Failure if it rejects the message
+     * @throws NotStarted if it cannot be run
      */
     void run(TopicLine message, String topic) {
         String name = "message " + message.number() + " of " + message.publisher();
@@ -55,11 +69,15 @@ final class MessageProgram {
             Process program = builder.start();
             write(program, message);
             int status = program.waitFor();
+            if (NOT_STARTED.contains(status)) {
+                throw new NotStarted(
+                        "the shell exited with code " + status + "; check the program's path and permissions");
+            }
             if (status != 0) {
                 throw new Failure("the command of --exec exited with code " + status + " on " + name);
             }
         } catch (IOException e) {
-            throw new CommandFailedException("cannot run the command of --exec: " + e.getMessage());
+            throw new NotStarted(String.valueOf(e.getMessage()));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new CommandFailedException("interrupted", e);

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** Acknowledges the events of one connection that the reader has taken. It has a thread of its own, because a slow reader blocks the one that prints. Thread-safe. */
 final class PositionSaver implements AutoCloseable {
@@ -13,7 +14,7 @@ final class PositionSaver implements AutoCloseable {
 
     /** Sends an acknowledgement to the node. */
     interface Node {
-        void acknowledge(String ack, boolean end);
+        void acknowledge(@Nullable String ack, boolean end);
     }
 
     private final Console console;
@@ -58,6 +59,12 @@ final class PositionSaver implements AutoCloseable {
     synchronized void end() {
         isClosed = true;
         printed.lastRead().ifPresent(ack -> node.acknowledge(ack, true));
+    }
+
+    /** Like {@link #end}, also if nothing was processed, so that the last message does not count against a delivery limit. */
+    synchronized void decline() {
+        isClosed = true;
+        node.acknowledge(printed.lastRead().orElse(null), true);
     }
 
     /** The node accepts an acknowledgement after the end of its connection, unless it has restarted. */

@@ -135,7 +135,7 @@ public final class SubscribeCommand implements Runnable {
             names = "--exec",
             paramLabel = "COMMAND",
             description =
-                    "Run this shell command for each message instead of printing it, with the message on stdin, and BANYAN_MESSAGE_TOPIC, _PUBLISHER and _NUMBER set. Exit code 0 marks the message as processed. Any other ends the subscription, unless --max-deliveries is set.")
+                    "Run this shell command for each message instead of printing it, with the message on stdin, and BANYAN_MESSAGE_TOPIC, _PUBLISHER and _NUMBER set. Exit code 0 marks the message as processed. Any other ends the subscription, unless --max-deliveries is set. 126 and 127 (cannot run) always end it, and count as no delivery.")
     private @Nullable String exec;
 
     @Option(
@@ -357,7 +357,15 @@ public final class SubscribeCommand implements Runnable {
         replays &= !TopicLine.REPLAYED.equals(event.type());
         // A message whose command has failed is repeated on purpose.
         if (!reconnect || (program != null && durable != null) || !resumption.isRepeated(event)) {
-            left -= show(event, line);
+            try {
+                left -= show(event, line);
+            } catch (MessageProgram.NotStarted e) {
+                isFinished = true;
+                if (maxDeliveries != null) {
+                    saver.decline();
+                }
+                throw new CommandFailedException(String.valueOf(e.getMessage()), e);
+            }
         }
         boolean failed = console.outFailed();
         if (!failed && event.ack() != null) {

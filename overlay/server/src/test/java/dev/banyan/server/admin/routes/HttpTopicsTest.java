@@ -564,6 +564,31 @@ class HttpTopicsTest {
     }
 
     @Test
+    void aCommandThatCannotRunCostsNoDelivery() {
+        post(200, request("d.unrun/messages?ack=stored"), "innocent");
+        String command =
+                "subscribe d.unrun --durable unrun --from earliest --count 1 --max-deliveries 2 --dead-letter d.unrun-dead";
+        post(200, request("d.unrun/messages?ack=stored"), "next");
+        for (Path program : List.of(directory.resolve("missing"), directory)) {
+            assertThat(node.run(ExitCode.FAILED, command + " --reconnect --exec " + program)
+                            .err())
+                    .contains("cannot run the command of --exec");
+        }
+
+        assertThat(node.run(ExitCode.OK, command).out()).isEqualTo("innocent\n");
+    }
+
+    @Test
+    void aPurgeOfAMistypedTopicIsNoSuccess() {
+        post(200, request("d.typed/messages?ack=stored"), "secret");
+
+        assertThat(node.run(ExitCode.FAILED, "topics purge d.tyepd").err()).contains("nothing was deleted", "d.tyepd");
+        node.run(ExitCode.FAILED, "topics purge d.typed.> --pattern");
+        node.run(ExitCode.OK, "topics purge d.typed");
+        node.run(ExitCode.OK, "topics purge d.typed");
+    }
+
+    @Test
     void theLastAcknowledgementFailsIfThePositionCannotBeSaved() throws Exception {
         post(200, request("d.unsaved/messages?ack=stored"), "1");
         try (EventReader reader = new EventReader(CLIENT, request("d.unsaved/messages?durable=unsaved&from=earliest"));
