@@ -28,7 +28,7 @@ import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 
 /**
- * One request with an idempotency key that the running node does not know. On a durable topic, the key is journalled
+ * One request with an idempotency key. On a durable topic, the key is journalled
  * and each message carries its hash. After a restart, the journal has the receipt, or a replay shows what was published.
  */
 final class KeyedPublication {
@@ -42,6 +42,13 @@ final class KeyedPublication {
 
     /** @param key the key with its token's namespace */
     record Request(String key, String fingerprint, PublishTarget target, List<PostedMessage> messages) {}
+
+    /** The response to the first request with a key, as given to that request or to a repetition. */
+    record Result(HttpResponse response, Instant began, boolean isRepeated) {
+        Result repeated() {
+            return new Result(PublishRoutes.replayed(response), began, true);
+        }
+    }
 
     private final ActorSystem<?> system;
     private final TopicBackend backend;
@@ -77,10 +84,25 @@ final class KeyedPublication {
         return Base64.getUrlEncoder().withoutPadding().encodeToString(Arrays.copyOf(digest, HASH_BYTES));
     }
 
-    /** Fails only if this request has published nothing. */
+    /** For a key that the running node does not know. Fails only if this request has published nothing. */
     CompletionStage<HttpResponse> run() {
         return journal.earlier(hash)
                 .thenComposeAsync(entry -> entry.map(this::repeat).orElseGet(this::first), system.executionContext());
+    }
+
+    /** Stores may have synced the messages since their acknowledgement failed. A client that cannot learn this has to publish a duplicate. */
+    CompletionStage<HttpResponse> reconsider(Result first) {
+        if (!first.isRepeated()
+                || !first.response().status().equals(StatusCodes.GATEWAY_TIMEOUT)
+                || target.copies() == 0
+                || !target.options().receivers().isEmpty()) {
+            return CompletableFuture.completedStage(first.response());
+        }
+        return find(first.began().minus(CLOCK_MARGIN))
+                .thenCompose(found -> found.size() < request.messages().size()
+                        ? CompletableFuture.completedStage(first.response())
+                        : confirmed(found).thenCompose(all -> replayed(response(all))))
+                .exceptionally(unconfirmed -> first.response());
     }
 
     private CompletionStage<HttpResponse> first() {

@@ -9,10 +9,12 @@ import dev.banyan.server.admin.json.PublishReport;
 import dev.banyan.server.admin.request.BadRequestException;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -117,14 +119,22 @@ final class PublishRoutes extends AllDirectives {
         String fingerprint = Base64.getEncoder().encodeToString(digest.digest());
         KeyedPublication.Request keyed =
                 new KeyedPublication.Request(IdempotencyKeys.qualified(access, key), fingerprint, target, messages);
-        return gateway.keys.once(
-                access,
-                key,
-                fingerprint,
-                () -> gateway.journal
-                        .map(journal -> new KeyedPublication(system, backend, journal, keyed, publish).run())
-                        .orElseGet(() -> publish.apply(messages)),
-                PublishRoutes::replayed);
+        Optional<KeyedPublication> publication =
+                gateway.journal.map(journal -> new KeyedPublication(system, backend, journal, keyed, publish));
+        Instant began = Instant.now();
+        return gateway.keys
+                .once(
+                        access,
+                        key,
+                        fingerprint,
+                        () -> publication
+                                .map(KeyedPublication::run)
+                                .orElseGet(() -> publish.apply(messages))
+                                .thenApply(response -> new KeyedPublication.Result(response, began, false)),
+                        KeyedPublication.Result::repeated)
+                .thenCompose(result -> publication
+                        .map(journalled -> journalled.reconsider(result))
+                        .orElseGet(() -> CompletableFuture.completedStage(result.response())));
     }
 
     /** The node's own header counts towards the size of a message. */

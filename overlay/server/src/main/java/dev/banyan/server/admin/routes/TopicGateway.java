@@ -8,14 +8,14 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /** The state of a node's topic routes. It outlives an {@link AdminServer}, which stops with its ActorSystem. */
 public final class TopicGateway {
     final TopicTokens tokens;
     final SharedPublishers publishers;
     final DurableSessions sessions = new DurableSessions();
-    final IdempotencyKeys<HttpResponse> keys = new IdempotencyKeys<>(IdempotencyKeys.KEYS_MAX, System::nanoTime);
+    final IdempotencyKeys<KeyedPublication.Result> keys =
+            new IdempotencyKeys<>(IdempotencyKeys.KEYS_MAX, System::nanoTime);
 
     /** Distinguishes the event IDs of this run of the node from all others. */
     final long run = ThreadLocalRandom.current().nextLong(Long.MAX_VALUE);

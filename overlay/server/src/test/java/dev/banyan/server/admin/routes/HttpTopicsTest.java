@@ -170,6 +170,23 @@ class HttpTopicsTest {
     }
 
     @Test
+    void aRepeatedKeySucceedsOnceItsMessageHasEnoughCopies() throws Exception {
+        int linkPort = FreePorts.next();
+        String stores = "topic.durable = [\"d.>\"], ";
+        try (TopicNode first = new TopicNode(directory, "first", stores + "link.port = " + linkPort)) {
+            HttpRequest.Builder request = keyed(first, "d.late/messages?ack=stored&copies=2", "late");
+            post(504, request, "m");
+            try (TopicNode second = new TopicNode(
+                    directory, "second", stores + "role = edge, edge-seeds = [\"127.0.0.1:" + linkPort + "\"]")) {
+                await().until(() -> second.client().durableTopics().topics().size() == 2);
+
+                assertThat(post(200, request, "m").path("copies").asInt()).isEqualTo(2);
+                assertThat(first.client().durableTopics().topics()).allMatch(topic -> topic.messages() == 1);
+            }
+        }
+    }
+
+    @Test
     void theKeysOfDurableTopicsSurviveARestartOfANodeThatIsNoStore() throws Exception {
         int linkPort = FreePorts.next();
         String batch = "{\"messages\":[{\"value\":\"b\"},{\"value\":\"b\"}]}";
