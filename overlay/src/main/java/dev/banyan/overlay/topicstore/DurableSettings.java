@@ -5,6 +5,7 @@ import dev.banyan.tree.config.Section;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /**
  * The settings of durable topics in {@code banyan.topic}.
@@ -94,6 +95,15 @@ public record DurableSettings(
         return number == 0
                 ? new RetentionRule(new TopicFilter(">"), maxAge, RetentionRule.UNLIMITED, RetentionRule.UNLIMITED)
                 : retention.get(number - 1);
+    }
+
+    /** Equal on the nodes that have the same retention rules; 0 without rules. */
+    int rulesDigest() {
+        return retention.stream()
+                .map(rule ->
+                        rule.pattern().text() + " " + rule.maxAge() + " " + rule.maxBytes() + " " + rule.maxMessages())
+                .collect(Collectors.joining("\n"))
+                .hashCode();
     }
 
     /** The longest time for which any message is kept. */

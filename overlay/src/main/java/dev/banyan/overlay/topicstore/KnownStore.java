@@ -4,6 +4,7 @@ import dev.banyan.overlay.live.core.StreamId;
 import dev.banyan.overlay.live.core.TopicFilter;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 
 /**
  * A storing node.
@@ -13,6 +14,7 @@ import java.util.Objects;
  * @param patterns empty if the node no longer stores anything
  * @param offlineSinceMillis 0 while it is online
  * @param protocol the version of {@link StoreMessage} that it speaks; 0 for release 0.2.0
+ * @param rules see {@link DurableSettings#rulesDigest}
  */
 record KnownStore(
         String node,
@@ -21,7 +23,8 @@ record KnownStore(
         List<String> patterns,
         long maxAgeMillis,
         long offlineSinceMillis,
-        int protocol) {
+        int protocol,
+        int rules) {
 
     /** Version 1 adds the requests about clocks and the {@link StoreLog}. */
     static final int PROTOCOL = 1;
@@ -33,6 +36,11 @@ record KnownStore(
 
     boolean online() {
         return offlineSinceMillis == 0;
+    }
+
+    /** Whether it stores the same topics under other retention rules. Stores of different topics have different rules by design. */
+    boolean disagreesWith(DurableSettings settings) {
+        return rules != settings.rulesDigest() && Set.copyOf(patterns).equals(Set.copyOf(settings.patterns()));
     }
 
     /** Whether a record from a peer or a file is usable. */
@@ -58,12 +66,12 @@ record KnownStore(
     }
 
     KnownStore withId(long other) {
-        return new KnownStore(node, other, address, patterns, maxAgeMillis, offlineSinceMillis, protocol);
+        return new KnownStore(node, other, address, patterns, maxAgeMillis, offlineSinceMillis, protocol, rules);
     }
 
     KnownStore offline(long nowMillis) {
         return online() || offlineSinceMillis > nowMillis
-                ? new KnownStore(node, id, address, patterns, maxAgeMillis, nowMillis, protocol)
+                ? new KnownStore(node, id, address, patterns, maxAgeMillis, nowMillis, protocol, rules)
                 : this;
     }
 

@@ -98,7 +98,8 @@ final class StoreService {
                         settings.patterns(),
                         settings.longestAge().toMillis(),
                         0,
-                        KnownStore.PROTOCOL))
+                        KnownStore.PROTOCOL,
+                        settings.rulesDigest()))
                 : Optional.empty();
         this.calls = new StoreCalls(host, catalog, wiring.packets(), address, store == null ? null : store::serve);
         this.context = new StoreContext(host, catalog, calls, awaitsContact, this::startTicks);
@@ -276,9 +277,18 @@ final class StoreService {
                 .filter(peer -> peer.online() && !peer.node().equals(host.node()))
                 .toList();
         repairs.keySet().retainAll(peers);
-        peers.forEach(peer -> repairs.computeIfAbsent(peer, any -> new StoreRepair(host, own, calls, peer))
-                .tick());
+        peers.forEach(
+                peer -> repairs.computeIfAbsent(peer, any -> meet(own, peer)).tick());
         own.copiedMarks(peerProgress());
+    }
+
+    private StoreRepair meet(TopicStore own, KnownStore peer) {
+        if (peer.disagreesWith(host.settings())) {
+            LOG.warn(
+                    "node {} stores the same topics with other rules in banyan.topic.durable-retention, so some messages will have fewer copies; give all stores the same rules",
+                    peer.node());
+        }
+        return new StoreRepair(host, own, calls, peer);
     }
 
     private PeerProgress peerProgress() {

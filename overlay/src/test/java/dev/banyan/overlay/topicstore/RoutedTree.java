@@ -163,7 +163,7 @@ final class RoutedTree {
 
     static KnownStore known(String node, String address) {
         return new KnownStore(
-                node, 1, TopicFilter.INTERNAL_PREFIX + address, List.of("orders.>"), 1000, 0, KnownStore.PROTOCOL);
+                node, 1, TopicFilter.INTERNAL_PREFIX + address, List.of("orders.>"), 1000, 0, KnownStore.PROTOCOL, 0);
     }
 
     /** Adds a child that never greets its parent, as those of earlier releases. */

@@ -207,7 +207,8 @@ final class SimulatedStores implements AutoCloseable {
                 List.of("orders.>"),
                 Long.MAX_VALUE,
                 0,
-                protocol);
+                protocol,
+                0);
         announce();
         node.handshake.introduced();
         node.tap = new Tap((stream, chunk) -> node.handshake.submit(

@@ -118,7 +118,8 @@ final class StoreRig implements AutoCloseable {
                 List.of("orders.>"),
                 MAX_AGE.toMillis(),
                 0,
-                KnownStore.PROTOCOL);
+                KnownStore.PROTOCOL,
+                0);
     }
 
     void online(String... nodes) {

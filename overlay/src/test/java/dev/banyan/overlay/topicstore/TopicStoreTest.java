@@ -171,10 +171,28 @@ class TopicStoreTest {
         "a.>,b.>,false,false"
     })
     void patternsAreComparedByTheirTopics(String stored, String wanted, boolean any, boolean all) {
-        KnownStore store = new KnownStore("a", 1, "", List.of(stored), 1, 0, 0);
+        KnownStore store = new KnownStore("a", 1, "", List.of(stored), 1, 0, 0, 0);
 
         assertThat(store.storesAnyOf(new TopicFilter(wanted).key())).isEqualTo(any);
         assertThat(store.storesAllOf(new TopicFilter(wanted).key())).isEqualTo(all);
+    }
+
+    @Test
+    void onlyAStoreOfTheSameTopicsCanDisagreeAboutRetention() {
+        DurableSettings own = retaining("orders.a max-messages=1");
+        int other = retaining("orders.a max-messages=2").rulesDigest();
+
+        assertThat(new KnownStore("b", 1, "", own.patterns(), 1, 0, 1, other).disagreesWith(own))
+                .isTrue();
+        assertThat(new KnownStore("b", 1, "", own.patterns(), 1, 0, 1, own.rulesDigest()).disagreesWith(own))
+                .isFalse();
+        assertThat(new KnownStore("b", 1, "", List.of(">"), 1, 0, 1, other).disagreesWith(own))
+                .isFalse();
+    }
+
+    private static DurableSettings retaining(String rule) {
+        Duration day = Duration.ofDays(1);
+        return new DurableSettings(List.of("orders.>"), day, 1, day, day, List.of(RetentionRule.parse(rule, day, 1)));
     }
 
     @Test
@@ -304,7 +322,7 @@ class TopicStoreTest {
     @Test
     void anInvalidStoreIsNeitherAnnouncedNorLearned() throws Exception {
         List<KnownStore> invalid = List.of(
-                new KnownStore("c", 1, TopicFilter.INTERNAL_PREFIX + "c", List.of("a..b"), Long.MAX_VALUE, 0, 0));
+                new KnownStore("c", 1, TopicFilter.INTERNAL_PREFIX + "c", List.of("a..b"), Long.MAX_VALUE, 0, 0, 0));
         rig.context.catalog.online(invalid);
         rig.context.catalog.learn(
                 Encoding.encode(TopicCodec.json(StoreCatalog.Saved.class), new StoreCatalog.Saved(1, invalid)));
