@@ -188,7 +188,13 @@ final class DurableSurvey {
 
         @Override
         public void listed(List<StreamSummary> streams, boolean forgotten) {
-            streams.forEach(summary -> copy.listed(summary, 0));
+            for (StreamSummary summary : streams) {
+                Bookmark bookmark = copy.listed(summary, 0);
+                Removed removed = summary.removed();
+                if (bookmark != null && removed != null) {
+                    bookmark.done = Math.max(bookmark.done, Math.min(bookmark.known, removed.upTo()));
+                }
+            }
             if (!copy.makeRoom(bookmark -> false)) {
                 ended.complete(false);
             }

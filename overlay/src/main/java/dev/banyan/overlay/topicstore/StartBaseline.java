@@ -103,7 +103,9 @@ final class StartBaseline implements StoreListing.Owner {
         for (StreamSummary summary : newest()) {
             Bookmark bookmark = position.bookmark(summary.stream(), 0);
             bookmark.known = Math.max(bookmark.known, summary.last());
-            bookmark.done = bookmark.known - 1;
+            Removed removed = summary.removed();
+            // A purged topic has no last message, and a new subscriber has missed nothing.
+            bookmark.done = bookmark.known - (removed != null && removed.purged() >= bookmark.known ? 0 : 1);
             bookmark.closed |= summary.closed();
         }
         cancel();

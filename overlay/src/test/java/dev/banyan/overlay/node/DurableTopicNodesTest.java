@@ -166,6 +166,18 @@ class DurableTopicNodesTest {
         }
     }
 
+    @Test
+    void aPurgedTopicHasNoLagAndNoLastMessage() {
+        assertThat(replay("a", "orders.emptied", ListenOptions.latest().withDurableName("emptied")))
+                .isEmpty();
+        store("orders.emptied", "1", "2");
+        assertThat(lag("emptied")).isEqualTo(2);
+        Await.result(topic("a", "orders.emptied").purge(), SOON);
+
+        assertThat(lag("emptied")).isZero();
+        assertThat(replay("a", "orders.emptied", ListenOptions.last())).isEmpty();
+    }
+
     private static boolean holdsSecret(String state) throws IOException {
         StringBuilder text = new StringBuilder();
         for (String name : List.of("messages.db", "messages.db-wal")) {
