@@ -11,11 +11,17 @@ import java.util.TreeMap;
  *
  * @param topic a name or a pattern
  * @param author the node on which the purge was requested
+ * @param matched false if no store knows such a topic, which suggests a mistyped name
  * @param purged the stores whose files no longer contain the messages
  * @param pending the other stores of the topic, each with the reason. They complete the purge without a further request.
  */
 public record PurgeResult(
-        String topic, String author, Instant requestedAt, List<String> purged, Map<String, String> pending) {
+        String topic,
+        String author,
+        Instant requestedAt,
+        boolean matched,
+        List<String> purged,
+        Map<String, String> pending) {
     public PurgeResult {
         purged = List.copyOf(purged);
         pending = Collections.unmodifiableMap(new TreeMap<>(pending));

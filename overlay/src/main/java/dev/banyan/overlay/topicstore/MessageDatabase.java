@@ -91,9 +91,13 @@ final class MessageDatabase implements AutoCloseable {
         return StreamRow.find(sql, key).map(row -> row.summary().synced()).orElse(NumberRanges.NONE);
     }
 
-    /** See {@link StoreWriter#write}. */
     void write(List<StoreUpdate> updates, long nowMillis) throws SQLException {
-        writer.write(updates, nowMillis);
+        write(updates, List.of(), nowMillis);
+    }
+
+    /** See {@link StoreWriter#write}. */
+    void write(List<StoreUpdate> updates, List<UnwrittenUpdates.Arrival> delayed, long nowMillis) throws SQLException {
+        writer.write(updates, delayed, nowMillis);
     }
 
     /** Adds the marks of another store, with one sync. They precede their messages, so that a store never has a message without its order. */

@@ -57,8 +57,11 @@ final class PurgeCoordinator implements StoreContext.Activity {
     static PurgeResult resultOf(StoreContext context, Purge purge, Map<String, StoreMessage> responses) {
         List<String> purged = new ArrayList<>();
         Map<String, String> pending = new TreeMap<>();
+        boolean matched = false;
         for (KnownStore store : context.catalog.of(purge.key())) {
             StoreMessage response = responses.get(store.node());
+            matched |= !(response instanceof StoreMessage.Purged known
+                    && known.unmatched().contains(purge.key()));
             if (response instanceof StoreMessage.Purged done && done.completeUpTo() >= purge.stamp()) {
                 purged.add(store.node());
             } else {
@@ -70,6 +73,7 @@ final class PurgeCoordinator implements StoreContext.Activity {
                 TopicFilter.display(purge.key()),
                 purge.author(),
                 Instant.ofEpochMilli(purge.millis()),
+                matched,
                 purged,
                 pending);
     }

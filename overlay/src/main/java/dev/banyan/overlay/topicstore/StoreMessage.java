@@ -323,11 +323,12 @@ sealed interface StoreMessage {
      * Answers {@link ApplyPurges}.
      *
      * @param completeUpTo those of the purges with at most this stamp have left no message in the store's files
+     * @param unmatched the keys of the purges that match no topic of which the store has heard
      */
-    record Purged(long completeUpTo) implements StoreMessage {
+    record Purged(long completeUpTo, List<String> unmatched) implements StoreMessage {
         @Override
         public boolean answers(StoreMessage request) {
-            return request instanceof ApplyPurges;
+            return request instanceof ApplyPurges && unmatched != null;
         }
     }
 

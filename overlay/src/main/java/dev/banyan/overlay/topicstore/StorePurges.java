@@ -4,6 +4,7 @@ import dev.banyan.overlay.live.core.TopicFilter;
 import java.nio.charset.StandardCharsets;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.slf4j.Logger;
@@ -89,7 +90,27 @@ final class StorePurges {
         }
     }
 
-    /** Extends the purges to a mark from another store, which may show that messages are older than this store took them for. In the caller's transaction. */
+    /** Returns the keys that select no topic. A topic outlives its messages, so a repeated purge still matches. */
+    List<String> unmatched(List<Purge> purges) throws SQLException {
+        List<String> unmatched = new ArrayList<>();
+        List<String> topics = null;
+        for (Purge purge : purges.stream().filter(Purge::isValid).toList()) {
+            TopicFilter pattern = TopicFilter.ofKey(purge.key());
+            boolean matches;
+            if (pattern == null) {
+                matches = sql.number("SELECT count(*) FROM topics WHERE name = ?", purge.key()) > 0;
+            } else {
+                topics = topics != null ? topics : sql.query("SELECT name FROM topics", row -> row.getString(1));
+                matches = topics.stream().anyMatch(pattern::matches);
+            }
+            if (!matches) {
+                unmatched.add(purge.key());
+            }
+        }
+        return unmatched;
+    }
+
+    /** Extends the purges to messages that are older than their place in this store's log, as another store's mark or a failed write shows. In the caller's transaction. */
     void marked(long stream, String topic, long last, long stamp) throws SQLException {
         boolean covered = stamp <= stampOf(topic)
                 || sql.query("SELECT * FROM purges WHERE pattern = 1 AND stamp >= ?", StorePurges::read, stamp).stream()

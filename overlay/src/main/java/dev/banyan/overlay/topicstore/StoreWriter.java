@@ -30,12 +30,20 @@ final class StoreWriter {
         this.log = new StoreLog(sql);
     }
 
-    /** Applies all updates or none, with one sync. */
-    void write(List<StoreUpdate> updates, long nowMillis) throws SQLException {
+    /**
+     * Applies all updates or none, with one sync.
+     *
+     * @param delayed those of the messages whose first write failed
+     */
+    void write(List<StoreUpdate> updates, List<UnwrittenUpdates.Arrival> delayed, long nowMillis) throws SQLException {
         Collection<StreamBatch> batches = StreamBatch.group(updates, clock);
         sql.transaction(() -> {
             for (StreamBatch batch : batches) {
                 apply(batch, nowMillis);
+            }
+            for (UnwrittenUpdates.Arrival arrival : delayed) {
+                purges.marked(
+                        findOrCreate(arrival.stream()).id(), arrival.stream().topic(), arrival.last(), arrival.stamp());
             }
             counters.raise("revision", clock.next());
             expiry.enforceSizeLimits(updates.stream()

@@ -185,7 +185,7 @@ final class TopicStore {
             }
             List<StoreUpdate> all = unwritten.followedBy(updates);
             file.admit(all);
-            database.write(all, host.millis());
+            database.write(all, unwritten.arrivals(), host.millis());
             unwritten = new UnwrittenUpdates();
             if (all.stream().anyMatch(update -> !update.chunks().isEmpty())) {
                 health.written();
@@ -199,7 +199,8 @@ final class TopicStore {
                 unwritten.add(
                         e instanceof SQLException
                                 ? update
-                                : StoreUpdate.reached(update.stream(), update.last(), update.closed()));
+                                : StoreUpdate.reached(update.stream(), update.last(), update.closed()),
+                        clock().next());
                 failedWrites.merge(
                         update.stream(),
                         new FailedWrite(update.last(), cause),
@@ -226,7 +227,9 @@ final class TopicStore {
 
     private StoreMessage purge(MessageDatabase stored, StoreMessage.ApplyPurges request) throws SQLException {
         stored.purges().apply(request.purges());
-        return new StoreMessage.Purged(stored.expiry().isScrubbed() ? peers.online() : 0);
+        return new StoreMessage.Purged(
+                stored.expiry().isScrubbed() ? peers.online() : 0,
+                stored.purges().unmatched(request.purges()));
     }
 
     void serve(StoreMessage request, Consumer<StoreMessage> caller) {

@@ -13,12 +13,16 @@ final class UnwrittenUpdates {
     static final int BYTES_MAX = 4 << 20;
     private static final int CHUNK_OVERHEAD_BYTES = 1024;
 
+    /** States that a stream's messages up to a number had reached the store at a stamp, so that a later purge covers them. */
+    record Arrival(StreamKey stream, long last, long stamp) {}
+
+    private final List<Arrival> arrivals = new ArrayList<>();
     private final List<StoreUpdate> messages = new ArrayList<>();
     private final Map<StreamKey, StoreUpdate> extents = new LinkedHashMap<>();
     private long bytes;
     private boolean overflowed;
 
-    void add(StoreUpdate update) {
+    void add(StoreUpdate update, long stamp) {
         if (extents.size() >= STREAMS_MAX && !extents.containsKey(update.stream())) {
             overflowed = true;
             return;
@@ -37,8 +41,13 @@ final class UnwrittenUpdates {
                 .sum();
         if (cost > 0 && bytes + cost <= BYTES_MAX) {
             messages.add(update);
+            arrivals.add(new Arrival(update.stream(), update.last(), stamp));
             bytes += cost;
         }
+    }
+
+    List<Arrival> arrivals() {
+        return arrivals;
     }
 
     boolean isEmpty() {

@@ -53,7 +53,7 @@ class MalformedMessagesTest {
                         new StoreMessage.Confirmed(new NumberRanges(null), 0, "", 0),
                         new StoreMessage.Confirmed(new NumberRanges(Collections.singletonList(null)), 0, "", 0),
                         new StoreMessage.Clock(1),
-                        new StoreMessage.Purged(1)))
+                        new StoreMessage.Purged(1, List.of())))
                 .noneMatch(response -> response.answers(request));
     }
 

@@ -77,6 +77,22 @@ class StoreSpaceTest {
     }
 
     @Test
+    void aPurgeCoversTheMessagesThatAFullStoreWritesLater() throws Exception {
+        start();
+        node.write(1, 2);
+        node.foreignBytes = node.freeBytes();
+        assertThat(node.write(3, 6)).isFalse();
+        node.ask(new StoreMessage.ApplyPurges(
+                List.of(new Purge("orders.eu", node.store.clock().next(), "self", 0))));
+        node.write(7, 7);
+
+        node.foreignBytes = 0;
+        node.pass(Duration.ofSeconds(1));
+        node.pass(Duration.ofSeconds(1));
+        assertThat(node.numbers()).containsExactly(7L);
+    }
+
+    @Test
     void aSmallStoreIsNotRotatedOnADiskThatOthersHaveFilledUpToTheReserve() throws Exception {
         start();
         node.write(1, 10);

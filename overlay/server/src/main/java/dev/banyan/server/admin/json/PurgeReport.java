@@ -14,6 +14,7 @@ public record PurgeReport(
         String topic,
         String author,
         String requestedAt,
+        boolean matched,
         boolean complete,
         List<String> purged,
         Map<String, String> pending) {
@@ -25,6 +26,7 @@ public record PurgeReport(
                 result.topic(),
                 result.author(),
                 result.requestedAt().toString(),
+                result.matched(),
                 result.pending().isEmpty(),
                 result.purged(),
                 result.pending());

@@ -15,7 +15,7 @@ import picocli.CommandLine.ParentCommand;
         name = "purge",
         description = {
             "Delete a topic's stored messages on all stores.",
-            "Later messages are not affected, and durable names get a gap. The command fails if a store is pending, for example because it is offline. That store completes the purge when it can; 'banyan topics purges' shows its progress."
+            "Later messages are not affected, and durable names get a gap. The command fails if no store knows the topic, or if a store is pending, for example because it is offline. That store completes the purge when it can; 'banyan topics purges' shows its progress."
         },
         footer = {"banyan topics purge orders.eu", "banyan topics purge 'orders.>' --pattern"})
 final class TopicPurgeCommand implements Runnable {
@@ -43,8 +43,12 @@ final class TopicPurgeCommand implements Runnable {
         PurgeReport report = parent.clientForSubcommand().purge(topic, pattern);
         if (json || parent.printsJson()) {
             console.printJson(report);
-        } else if (!report.purged().isEmpty()) {
+        } else if (report.matched() && !report.purged().isEmpty()) {
             console.print("purged " + topic + " on " + Format.names(report.purged()));
+        }
+        if (!report.matched()) {
+            throw new CommandFailedException("nothing was deleted, because no store knows a topic "
+                    + (pattern ? "that matches '" : "'") + topic + "'; 'banyan topics' lists the stored topics");
         }
         if (!report.complete()) {
             throw new CommandFailedException("the purge is recorded, but pending on " + pending(report)

@@ -445,7 +445,7 @@ final class FakeBackend implements AdminBackend, TransferBackend, TopicBackend {
     @Override
     public CompletionStage<PurgeResult> purge(String topic, boolean pattern) {
         return CompletableFuture.completedFuture(
-                new PurgeResult(topic, "a", Instant.EPOCH, List.of("a"), Map.of("b", "it is offline")));
+                new PurgeResult(topic, "a", Instant.EPOCH, true, List.of("a"), Map.of("b", "it is offline")));
     }
 
     @Override

@@ -568,19 +568,6 @@ class HttpTopicsTest {
     }
 
     @Test
-    void theCommandPurgesATopic() {
-        post(200, request("d.purged/messages?ack=stored"), "old");
-        assertThat(node.run(ExitCode.OK, "topics purge d.purged").out()).isEqualTo("purged d.purged on a\n");
-        post(200, request("d.purged/messages?ack=stored"), "new");
-
-        assertThat(node.run(ExitCode.OK, "subscribe d.purged --from earliest --count 1")
-                        .out())
-                .isEqualTo("new\n");
-        assertThat(node.run(ExitCode.OK, "topics purges --json").out()).contains("d.purged", "complete");
-        assertThat(node.run(ExitCode.FAILED, "topics purge d.>").err()).contains("add --pattern");
-    }
-
-    @Test
     void aCommandThatCannotRunCostsNoDelivery() {
         post(200, request("d.unrun/messages?ack=stored"), "innocent");
         String command =
@@ -603,6 +590,19 @@ class HttpTopicsTest {
         node.run(ExitCode.FAILED, "topics purge d.typed.> --pattern");
         node.run(ExitCode.OK, "topics purge d.typed");
         node.run(ExitCode.OK, "topics purge d.typed");
+    }
+
+    @Test
+    void theCommandPurgesATopic() {
+        post(200, request("d.purged/messages?ack=stored"), "old");
+        assertThat(node.run(ExitCode.OK, "topics purge d.purged").out()).isEqualTo("purged d.purged on a\n");
+        post(200, request("d.purged/messages?ack=stored"), "new");
+
+        assertThat(node.run(ExitCode.OK, "subscribe d.purged --from earliest --count 1")
+                        .out())
+                .isEqualTo("new\n");
+        assertThat(node.run(ExitCode.OK, "topics purges --json").out()).contains("d.purged", "complete");
+        assertThat(node.run(ExitCode.FAILED, "topics purge d.>").err()).contains("add --pattern");
     }
 
     @Test
