@@ -6,6 +6,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
 /**
  * Holds back the first writes of a store until it has exchanged clocks with the other stores of its topics. A stamp from a clock that is behind would move a
@@ -36,6 +38,20 @@ final class ClockHandshake {
     void introduced() {
         introduced = true;
         tick();
+    }
+
+    /**
+     * An offline store cannot be asked for its clock, so the time at which the parent lost it stands in. A clock that is behind would otherwise stamp new
+     * messages as if they preceded that store's purges, which delete them when it returns.
+     */
+    void introducedByParent(List<KnownStore> known) {
+        if (!over) {
+            Set<String> awaited = pending().stream().map(KnownStore::node).collect(Collectors.toSet());
+            known.stream()
+                    .filter(store -> !store.online() && awaited.contains(store.node()))
+                    .forEach(store -> clock.observe(TimeUnit.MILLISECONDS.toMicros(store.offlineSinceMillis())));
+        }
+        introduced();
     }
 
     /** Runs a write now, or in order once the clock is in step. A node that has met nobody need not wait for its own publishers' sake. */

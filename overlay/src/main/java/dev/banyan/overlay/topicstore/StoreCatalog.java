@@ -107,20 +107,21 @@ final class StoreCatalog {
                 all());
     }
 
-    /** Adds the unknown stores of an {@link #export}, as offline. */
-    synchronized void learn(byte[] exported) throws IOException {
-        if (exported.length > 0) {
-            Saved saved = CODEC.decode(ByteBuffer.wrap(exported));
-            Encoding.checkVersion(saved.version(), VERSION);
-            replace(
-                    stores.stream().filter(KnownStore::online).toList(),
-                    Stream.concat(
-                                    all().stream(),
-                                    Stream.ofNullable(saved.stores())
-                                            .flatMap(List::stream)
-                                            .filter(store -> store != null && store.isValid()))
-                            .toList());
+    /** Adds the unknown stores of an {@link #export}, as offline. Returns all of its stores, as the exporter sees them. */
+    synchronized List<KnownStore> learn(byte[] exported) throws IOException {
+        if (exported.length == 0) {
+            return List.of();
         }
+        Saved saved = CODEC.decode(ByteBuffer.wrap(exported));
+        Encoding.checkVersion(saved.version(), VERSION);
+        List<KnownStore> learned = Stream.ofNullable(saved.stores())
+                .flatMap(List::stream)
+                .filter(store -> store != null && store.isValid())
+                .toList();
+        replace(
+                stores.stream().filter(KnownStore::online).toList(),
+                Stream.concat(all().stream(), learned.stream()).toList());
+        return learned;
     }
 
     /** Encodes as many stores as fit. Without stores, it does not initialize Jackson. */

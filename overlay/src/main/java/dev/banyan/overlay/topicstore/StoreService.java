@@ -202,19 +202,21 @@ final class StoreService {
     CompletableFuture<Void> learnFromParent(String parent, byte[] stores) {
         return CompletableFuture.runAsync(
                 () -> runGuarded(() -> {
-                    learn(parent, stores);
-                    Optional.ofNullable(handshake).ifPresent(ClockHandshake::introduced);
+                    List<KnownStore> known = learn(parent, stores);
+                    Optional.ofNullable(handshake).ifPresent(waiting -> waiting.introducedByParent(known));
                 }),
                 host.loop());
     }
 
-    private void learn(String from, byte[] stores) {
+    private List<KnownStore> learn(String from, byte[] stores) {
+        List<KnownStore> learned = List.of();
         try {
-            catalog.learn(stores);
+            learned = catalog.learn(stores);
         } catch (IOException e) {
             LOG.warn("ignoring the storing nodes that {} knows: {}", from, e.toString());
         }
         storesChanged();
+        return learned;
     }
 
     private void storesChanged() {

@@ -178,6 +178,21 @@ class TopicStoreTest {
     }
 
     @Test
+    void aStoreWhoseClockIsBehindStampsItsMessagesAfterThePurgesOfAnOfflineStore() throws Exception {
+        StoreHost host = rig.context.host;
+        long purgeStamp = rig.databases.get("b").clock().next();
+        rig.online("a");
+        KnownStore lost = rig.context.catalog.all().get(1);
+        StoreClock behind = new StoreClock(host.nanoClock(), () -> host.millis() - 600_000);
+
+        new ClockHandshake(rig.context, behind)
+                .introducedByParent(List.of(new KnownStore(
+                        lost.node(), lost.id(), lost.address(), lost.patterns(), 1, host.millis() + 1, 1, 0)));
+
+        assertThat(behind.next()).isGreaterThan(purgeStamp);
+    }
+
+    @Test
     void onlyAStoreOfTheSameTopicsCanDisagreeAboutRetention() {
         DurableSettings own = retaining("orders.a max-messages=1");
         int other = retaining("orders.a max-messages=2").rulesDigest();
