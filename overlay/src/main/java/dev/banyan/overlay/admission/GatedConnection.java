@@ -50,9 +50,15 @@ final class GatedConnection extends AbstractActorWithTimers {
     /** Registers with the same options as a Pekko stream does. */
     @Override
     public void preStart() {
+        gate.opened(addresses.remoteAddress());
         getContext().watch(socket);
         socket.tell(TcpMessage.register(getSelf(), true, false), getSelf());
         socket.tell(TcpMessage.resumeReading(), getSelf());
+    }
+
+    @Override
+    public void postStop() {
+        gate.closed(addresses.remoteAddress());
     }
 
     @Override
@@ -88,7 +94,8 @@ final class GatedConnection extends AbstractActorWithTimers {
         }
         return receiveBuilder()
                 .matchEquals(Timer.IDLE, tick -> {
-                    idleTicks = awaitedAck != null || gate.isHeld(addresses.remoteAddress()) ? 0 : idleTicks + 1;
+                    boolean backPressured = awaitedAck != null && !gate.isRevoked(addresses.remoteAddress());
+                    idleTicks = backPressured || gate.isHeld(addresses.remoteAddress()) ? 0 : idleTicks + 1;
                     if (idleTicks > IDLE_TICKS) {
                         stop();
                     }

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.io.Inet;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,9 @@ public final class PortGate extends Inet.AbstractSocketOption {
     private final Handshake handshake;
     private final Duration timeout;
     private final Map<InetSocketAddress, CompletionStage<?>> held = new ConcurrentHashMap<>();
+    /** For each open connection, whether its credentials have been revoked. */
+    private final Map<InetSocketAddress, BooleanSupplier> revocations = new ConcurrentHashMap<>();
+
     private volatile @Nullable ActorRef listener;
     private volatile boolean suspended;
 
@@ -49,6 +53,7 @@ public final class PortGate extends Inet.AbstractSocketOption {
 
     /** Restarts the timeout of the connection from this peer. It can still be closed to make room for another. */
     public void requested(InetSocketAddress peer) {
+        revocable(peer, () -> false);
         tell(new GatedListener.Requested(peer));
     }
 
@@ -66,6 +71,23 @@ public final class PortGate extends Inet.AbstractSocketOption {
     public void hold(InetSocketAddress peer, CompletionStage<?> response) {
         held.put(peer, response);
         response.whenComplete((done, failure) -> held.remove(peer, response));
+    }
+
+    /** Lets the connection from this peer time out, even under back-pressure, once the credentials of its latest request are revoked. */
+    public void revocable(InetSocketAddress peer, BooleanSupplier isRevoked) {
+        revocations.replace(peer, isRevoked);
+    }
+
+    void opened(InetSocketAddress peer) {
+        revocations.put(peer, () -> false);
+    }
+
+    void closed(InetSocketAddress peer) {
+        revocations.remove(peer);
+    }
+
+    boolean isRevoked(InetSocketAddress peer) {
+        return revocations.getOrDefault(peer, () -> false).getAsBoolean();
     }
 
     /** Sets whether the server is unable to read requests, as while it loads. No connection times out meanwhile. */

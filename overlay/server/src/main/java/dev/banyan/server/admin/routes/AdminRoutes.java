@@ -116,7 +116,10 @@ final class AdminRoutes extends AllDirectives implements PortRoutes {
             peer(request).ifPresent(gate::requested);
             Optional<TopicAccess> application = browsers.application(request);
             if (application.isPresent()) {
-                peer(request).ifPresent(this::admitRestricted);
+                peer(request).ifPresent(peer -> {
+                    admitRestricted(peer);
+                    gate.revocable(peer, application.get()::isRevoked);
+                });
                 return mapRequest(
                         BrowserAccess::withoutUrlToken,
                         () -> concat(

@@ -41,6 +41,10 @@ final class TopicAccess {
         return token == null ? "" : "token." + token.name() + ".";
     }
 
+    boolean isRevoked() {
+        return revoked;
+    }
+
     boolean hasOrigins() {
         return token != null && !token.origins().isEmpty();
     }

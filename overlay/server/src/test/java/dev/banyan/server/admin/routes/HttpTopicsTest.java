@@ -2,6 +2,7 @@ package dev.banyan.server.admin.routes;
 
 import static dev.banyan.overlay.Patience.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -13,6 +14,8 @@ import dev.banyan.server.cli.messaging.SubscribeCommand;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -806,6 +809,33 @@ class HttpTopicsTest {
         assertThat(status(request(node, OTHER, "t.a/messages"))).isEqualTo(403);
         assertThat(status(request(node, OTHER, "d.%3E/messages?pattern=true"))).isEqualTo(403);
         assertThat(status(request(node, OTHER, "d.*/messages?pattern=true"))).isEqualTo(200);
+    }
+
+    @Test
+    void revokingATokenClosesAConnectionThatNeverReads(@TempDir Path other) throws Exception {
+        Files.writeString(other.resolve("topic-tokens.conf"), TOKENS);
+        try (TopicNode impatient = new TopicNode(other, "impatient", "admin.request-timeout = 2s");
+                Socket stalled = new Socket()) {
+            URI url = URI.create(impatient.url);
+            stalled.setReceiveBufferSize(4096);
+            stalled.connect(new InetSocketAddress(url.getHost(), url.getPort()));
+            stalled.getOutputStream()
+                    .write("GET /v1/topics/d.stalled/messages HTTP/1.1\r\nHost: %s\r\nAuthorization: Bearer %s\r\n\r\n"
+                            .formatted(url.getAuthority(), OTHER)
+                            .getBytes(StandardCharsets.US_ASCII));
+            for (int i = 0; i < 10; i++) {
+                post(200, request(impatient, SHOP, "d.stalled/messages?minMembers=1"), "x".repeat(900_000));
+            }
+
+            Files.writeString(
+                    other.resolve("topic-tokens.conf"),
+                    TOKENS.lines().findFirst().orElseThrow());
+            impatient.run(ExitCode.OK, "reload");
+
+            // Urgent data detects a reset without reading, and does not reach the server.
+            await().untilAsserted(() ->
+                    assertThatThrownBy(() -> stalled.sendUrgentData(0)).isInstanceOf(IOException.class));
+        }
     }
 
     @Test
