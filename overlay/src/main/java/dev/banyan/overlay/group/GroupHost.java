@@ -3,6 +3,7 @@ package dev.banyan.overlay.group;
 import dev.banyan.overlay.bulk.transfer.TransferSettings;
 import dev.banyan.overlay.group.core.GroupCore;
 import dev.banyan.overlay.link.LinkService;
+import dev.banyan.overlay.security.MessageSignatures;
 import dev.banyan.overlay.status.BuildVersion;
 import dev.banyan.tree.protocol.Connectivity;
 import dev.banyan.tree.protocol.Member;
@@ -39,7 +40,8 @@ public record GroupHost(
         boolean founder,
         boolean seeded,
         LongSupplier nanoClock,
-        BooleanSupplier starved) {
+        BooleanSupplier starved,
+        MessageSignatures signatures) {
 
     /** Whether only this machine can dial the node. False for a node that only dials out, whose address says nothing. */
     public boolean isOnLoopback() {

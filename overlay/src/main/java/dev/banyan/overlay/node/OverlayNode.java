@@ -43,6 +43,7 @@ import dev.banyan.overlay.node.time.RunningClock;
 import dev.banyan.overlay.records.RecordVisits;
 import dev.banyan.overlay.records.core.DurableRecord;
 import dev.banyan.overlay.security.CertificateWatch;
+import dev.banyan.overlay.security.MessageSignatures;
 import dev.banyan.overlay.security.NodeTls;
 import dev.banyan.overlay.seed.core.RememberedNetwork;
 import dev.banyan.overlay.seed.core.SeedCore;
@@ -96,6 +97,7 @@ public final class OverlayNode implements Overlay {
 
     private final MailService mail;
     private final Optional<NodeTls> tls;
+    private final MessageSignatures signatures;
     private final long startedNanos = System.nanoTime();
     private final DiskPool disk;
     private final ScheduledExecutorService timer;
@@ -128,6 +130,8 @@ public final class OverlayNode implements Overlay {
         this.state = state;
         this.control = control;
         this.tls = credentials.map(NodeCredentials::tls);
+        this.signatures = new MessageSignatures(
+                settings.cluster(), tls, settings.security().requireSignatures());
         nextIncarnation();
         this.links = startLinks(credentials.flatMap(NodeCredentials::enrolment));
         this.self = control.identity(lastIncarnation, dataAddress());
@@ -375,6 +379,11 @@ public final class OverlayNode implements Overlay {
         return reporter.certificate();
     }
 
+    /** Signs and verifies the node's messages, and counts those that it has rejected. */
+    public MessageSignatures signatures() {
+        return signatures;
+    }
+
     /** By what links prove who the node is; empty without certificates. */
     Optional<NodeTls> tls() {
         return tls;
@@ -582,7 +591,8 @@ public final class OverlayNode implements Overlay {
                             || settings.seeds().stream().anyMatch(seed -> !seed.equals(present.address())),
                     clock,
                     // A core node is near the root, where giving up on a slow neighbour would move a large subtree.
-                    () -> isStarved() || (cluster.isPresent() && links.hasStarvedNeighbour()));
+                    () -> isStarved() || (cluster.isPresent() && links.hasStarvedNeighbour()),
+                    signatures);
         }
 
         @Override

@@ -2,6 +2,7 @@ package dev.banyan.overlay.topic;
 
 import dev.banyan.overlay.live.MessageFormat;
 import dev.banyan.overlay.live.core.LiveSettings;
+import dev.banyan.overlay.topicsigning.TopicPermissions;
 import dev.banyan.overlay.topicstore.DurableSettings;
 import dev.banyan.tree.config.Section;
 import java.time.Duration;
@@ -35,7 +36,8 @@ public record TopicSettings(
         int receiptLimit,
         int lostLimit,
         Duration retain,
-        DurableSettings durable) {
+        DurableSettings durable,
+        TopicPermissions permissions) {
     /** The default of {@code banyan.admin.subscriber-limit}. */
     public static final int HTTP_SUBSCRIBER_LIMIT = 1000;
 
@@ -73,6 +75,7 @@ public record TopicSettings(
                 live.receiptLimit(),
                 live.tombstoneLimit(),
                 live.retain(),
-                DurableSettings.from(topic, message, live.retain()));
+                DurableSettings.from(topic, message, live.retain()),
+                TopicPermissions.from(topic));
     }
 }

@@ -87,22 +87,8 @@ record KnownStore(
 
     /** Whether one of the patterns matches all topics of a key, or else some. */
     static boolean covers(List<String> patterns, String key, boolean all) {
-        TopicFilter wanted = TopicFilter.ofKey(key);
         return patterns.stream()
-                .anyMatch(pattern -> wanted == null
-                        ? new TopicFilter(pattern).matches(key)
-                        : overlaps(pattern.split("\\.", -1), wanted.text().split("\\.", -1), all));
-    }
-
-    private static boolean overlaps(String[] stored, String[] wanted, boolean all) {
-        for (int i = 0; i < Math.min(stored.length, wanted.length); i++) {
-            if (stored[i].equals(">") || wanted[i].equals(">")) {
-                return !all || stored[i].equals(">");
-            }
-            if (!stored[i].equals("*") && !stored[i].equals(wanted[i]) && (all || !wanted[i].equals("*"))) {
-                return false;
-            }
-        }
-        return stored.length == wanted.length;
+                .map(TopicFilter::new)
+                .anyMatch(pattern -> all ? pattern.covers(key) : pattern.overlaps(key));
     }
 }

@@ -5,6 +5,7 @@ import dev.banyan.overlay.group.GroupContext;
 import dev.banyan.overlay.group.GroupHost;
 import dev.banyan.overlay.group.GroupSettings;
 import dev.banyan.overlay.group.core.GroupCore;
+import dev.banyan.overlay.security.MessageSignatures;
 import dev.banyan.overlay.signing.SourcePolicy;
 import dev.banyan.tree.config.Section;
 import dev.banyan.tree.protocol.NodeId;
@@ -37,7 +38,8 @@ public final class FakeGroup implements GroupContext {
             false,
             false,
             System::nanoTime,
-            () -> false);
+            () -> false,
+            MessageSignatures.none());
     private final BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
     private final CompletableFuture<String> ended = new CompletableFuture<>();
 

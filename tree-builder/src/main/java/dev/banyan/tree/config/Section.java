@@ -11,6 +11,7 @@ import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -218,6 +219,27 @@ public final class Section {
             texts.put(name, optionalText(key + "." + ConfigUtil.quoteString(name)));
         }
         return texts;
+    }
+
+    /**
+     * Lists of texts by name, perhaps none, in the order of the names. A single text counts as a list. A name may contain dots without being quoted.
+     */
+    public SortedMap<String, List<String>> listsByName(String key) {
+        ConfigObject named = read(
+                key,
+                "must be a section of named lists, such as { \"a.b\" = [c] }",
+                value -> value.getObject(VALUE),
+                lists -> true);
+        SortedMap<String, List<String>> lists = new TreeMap<>();
+        for (Map.Entry<String, ConfigValue> entry : named.toConfig().entrySet()) {
+            String below = key + "." + entry.getKey();
+            String name = String.join(".", ConfigUtil.splitPath(entry.getKey()));
+            boolean isText = entry.getValue().valueType() == ConfigValueType.STRING;
+            if (lists.put(name, isText ? List.of(text(below)) : texts(below)) != null) {
+                throw bad(key, "must name '" + name + "' once, but has it both with and without quotes");
+            }
+        }
+        return lists;
     }
 
     /** Whether the key has a value; for what has no default. */

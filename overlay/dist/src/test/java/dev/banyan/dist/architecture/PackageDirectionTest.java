@@ -182,6 +182,15 @@ class PackageDirectionTest {
                         "tree.actor",
                         "tree.protocol",
                         "tree.config"),
+                Part.of(
+                        "overlay.topicsigning",
+                        "overlay.buffer",
+                        "overlay.listener",
+                        "overlay.live",
+                        "overlay.live.core",
+                        "overlay.security",
+                        "tree.config",
+                        "tree.protocol"),
                 Part.of("overlay.records.core", "tree.protocol"),
                 Part.of(
                         "overlay.records",
@@ -284,6 +293,7 @@ class PackageDirectionTest {
                         "tree.protocol"),
                 Part.of(
                         "overlay.group",
+                        "overlay.security",
                         "overlay.route",
                         "overlay.status",
                         "tree.site",
@@ -326,6 +336,8 @@ class PackageDirectionTest {
                         "tree.protocol"),
                 Part.of(
                         "overlay.member",
+                        "overlay.topicsigning",
+                        "overlay.security",
                         "overlay.route",
                         "overlay",
                         "overlay.status",
@@ -409,6 +421,8 @@ class PackageDirectionTest {
                         "tree.."),
                 Part.of(
                         "overlay.topicstore",
+                        "overlay.topicsigning",
+                        "overlay.security",
                         "overlay.route",
                         "overlay",
                         "overlay.buffer",
@@ -421,6 +435,8 @@ class PackageDirectionTest {
                         "tree.config"),
                 Part.of(
                         "overlay.topic",
+                        "overlay.topicsigning",
+                        "overlay.security",
                         "overlay",
                         "overlay.topicstore",
                         "overlay.buffer",
@@ -595,6 +611,8 @@ class PackageDirectionTest {
                 Part.of("overlay.status", "overlay"),
                 Part.of(
                         "overlay.node.config",
+                        "overlay.topic",
+                        "overlay.topicsigning",
                         "overlay",
                         "overlay.bulk",
                         "overlay.bulk.disk",

@@ -98,6 +98,33 @@ public record TopicFilter(String text) {
         return at > text.length() && topicAt > topic.length();
     }
 
+    /** Returns whether this matches a topic name, or any topic that the pattern of a {@link #key} matches. */
+    public boolean overlaps(String key) {
+        return compare(key, false);
+    }
+
+    /** Returns whether this matches a topic name, or every topic that the pattern of a {@link #key} matches. */
+    public boolean covers(String key) {
+        return compare(key, true);
+    }
+
+    private boolean compare(String key, boolean all) {
+        if (!key.startsWith(KEY_PREFIX)) {
+            return matches(key);
+        }
+        String[] own = text.split("\\.", -1);
+        String[] other = display(key).split("\\.", -1);
+        for (int i = 0; i < Math.min(own.length, other.length); i++) {
+            if (own[i].equals(REST) || other[i].equals(REST)) {
+                return !all || own[i].equals(REST);
+            }
+            if (!own[i].equals(ONE) && !own[i].equals(other[i]) && (all || !other[i].equals(ONE))) {
+                return false;
+            }
+        }
+        return own.length == other.length;
+    }
+
     /** Returns whether a topic name starts with {@link #INTERNAL_PREFIX}. */
     public static boolean isInternal(String topic) {
         return topic.startsWith(INTERNAL_PREFIX);

@@ -14,6 +14,7 @@ import dev.banyan.overlay.hook.HookProgram;
 import dev.banyan.overlay.membership.GroupAddress;
 import dev.banyan.overlay.security.NodeTls;
 import dev.banyan.overlay.topic.TopicSettings;
+import dev.banyan.overlay.topicsigning.TopicPermissions;
 import dev.banyan.tree.config.ApplicationLoader;
 import dev.banyan.tree.config.KnownKeys;
 import dev.banyan.tree.config.Names;
@@ -47,6 +48,9 @@ public final class NodeConfig {
     private static final List<String> FREE_FORM = List.of(
             "banyan.labels",
             "banyan.pekko",
+            "banyan.topic.from",
+            "banyan.topic.stores",
+            "banyan.topic.purge-from",
             "banyan.emulation.places",
             "banyan.mirror.http",
             "banyan.mirror.ports",
@@ -297,7 +301,13 @@ public final class NodeConfig {
         for (String host : List.of("banyan.link.host", "banyan.control.host")) {
             named = named.config().getString(host).isEmpty() ? named.with(host, "localhost") : named;
         }
+        // These need the certificate that joining brings. Their form is checked here.
+        TopicPermissions unused = TopicPermissions.from(banyan(configured).section("topic"));
+        for (String rules : List.of("banyan.topic.from", "banyan.topic.stores", "banyan.topic.purge-from")) {
+            named = new OverlaySettings(named.config().withValue(rules, ConfigValueFactory.fromMap(Map.of())));
+        }
         return named.with("banyan.security.insecure", true)
+                .with("banyan.security.require-signatures", false)
                 .with("banyan.receive.require-signature", false)
                 .with("banyan.edge-seeds", token.issuer().addresses())
                 .with("banyan.link.advertised-host", "localhost")

@@ -124,12 +124,8 @@ public record NodeSettings(
                 StorageSettings.from(banyan.section("storage")),
                 network.apply(PlacedNetwork.from(banyan.section("emulation"))));
         Exposure.check(banyan, settings);
-        if (settings.sources().requireSignature()
-                && settings.security().credentials().isEmpty()) {
-            throw banyan.section("receive")
-                    .bad(
-                            "require-signature",
-                            "must be off without certificates, was on; set banyan.security.certificate, key and trusted");
+        if (settings.security().credentials().isEmpty()) {
+            refuseSignatureSettings(banyan, settings);
         }
         if (!settings.deploy().applicationHooks().isEmpty()
                 && settings.stateDirectory().isEmpty()) {
@@ -143,6 +139,19 @@ public record NodeSettings(
                     "must be set when banyan.receive.hook is used, was ''; the node records pending hooks there");
         }
         return settings;
+    }
+
+    private static void refuseSignatureSettings(Section banyan, NodeSettings settings) {
+        String remedy = "; set banyan.security.certificate, key and trusted";
+        if (settings.sources().requireSignature()) {
+            throw banyan.bad("receive.require-signature", "must be off without certificates, was on" + remedy);
+        }
+        if (settings.security().requireSignatures()) {
+            throw banyan.bad("security.require-signatures", "must be off without certificates, was on" + remedy);
+        }
+        settings.group().topic().permissions().firstRestriction().ifPresent(key -> {
+            throw banyan.bad("topic." + key, "must be empty without certificates, which prove a node's name" + remedy);
+        });
     }
 
     /** The nodes whose deployments this node follows. */

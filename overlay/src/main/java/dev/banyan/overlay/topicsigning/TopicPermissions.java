@@ -1,0 +1,36 @@
+package dev.banyan.overlay.topicsigning;
+
+import dev.banyan.tree.config.Section;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * The settings of {@code banyan.topic} that need certificates.
+ *
+ * @param publishers whose messages this node delivers and stores
+ * @param stores whose responses this node accepts, including confirmations
+ * @param purgers who may purge this node's store
+ * @param clockSkew how far a publisher's clock may be behind before its new messages count as replayed
+ */
+public record TopicPermissions(TopicRules publishers, TopicRules stores, TopicRules purgers, Duration clockSkew) {
+    /** Restricts nothing. */
+    public static final TopicPermissions NONE =
+            new TopicPermissions(TopicRules.NONE, TopicRules.NONE, TopicRules.NONE, Duration.ZERO);
+
+    /** Reads {@code banyan.topic}; errors name the full key. */
+    public static TopicPermissions from(Section topic) {
+        return new TopicPermissions(
+                TopicRules.from(topic, "from"),
+                TopicRules.from(topic, "stores"),
+                TopicRules.from(topic, "purge-from"),
+                topic.positiveDuration("max-clock-skew"));
+    }
+
+    /** The key of a setting that restricts something, if there is one. */
+    public Optional<String> firstRestriction() {
+        return Optional.of("from")
+                .filter(key -> !publishers.isEmpty())
+                .or(() -> Optional.of("stores").filter(key -> !stores.isEmpty()))
+                .or(() -> Optional.of("purge-from").filter(key -> !purgers.isEmpty()));
+    }
+}
