@@ -2,6 +2,7 @@ package dev.banyan.overlay.link;
 
 import dev.banyan.overlay.admission.PendingConnections;
 import dev.banyan.overlay.link.emulation.EmulatedNetwork;
+import dev.banyan.overlay.link.emulation.FrameTap;
 import dev.banyan.overlay.link.frame.LinkKind;
 import dev.banyan.overlay.link.frame.LinkReason;
 import dev.banyan.overlay.link.handshake.Hello;
@@ -167,6 +168,11 @@ final class LinkRuntime {
     /** See {@link EmulatedNetwork#natAddress}. */
     Optional<String> emulatedNatAddress(String nodeName) {
         return emulation.natAddress(nodeName, identity.node().name());
+    }
+
+    /** See {@link EmulatedNetwork#tap}. */
+    Optional<FrameTap> tap() {
+        return emulation.tap(identity.node().name());
     }
 
     /** Emulated round trip that a dial to a node costs before its first frame. */

@@ -1,5 +1,6 @@
 package dev.banyan.overlay.link;
 
+import dev.banyan.overlay.link.emulation.FrameTap;
 import dev.banyan.overlay.link.frame.Frame;
 import dev.banyan.overlay.link.frame.FrameEncoder;
 import dev.banyan.overlay.link.frame.FrameRules;
@@ -14,6 +15,7 @@ import dev.banyan.tree.protocol.WireVersions;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.EventLoop;
 import io.netty.util.NetUtil;
 import java.net.InetSocketAddress;
@@ -75,6 +77,9 @@ final class OpenLink implements Link, Stage {
     /** Whether this link is counted in {@link LinkRuntime#starvedNeighbours}. */
     private boolean starvedPeer;
 
+    /** Null except in tests. Set before the listener learns of the link. */
+    private FrameTap.@Nullable Sink tap;
+
     private OpenLink(LinkRuntime runtime, Connection connection, Terms terms, LinkListener listener) {
         this.runtime = runtime;
         this.connection = connection;
@@ -119,6 +124,9 @@ final class OpenLink implements Link, Stage {
     /** Takes over a connection whose handshake is done and tells the listener. On the event loop. */
     static void open(LinkRuntime runtime, Connection connection, Terms terms, LinkListener listener) {
         OpenLink link = new OpenLink(runtime, connection, terms, listener);
+        if (terms.kind() instanceof LinkKind.Tree) {
+            runtime.tap().ifPresent(link::install);
+        }
         connection.become(link);
         runtime.counters().countOpened();
         runtime.revocationNotice(Optional.empty());
@@ -166,6 +174,14 @@ final class OpenLink implements Link, Stage {
                     .obstacle(runtime.identity().node(), new WireVersions(version(), version()), peer())
                     .ifPresent(obstacle -> fail(LinkReason.VERSION_MISMATCH, obstacle));
         }
+    }
+
+    private void install(FrameTap installed) {
+        tap = installed.opened(peer().name(), (type, payload) -> {
+            ByteBuf buffer = Unpooled.wrappedBuffer(payload);
+            sendUntapped(type, buffer);
+            buffer.release();
+        });
     }
 
     private boolean isMail() {
@@ -256,6 +272,14 @@ final class OpenLink implements Link, Stage {
 
     @Override
     public void send(int type, ByteBuf payload) {
+        if (tap == null) {
+            sendUntapped(type, payload);
+        } else {
+            tap.send(type, ByteBufUtil.getBytes(payload));
+        }
+    }
+
+    private void sendUntapped(int type, ByteBuf payload) {
         int payloadBytes = payload.readableBytes();
         requireAllowed(type, payloadBytes);
         long bytes = (long) Frame.HEADER_BYTES + payloadBytes;
@@ -267,6 +291,12 @@ final class OpenLink implements Link, Stage {
 
     @Override
     public void send(int type, ByteBuf head, List<ByteBuf> rest) {
+        if (tap != null) {
+            ByteBuf whole = Unpooled.wrappedBuffer(head, Unpooled.wrappedBuffer(rest.toArray(ByteBuf[]::new)));
+            send(type, whole);
+            whole.release();
+            return;
+        }
         int payloadBytes = head.readableBytes();
         for (ByteBuf part : rest) {
             payloadBytes += part.readableBytes();

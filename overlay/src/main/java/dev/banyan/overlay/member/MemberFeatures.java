@@ -84,9 +84,12 @@ final class MemberFeatures {
         // Before the sessions, which would have to be stopped if the store cannot be opened.
         this.durableTopics = new DurableTopics(new DurableTopics.Wiring(
                 self,
+                name,
                 services.stateDirectory()
                         .map(directory -> directory.resolve("topics").resolve(name)),
                 settings.topic().durable(),
+                settings.topic().permissions(),
+                host.signatures(),
                 services.budget(),
                 streams,
                 new CurrentPackets(this::session, settings.controlBytesMax() / 2),

@@ -3,6 +3,7 @@ package dev.banyan.overlay.node;
 import com.typesafe.config.Config;
 import dev.banyan.overlay.OverlaySettings;
 import dev.banyan.overlay.link.emulation.EmulatedNetwork;
+import dev.banyan.overlay.link.emulation.FrameTap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -21,6 +22,8 @@ public final class FaultInjector {
     private final Map<String, ActorSystem<?>> cores = new TreeMap<>();
 
     private final Map<String, String> publicAddresses = new ConcurrentHashMap<>();
+
+    private final Map<String, FrameTap> taps = new ConcurrentHashMap<>();
 
     private volatile BiPredicate<String, String> separated = (one, other) -> false;
 
@@ -58,6 +61,11 @@ public final class FaultInjector {
      */
     public void placeBehindNat(String nodeName, String publicAddress) {
         publicAddresses.put(nodeName, publicAddress);
+    }
+
+    /** Intercepts what a node that has yet to start sends on its tree links. */
+    public void tap(String nodeName, FrameTap tap) {
+        taps.put(nodeName, tap);
     }
 
     /** Ends the partition. */
@@ -117,6 +125,11 @@ public final class FaultInjector {
         @Override
         public boolean isPartitioned(String fromNodeName, String toNodeName) {
             return separated.test(fromNodeName, toNodeName);
+        }
+
+        @Override
+        public Optional<FrameTap> tap(String nodeName) {
+            return Optional.ofNullable(taps.get(nodeName));
         }
 
         @Override

@@ -9,6 +9,7 @@ import dev.banyan.overlay.live.core.StreamId;
 import dev.banyan.overlay.route.Destination;
 import dev.banyan.overlay.route.PacketListener;
 import dev.banyan.overlay.route.PacketSender;
+import dev.banyan.overlay.security.MessageSignatures;
 import dev.banyan.overlay.state.QueryService;
 import dev.banyan.overlay.state.Tables;
 import dev.banyan.overlay.state.core.StateMessage;
@@ -17,6 +18,7 @@ import dev.banyan.overlay.status.DurableReport;
 import dev.banyan.overlay.status.DurableStatus;
 import dev.banyan.overlay.storage.DiskBudget;
 import dev.banyan.overlay.storage.DurableBackup;
+import dev.banyan.overlay.topicsigning.TopicPermissions;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -52,8 +54,11 @@ public final class DurableTopics implements PacketListener {
      */
     public record Wiring(
             String node,
+            String group,
             Optional<Path> directory,
             DurableSettings settings,
+            TopicPermissions permissions,
+            MessageSignatures signatures,
             DiskBudget budget,
             LiveStreams streams,
             PacketSender packets,

@@ -2,6 +2,8 @@ package dev.banyan.overlay.topicstore;
 
 import dev.banyan.overlay.durable.AtomicFile;
 import dev.banyan.overlay.live.LiveStreams;
+import dev.banyan.overlay.security.MessageSignatures;
+import dev.banyan.overlay.topicsigning.TopicPermissions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,7 +28,34 @@ record StoreHost(
         Executor loop,
         Executor threads,
         LongSupplier nanoClock,
-        LongSupplier millisClock) {
+        LongSupplier millisClock,
+        String group,
+        TopicPermissions permissions,
+        MessageSignatures signatures) {
+    /** A node without certificates. */
+    StoreHost(
+            String node,
+            Optional<Path> directory,
+            DurableSettings settings,
+            LiveStreams streams,
+            Executor loop,
+            Executor threads,
+            LongSupplier nanoClock,
+            LongSupplier millisClock) {
+        this(
+                node,
+                directory,
+                settings,
+                streams,
+                loop,
+                threads,
+                nanoClock,
+                millisClock,
+                "",
+                TopicPermissions.NONE,
+                MessageSignatures.none());
+    }
+
     long nanos() {
         return nanoClock.getAsLong();
     }

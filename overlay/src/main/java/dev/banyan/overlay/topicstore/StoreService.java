@@ -79,7 +79,10 @@ final class StoreService {
                 task -> serial.execute(() -> runGuarded(task)),
                 ListenerThreads.POOL,
                 wiring.nanoClock(),
-                System::currentTimeMillis);
+                System::currentTimeMillis,
+                wiring.group(),
+                wiring.permissions(),
+                wiring.signatures());
 
         this.table = wiring.tables().reserved(DurableTopics.TABLE, TopicCodec.cbor(KnownStore.class));
         this.catalog = new StoreCatalog(host, files, joinedNanos);

@@ -38,4 +38,9 @@ public interface EmulatedNetwork {
     default Optional<String> natAddress(String nodeName, String observerNodeName) {
         return Optional.empty();
     }
+
+    /** What intercepts the frames that a node sends on its tree links. Asked once per link. */
+    default Optional<FrameTap> tap(String nodeName) {
+        return Optional.empty();
+    }
 }
