@@ -133,6 +133,12 @@
       <artifactId>httpclient5</artifactId>
       <optional>true</optional>
     </dependency>
+    <!-- Signs and verifies faster than the JDK. A node works without it. -->
+    <dependency>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcprov-jdk18on</artifactId>
+      <optional>true</optional>
+    </dependency>
     <!-- Needed only by applications that use OverlayMetrics or OpenTelemetryTracer. -->
     <dependency>
       <groupId>io.micrometer</groupId>

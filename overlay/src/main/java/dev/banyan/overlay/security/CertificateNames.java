@@ -4,6 +4,7 @@ import java.security.cert.Certificate;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -20,6 +21,7 @@ import javax.net.ssl.SSLSession;
  */
 public final class CertificateNames {
     private static final int DNS = 2;
+    private static final BoundedCache<X509Certificate, Set<String>> NAMES = new BoundedCache<>();
 
     private CertificateNames() {}
 
@@ -33,8 +35,14 @@ public final class CertificateNames {
 
     /** Returns the names of a certificate as a case-insensitive set; none if they cannot be read. */
     public static Set<String> of(X509Certificate certificate) {
+        return Certificates.isCacheable(certificate)
+                ? NAMES.get(certificate, CertificateNames::readable)
+                : readable(certificate);
+    }
+
+    private static Set<String> readable(X509Certificate certificate) {
         try {
-            return read(certificate);
+            return Collections.unmodifiableSet(read(certificate));
         } catch (CertificateParsingException | InvalidNameException e) {
             return Set.of();
         }

@@ -2,6 +2,7 @@ package dev.banyan.overlay.security;
 
 import dev.banyan.overlay.digest.Sha256;
 import java.io.ByteArrayInputStream;
+import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
@@ -21,6 +22,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.Date;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.naming.InvalidNameException;
@@ -33,6 +35,16 @@ import javax.net.ssl.SSLSession;
 public final class Certificates {
     /** The organizational unit in the subject of an edge node's certificate. A certificate without it is valid for both roles. */
     public static final String EDGE_UNIT = "banyan-edge";
+
+    /** Larger certificates are parsed each time, so that a peer cannot fill the heap with them. */
+    private static final int CACHED_BYTES_MAX = 2048;
+
+    private static final String ECDSA_WITH_SHA256 = "1.2.840.10045.4.3.2";
+
+    /** Key usage, alternative names, basic constraints and extended key usage, none of which restricts the path of a node's certificate. */
+    private static final Set<String> PLAIN_EXTENSIONS = Set.of("2.5.29.15", "2.5.29.17", "2.5.29.19", "2.5.29.37");
+
+    private static final BoundedCache<ByteBuffer, X509Certificate> PARSED = new BoundedCache<>();
 
     private Certificates() {}
 
@@ -78,6 +90,15 @@ public final class Certificates {
 
     /** Parses DER, or throws {@link IllegalArgumentException}. */
     public static X509Certificate decode(byte[] der) {
+        return der.length > CACHED_BYTES_MAX ? parse(der) : PARSED.get(ByteBuffer.wrap(der.clone()), any -> parse(der));
+    }
+
+    /** Whether the certificate is small enough to be the key of a cache. */
+    static boolean isCacheable(X509Certificate certificate) {
+        return encode(certificate).length <= CACHED_BYTES_MAX;
+    }
+
+    private static X509Certificate parse(byte[] der) {
         try {
             return (X509Certificate)
                     CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(der));
@@ -105,7 +126,7 @@ public final class Certificates {
      */
     public static boolean isAnchored(List<X509Certificate> chain, List<X509Certificate> trusted) {
         X509Certificate own = chain.get(0);
-        if (trusted.contains(own)) {
+        if (trusted.contains(own) || trusted.stream().anyMatch(ca -> isPlainlyIssued(own, ca))) {
             return true;
         }
         Instant end = own.getNotAfter().toInstant();
@@ -125,6 +146,23 @@ public final class Certificates {
             CertPathBuilder.getInstance("PKIX").build(parameters);
             return true;
         } catch (GeneralSecurityException e) {
+            return false;
+        }
+    }
+
+    /** Recognises the usual certificate, whose path needs no check but its signature. The JDK's path builder takes ten times as long. */
+    private static boolean isPlainlyIssued(X509Certificate own, X509Certificate authority) {
+        Set<String> critical = own.getCriticalExtensionOIDs();
+        try {
+            return own.getSigAlgOID().equals(ECDSA_WITH_SHA256)
+                    && (critical == null || PLAIN_EXTENSIONS.containsAll(critical))
+                    && !own.getNotBefore().toInstant().isAfter(own.getNotAfter().toInstant())
+                    && authority.getBasicConstraints() >= 0
+                    && authority.getSubjectX500Principal().equals(own.getIssuerX500Principal())
+                    && FastEcdsa.of(own.getPublicKey()).isPresent()
+                    && FastEcdsa.of(authority.getPublicKey()).isPresent()
+                    && Signer.verifies(authority.getPublicKey(), own.getTBSCertificate(), own.getSignature());
+        } catch (CertificateEncodingException e) {
             return false;
         }
     }

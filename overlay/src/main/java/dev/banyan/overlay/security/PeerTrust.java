@@ -6,7 +6,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
@@ -14,8 +13,6 @@ import javax.net.ssl.SSLSession;
 
 /** Decides which certificates and signatures a node accepts, from its trusted CAs and the known revocations. Thread-safe. */
 public final class PeerTrust {
-    private static final int CACHED_CHAINS_MAX = 256;
-
     /**
      * Why a peer is not accepted.
      *
@@ -28,7 +25,7 @@ public final class PeerTrust {
      * @param anchored certificates that are known to lead to one of these CAs
      */
     private record Authorities(
-            List<X509Certificate> trusted, boolean hasLostAuthority, Set<X509Certificate> anchored) {}
+            List<X509Certificate> trusted, boolean hasLostAuthority, BoundedCache<X509Certificate, Boolean> anchored) {}
 
     private final Map<String, List<Revocation>> revocations = new ConcurrentHashMap<>();
     private final AtomicLong version = new AtomicLong();
@@ -37,7 +34,7 @@ public final class PeerTrust {
 
     /** Trusts these CAs, and knows no revocation. */
     public PeerTrust(List<X509Certificate> trusted) {
-        this.authorities = new Authorities(trusted, false, ConcurrentHashMap.newKeySet());
+        this.authorities = new Authorities(trusted, false, new BoundedCache<>());
     }
 
     /** Sets the listener that is called, on any thread, when open connections must be checked again. It must not block. */
@@ -57,7 +54,7 @@ public final class PeerTrust {
 
     synchronized void trust(List<X509Certificate> next) {
         boolean lost = !next.containsAll(authorities.trusted());
-        authorities = new Authorities(next, lost || authorities.hasLostAuthority(), ConcurrentHashMap.newKeySet());
+        authorities = new Authorities(next, lost || authorities.hasLostAuthority(), new BoundedCache<>());
         if (lost) {
             restricted();
         }
@@ -134,15 +131,12 @@ public final class PeerTrust {
     /** Whether a chain leads to a trusted CA. Checks neither expiry nor revocation. */
     public boolean isAnchored(List<X509Certificate> chain) {
         Authorities current = authorities;
-        if (current.anchored().contains(chain.get(0))) {
+        if (current.anchored().find(chain.get(0)).isPresent()) {
             return true;
         }
         boolean anchored = Certificates.isAnchored(chain, current.trusted());
         if (anchored) {
-            if (current.anchored().size() >= CACHED_CHAINS_MAX) {
-                current.anchored().clear();
-            }
-            current.anchored().add(chain.get(0));
+            current.anchored().put(chain.get(0), true);
         }
         return anchored;
     }

@@ -7,7 +7,11 @@ import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.Signature;
 import java.security.cert.X509Certificate;
+import java.security.interfaces.ECPrivateKey;
+import java.security.interfaces.ECPublicKey;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 
 /**
  * A private key with its certificates.
@@ -35,6 +39,15 @@ public record Signer(PrivateKey key, List<X509Certificate> chain) {
                                 new IOException(keyFile + " does not match the certificate in " + certificateFile)));
     }
 
+    /**
+     * Loads the faster implementation of P-256 in the background. A process otherwise does so once it has signed or verified often.
+     *
+     * @return completes with false if Bouncy Castle is not on the class path
+     */
+    public static CompletionStage<Boolean> accelerate() {
+        return FastEcdsa.load();
+    }
+
     /** The key's certificate. */
     public X509Certificate certificate() {
         return chain.get(0);
@@ -47,6 +60,10 @@ public record Signer(PrivateKey key, List<X509Certificate> chain) {
 
     /** Returns the bare signature of a statement. */
     public static byte[] sign(PrivateKey key, byte[] statement) {
+        Optional<FastEcdsa.Curve> fast = FastEcdsa.of(key);
+        if (fast.isPresent() && key instanceof ECPrivateKey elliptic) {
+            return fast.get().sign(elliptic, statement);
+        }
         try {
             Signature signature = Signature.getInstance(CertificateChain.signatureBy(key));
             signature.initSign(key);
@@ -59,6 +76,10 @@ public record Signer(PrivateKey key, List<X509Certificate> chain) {
 
     /** Whether a bare signature is valid. */
     public static boolean verifies(PublicKey key, byte[] statement, byte[] signed) {
+        Optional<FastEcdsa.Curve> fast = FastEcdsa.of(key);
+        if (fast.isPresent() && key instanceof ECPublicKey elliptic) {
+            return fast.get().verifies(elliptic, statement, signed);
+        }
         try {
             Signature signature = Signature.getInstance(CertificateChain.signatureBy(key));
             signature.initVerify(key);

@@ -73,8 +73,20 @@ class ModulesTest {
                         "io.netty.handler.codec.http..",
                         "com.sun.net.httpserver..",
                         "io.prometheus..",
-                        "org.bouncycastle..",
                         "ch.qos.logback..")
+                .check(PRODUCT);
+    }
+
+    @Test
+    void oneClassOfTheLibraryUsesBouncyCastle() {
+        noClasses()
+                .that()
+                .resideInAnyPackage("dev.banyan.tree..", "dev.banyan.overlay..")
+                .and()
+                .doNotHaveSimpleName("BouncyCastleP256")
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage("org.bouncycastle..")
                 .check(PRODUCT);
     }
 }
