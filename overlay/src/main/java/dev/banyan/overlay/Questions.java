@@ -64,6 +64,22 @@ public interface Questions<Q, A> {
      */
     AutoCloseable answer(Function<Q, A> how);
 
-    /** Like {@link #answer}, but for asynchronous responders. {@code how} is called immediately and must not block. */
+    /** Like {@link #answer(Function)}, but for asynchronous responders. {@code how} is called immediately and must not block. */
     AutoCloseable answerLater(Function<Q, CompletionStage<A>> how);
+
+    /**
+     * Like {@link #answer(Function)}, but runs the responder only for queries that a listed node has signed for this member, and at
+     * most once for each. {@link #query} reports a failure to all other nodes.
+     *
+     * @param from node names, in which {@code *} stands for any characters; this node may ask only if it is listed too
+     * @throws OverlayException also if the list is empty or invalid, or this node has no certificate
+     */
+    default AutoCloseable answer(List<String> from, Function<Q, A> how) {
+        throw new UnsupportedOperationException("this implementation cannot verify askers");
+    }
+
+    /** Like {@link #answer(List, Function)}, but for asynchronous responders. */
+    default AutoCloseable answerLater(List<String> from, Function<Q, CompletionStage<A>> how) {
+        throw new UnsupportedOperationException("this implementation cannot verify askers");
+    }
 }

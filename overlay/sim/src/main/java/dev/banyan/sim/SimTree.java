@@ -10,7 +10,6 @@ import dev.banyan.overlay.link.frame.LinkKind;
 import dev.banyan.overlay.state.core.Entry;
 import dev.banyan.overlay.state.core.StateActions;
 import dev.banyan.overlay.state.core.StateMessage;
-import dev.banyan.overlay.state.core.Value;
 import dev.banyan.tree.attach.AttachMessage;
 import dev.banyan.tree.member.BuilderCore;
 import dev.banyan.tree.protocol.BuilderEffects;
@@ -385,8 +384,8 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
     }
 
     @Override
-    public void questionAsked(long id, String topic, Value question) {
-        shell.after(0, () -> node.group().answered(shell.now(), id, Optional.of(question)));
+    public void questionAsked(StateMessage.Asked question) {
+        shell.after(0, () -> node.group().answered(shell.now(), question.id(), Optional.of(question.question())));
     }
 
     @Override

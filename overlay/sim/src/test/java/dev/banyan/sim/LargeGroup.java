@@ -20,7 +20,6 @@ import dev.banyan.overlay.state.StateSchema;
 import dev.banyan.overlay.state.core.Entry;
 import dev.banyan.overlay.state.core.StateActions;
 import dev.banyan.overlay.state.core.StateMessage;
-import dev.banyan.overlay.state.core.Value;
 import dev.banyan.tree.actor.CborCodec;
 import dev.banyan.tree.attach.AttachMessage;
 import dev.banyan.tree.attach.Attachment;
@@ -307,7 +306,7 @@ final class LargeGroup implements GroupActions, TransferActions, StateActions {
     public void valueRefused(Entry entry) {}
 
     @Override
-    public void questionAsked(long id, String topic, Value question) {}
+    public void questionAsked(StateMessage.Asked question) {}
 
     @Override
     public void questionAnswered(long id, List<StateMessage.Answer> answers, boolean last) {}

@@ -23,7 +23,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The queries between members, and their codecs. They are not signed, so every text is bounded and every field validated. */
+/** The queries between members, and their codecs. Any member can send them, so every text is bounded and every field validated. */
 final class DeployMessages {
     /** Deployments in one query, so that the response fits into {@code banyan.state.value-limit}. */
     static final int PROBES_MAX = 8;

@@ -45,8 +45,7 @@ final class MemberSurveys {
     MemberSurveys(DeployContext context, QueryService queries, Function<DeployMessages.Probe, Report> responder) {
         this.context = context;
         this.responder = responder;
-        this.query = queries.reserved(
-                QueryService.RESERVED + "deploy-report", DeployMessages.PROBES, DeployMessages.REPORTS);
+        this.query = queries.reserved(QueryService.DEPLOYMENT_REPORT, DeployMessages.PROBES, DeployMessages.REPORTS);
         query.answerLater(probes ->
                 CompletableFuture.completedStage(probes.stream().map(responder).toList()));
     }

@@ -17,6 +17,7 @@ import dev.banyan.overlay.patch.Patches;
 import dev.banyan.overlay.release.Releases;
 import dev.banyan.overlay.release.receive.ReceiveStorage;
 import dev.banyan.overlay.state.QueryService;
+import dev.banyan.overlay.state.QuerySignatures;
 import dev.banyan.overlay.state.core.StateMessage;
 import dev.banyan.overlay.topic.Topics;
 import dev.banyan.overlay.topicstore.DurableTopics;
@@ -79,7 +80,7 @@ final class MemberFeatures {
         this.lifecycle = new MemberLifecycle(this, host);
         this.history = new Lazy<>(() -> new TransferHistory(self, name, settings, host.nanoClock()));
         this.storage = new Lazy<>(() -> services.transfers().get().storage(this::receiveDirectory));
-        this.state = new StateBinding(this, name, valueBytesMax);
+        this.state = new StateBinding(this, name, valueBytesMax, new QuerySignatures(host.signatures(), name, self));
         CurrentStreams streams = new CurrentStreams(() -> session().streams());
         // Before the sessions, which would have to be stopped if the store cannot be opened.
         this.durableTopics = new DurableTopics(new DurableTopics.Wiring(

@@ -36,6 +36,7 @@ final class RoundTrips {
 
     /** @param group the current session */
     RoundTrips(QueryService desk, Supplier<GroupContext> group) {
+        desk.leaveUnsigned(TOPIC);
         this.coordinates = desk.reserved(TOPIC, TopicCodec.text(), TopicCodec.cbor(Coordinate.class));
         this.group = group;
         coordinates.answerLater(question -> askTree(Attachment::coordinate));

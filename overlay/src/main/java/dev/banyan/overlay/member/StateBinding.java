@@ -5,6 +5,7 @@ import dev.banyan.overlay.group.Callbacks;
 import dev.banyan.overlay.group.GroupContext;
 import dev.banyan.overlay.group.GroupFeatures;
 import dev.banyan.overlay.state.QueryService;
+import dev.banyan.overlay.state.QuerySignatures;
 import dev.banyan.overlay.state.Tables;
 import dev.banyan.overlay.state.core.Entry;
 import dev.banyan.overlay.state.core.StateActions;
@@ -25,10 +26,10 @@ final class StateBinding implements QueryService.Group {
     private final QueryService questions;
 
     /** @param member is not used during construction */
-    StateBinding(MemberFeatures member, String group, int valueBytesMax) {
+    StateBinding(MemberFeatures member, String group, int valueBytesMax, QuerySignatures signatures) {
         this.member = member;
         this.tables = new Tables(group, valueBytesMax, (table, value) -> Callbacks.handOver(put(table, value)));
-        this.questions = new QueryService(valueBytesMax, this);
+        this.questions = new QueryService(valueBytesMax, this, signatures);
     }
 
     Tables tables() {
@@ -85,6 +86,11 @@ final class StateBinding implements QueryService.Group {
     }
 
     @Override
+    public void verified(long id, List<StateMessage.Answer> answers, boolean waveOver) {
+        tell((core, now) -> core.answersVerified(now, id, answers, waveOver));
+    }
+
+    @Override
     public Collection<String> members() {
         return member.members.names();
     }
@@ -127,8 +133,13 @@ final class StateBinding implements QueryService.Group {
         }
 
         @Override
-        public void questionAsked(long id, String topic, Value question) {
-            questions.asked(id, topic, question);
+        public void questionAsked(StateMessage.Asked question) {
+            questions.asked(question);
+        }
+
+        @Override
+        public void verifyAnswers(long id, List<StateMessage.Answer> answers, boolean waveOver) {
+            questions.unverified(id, answers, waveOver);
         }
 
         @Override

@@ -4,6 +4,7 @@ import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.Questions;
 import dev.banyan.overlay.TopicCodec;
 import dev.banyan.overlay.lazy.Lazy;
+import dev.banyan.overlay.security.NodeNames;
 import dev.banyan.overlay.state.core.Entry;
 import dev.banyan.overlay.state.core.StateMessage;
 import dev.banyan.overlay.state.core.Value;
@@ -15,6 +16,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -53,6 +55,9 @@ public final class QueryService {
         /** This node's responder has failed, for a reason that the member that asked may see. */
         void failed(long id, String reason);
 
+        /** Returns the responses that were passed to {@link #unverified} and are authentic. */
+        default void verified(long id, List<StateMessage.Answer> answers, boolean waveOver) {}
+
         /** Names of all members that are known now. */
         Collection<String> members();
 
@@ -88,6 +93,9 @@ public final class QueryService {
     /** Names of questions that nodes ask each other begin so. */
     public static final String RESERVED = Tables.RESERVED;
 
+    /** The topic of the members' reports on deployments, which are signed and counted as a kind of their own. */
+    public static final String DEPLOYMENT_REPORT = RESERVED + "deploy-report";
+
     private static final Logger LOG = LoggerFactory.getLogger(QueryService.class);
     private static final Duration LONGEST = Duration.ofHours(1);
     /** The group ends a question itself, unless a fault has ended the group. */
@@ -121,7 +129,18 @@ public final class QueryService {
         }
     }
 
-    private record Waiting(Consumer<StateMessage.Answer> listener, CompletableFuture<Boolean> over) {}
+    private record Waiting(
+            Consumer<StateMessage.Answer> listener,
+            CompletableFuture<Boolean> over,
+            Optional<ResponseVerifier> verifier) {}
+
+    /** A responder that runs only for these nodes. */
+    private record Restricted(NodeNames askers, Answerer answerer) implements Answerer {
+        @Override
+        public CompletableFuture<Optional<Value>> answer(Value question) {
+            return answerer.answer(question);
+        }
+    }
 
     private final Group group;
     private final int questionBytesMax;
@@ -131,10 +150,26 @@ public final class QueryService {
 
     private final Map<Long, Waiting> open = new ConcurrentHashMap<>();
 
-    /** @param questionBytesMax longest question and answer */
+    private final Set<String> unsigned = ConcurrentHashMap.newKeySet();
+    private final QuerySignatures signatures;
+    private final PermittedAskers permitted;
+
+    /** The queries of a node without certificates. */
     public QueryService(int questionBytesMax, Group group) {
+        this(questionBytesMax, group, QuerySignatures.none());
+    }
+
+    /** @param questionBytesMax longest question and answer */
+    public QueryService(int questionBytesMax, Group group, QuerySignatures signatures) {
         this.questionBytesMax = questionBytesMax;
         this.group = group;
+        this.signatures = signatures;
+        this.permitted = new PermittedAskers(signatures, System::nanoTime);
+    }
+
+    /** Requests no signatures for a frequent reserved query whose responses decide nothing. */
+    public void leaveUnsigned(String topic) {
+        unsigned.add(topic);
     }
 
     /**
@@ -181,7 +216,7 @@ public final class QueryService {
         Map<String, StateMessage.Answer> came = new ConcurrentHashMap<>();
         CompletableFuture<?>[] parts = split(names).stream()
                 .map(part -> send(
-                        new StateMessage.Asked(newId(), topic, question, atMost.toMillis(), part),
+                        newQuery(topic, question, atMost, part),
                         part.isEmpty() ? expected : part,
                         answer -> came.put(answer.member(), answer)))
                 .toArray(CompletableFuture<?>[]::new);
@@ -196,7 +231,7 @@ public final class QueryService {
     }
 
     /** Splits recipients into lists that fit into a message. An empty list, which means all members, stays one list. */
-    private static List<List<String>> split(List<String> names) {
+    static List<List<String>> split(List<String> names) {
         List<List<String>> parts = new ArrayList<>();
         int start = 0;
         int chars = 0;
@@ -238,8 +273,7 @@ public final class QueryService {
             Consumer<StateMessage.Answer> listener) {
         List<String> names = to.stream().toList();
         return send(
-                new StateMessage.Asked(
-                        newId(), topic, new Value(content.apply(questionBytesMax)), atMost.toMillis(), names),
+                newQuery(topic, new Value(content.apply(questionBytesMax)), atMost, names),
                 names.isEmpty() ? group.members() : names,
                 listener);
     }
@@ -274,13 +308,36 @@ public final class QueryService {
         return answerers.get(topic);
     }
 
-    private static long newId() {
-        return ThreadLocalRandom.current().nextLong();
+    private StateMessage.Asked newQuery(String topic, Value content, Duration atMost, List<String> to) {
+        return signatures.node().canSign() && !unsigned.contains(topic)
+                ? StateMessage.Asked.signed(QuerySignatures.nonce(), topic, content, atMost.toMillis(), to)
+                : new StateMessage.Asked(ThreadLocalRandom.current().nextLong(), topic, content, atMost.toMillis(), to);
     }
 
-    private CompletableFuture<Boolean> send(
+    private CompletableFuture<?> send(
             StateMessage.Asked question, Collection<String> expected, Consumer<StateMessage.Answer> listener) {
-        Waiting waiting = new Waiting(listener, new CompletableFuture<>());
+        if (!question.wantsSignatures()) {
+            return await(question, expected, listener, Optional.empty());
+        }
+        ResponseVerifier verifier = new ResponseVerifier(signatures, question);
+        if (question.topic().startsWith(RESERVED)) {
+            // No reserved query has a list of askers.
+            return await(question, expected, listener, Optional.of(verifier));
+        }
+        ChallengeReplies replies = new ChallengeReplies(
+                signatures, question, group.callbacks(), proof -> send(proof, proof.to(), listener));
+        Consumer<StateMessage.Answer> unlessChallenged = answer -> verifier.challengeOf(answer.member())
+                .ifPresentOrElse(challenge -> replies.add(answer.member(), challenge), () -> listener.accept(answer));
+        return await(question, expected, unlessChallenged, Optional.of(verifier))
+                .thenCompose(over -> replies.finish());
+    }
+
+    private CompletableFuture<Boolean> await(
+            StateMessage.Asked question,
+            Collection<String> expected,
+            Consumer<StateMessage.Answer> listener,
+            Optional<ResponseVerifier> verifier) {
+        Waiting waiting = new Waiting(listener, new CompletableFuture<>(), verifier);
         open.put(question.id(), waiting);
         try {
             group.ask(question, expected);
@@ -290,13 +347,38 @@ public final class QueryService {
         }
         return waiting.over()
                 .completeOnTimeout(true, question.atMostMillis() + SPARE.toMillis(), TimeUnit.MILLISECONDS)
-                .whenComplete((over, failure) -> open.remove(question.id()));
+                .whenComplete((over, failure) -> {
+                    open.remove(question.id());
+                    verifier.ifPresent(ResponseVerifier::close);
+                });
     }
 
     void answer(String topic, Answerer answerer) {
         if (answerers.putIfAbsent(topic, answerer) != null) {
             throw new OverlayException("this node already has a responder for query " + topic + "; close it first");
         }
+    }
+
+    /**
+     * Returns a responder that runs only for queries that one of these nodes has signed.
+     *
+     * @throws OverlayException if the list is empty or invalid, or this node has no certificate
+     */
+    Answerer restricted(List<String> askers, Answerer answerer) {
+        if (askers.isEmpty()) {
+            throw new OverlayException("the list of permitted askers is empty; name at least one node");
+        }
+        NodeNames names;
+        try {
+            names = new NodeNames(askers);
+        } catch (IllegalArgumentException e) {
+            throw new OverlayException("invalid permitted asker: " + e.getMessage(), e);
+        }
+        if (!signatures.node().canSign()) {
+            throw new OverlayException(
+                    "a list of permitted askers needs certificates, and this node has none; run 'banyan init' or 'banyan join', or set banyan.security.certificate");
+        }
+        return new Restricted(names, answerer);
     }
 
     void end(String topic, Answerer answerer) {
@@ -306,12 +388,37 @@ public final class QueryService {
     // ---- what the group tells; on its event loop
 
     /** This node is asked. */
+    public void asked(StateMessage.Asked query) {
+        try {
+            if (query.topic().equals(AskerProof.TOPIC) && signatures.node().canSign()) {
+                PermittedAskers.Held held = permitted.admit(query);
+                Answerer answerer = answerers.get(held.query().topic());
+                // The responder may have been replaced by one with another list.
+                boolean isSame = answerer instanceof Restricted restricted
+                        && restricted.askers().equals(held.askers());
+                run(query, held.query(), () -> isSame ? answerer : null);
+            } else {
+                Answerer answerer = answerers.get(query.topic());
+                if (answerer instanceof Restricted restricted) {
+                    reply(query, permitted.challenge(query, restricted.askers()));
+                } else {
+                    run(query, query, () -> query.topic().startsWith(RESERVED) ? responder(query.topic()) : answerer);
+                }
+            }
+        } catch (PermittedAskers.RefusedException e) {
+            reply(query, Outcome.failure(printable(String.valueOf(e.getMessage()))));
+        }
+    }
+
+    /** Runs the responder of a query, and sends the outcome as the response to {@code carrier}. */
     @SuppressWarnings("FutureReturnValueIgnored") // the callback handles both outcomes
-    public void asked(long id, String topic, Value question) {
+    private void run(StateMessage.Asked carrier, StateMessage.Asked query, Supplier<@Nullable Answerer> responder) {
         CompletableFuture<Optional<Value>> answer;
         try {
-            Answerer answerer = responder(topic);
-            answer = answerer == null ? CompletableFuture.completedFuture(Optional.empty()) : answerer.answer(question);
+            Answerer answerer = responder.get();
+            answer = answerer == null
+                    ? CompletableFuture.completedFuture(Optional.empty())
+                    : answerer.answer(query.question());
         } catch (RejectedExecutionException e) {
             answer = CompletableFuture.failedFuture(
                     new OverlayException("more than " + WAITING_MAX + " queries are waiting for a response"));
@@ -321,16 +428,37 @@ public final class QueryService {
         answer.whenComplete((value, failure) -> {
             Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
             if (cause == null) {
-                group.answered(id, value);
+                reply(carrier, Outcome.of(value));
             } else if (cause instanceof OverlayException) {
-                LOG.warn("the responder for query {} failed: {}", topic, cause.getMessage());
-                group.failed(id, printable(String.valueOf(cause.getMessage())));
+                LOG.warn("the responder for query {} failed: {}", query.topic(), cause.getMessage());
+                reply(carrier, Outcome.failure(printable(String.valueOf(cause.getMessage()))));
             } else {
-                LOG.warn("the responder for query {} failed", topic, cause);
+                LOG.warn("the responder for query {} failed", query.topic(), cause);
                 // The message of an application's exception may contain secrets.
-                group.failed(id, "the responder threw " + cause.getClass().getName() + "; see that node's log");
+                reply(
+                        carrier,
+                        Outcome.failure(
+                                "the responder threw " + cause.getClass().getName() + "; see that node's log"));
             }
         });
+    }
+
+    private void reply(StateMessage.Asked query, Outcome outcome) {
+        long id = query.id();
+        if (query.wantsSignatures() && signatures.node().canSign()) {
+            group.answered(id, Optional.of(signatures.seal(query, outcome, open.containsKey(id))));
+        } else {
+            outcome.failure()
+                    .ifPresentOrElse(reason -> group.failed(id, reason), () -> group.answered(id, outcome.value()));
+        }
+    }
+
+    /** See {@link dev.banyan.overlay.state.core.StateActions#verifyAnswers}. */
+    public void unverified(long id, List<StateMessage.Answer> answers, boolean waveOver) {
+        Optional.ofNullable(open.get(id))
+                .flatMap(Waiting::verifier)
+                .ifPresent(verifier -> verifier.submit(
+                        answers, group.callbacks(), authentic -> group.verified(id, authentic, waveOver)));
     }
 
     /** One short line, safe for messages and terminals. */

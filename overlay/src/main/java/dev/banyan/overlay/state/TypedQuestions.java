@@ -74,15 +74,33 @@ final class TypedQuestions<Q, A> implements Questions<Q, A> {
 
     @Override
     public AutoCloseable answer(Function<Q, A> how) {
-        return register(question -> CompletableFuture.supplyAsync(
-                () -> written(how.apply(questions.decode(question, aQuestion()))), desk.threads()));
+        return register(blocking(how));
+    }
+
+    @Override
+    public AutoCloseable answer(List<String> from, Function<Q, A> how) {
+        return register(desk.restricted(from, blocking(how)));
     }
 
     @Override
     public AutoCloseable answerLater(Function<Q, CompletionStage<A>> how) {
-        return register(question -> how.apply(questions.decode(question, aQuestion()))
+        return register(asynchronous(how));
+    }
+
+    @Override
+    public AutoCloseable answerLater(List<String> from, Function<Q, CompletionStage<A>> how) {
+        return register(desk.restricted(from, asynchronous(how)));
+    }
+
+    private QueryService.Answerer blocking(Function<Q, A> how) {
+        return question -> CompletableFuture.supplyAsync(
+                () -> written(how.apply(questions.decode(question, aQuestion()))), desk.threads());
+    }
+
+    private QueryService.Answerer asynchronous(Function<Q, CompletionStage<A>> how) {
+        return question -> how.apply(questions.decode(question, aQuestion()))
                 .thenApply(this::written)
-                .toCompletableFuture());
+                .toCompletableFuture();
     }
 
     private AutoCloseable register(QueryService.Answerer answerer) {

@@ -159,7 +159,9 @@ class PackageDirectionTest {
                 Part.of(
                         "overlay.state",
                         "overlay",
+                        "overlay.digest",
                         "overlay.listener",
+                        "overlay.security",
                         "overlay.state.core",
                         "tree.actor",
                         "tree.config"),

@@ -514,6 +514,13 @@ public final class GroupCore {
         finish();
     }
 
+    /** See {@link StateCore#answersVerified}. */
+    public void answersVerified(long now, long id, List<StateMessage.Answer> answers, boolean waveOver) {
+        begin(now);
+        values().answersVerified(now, id, answers, waveOver);
+        finish();
+    }
+
     /** This node's responder has failed. */
     public void answerFailed(long now, long id, String reason) {
         begin(now);

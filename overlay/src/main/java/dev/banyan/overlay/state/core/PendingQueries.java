@@ -68,6 +68,16 @@ final class PendingQueries {
         open.put(question.id(), new Inquiry(question, members, nowNanos));
     }
 
+    /** Counts responses, or has them verified first, so that a forged one leaves its member missing. */
+    void arrived(long nowNanos, long id, List<StateMessage.Answer> answers, boolean waveOver) {
+        Inquiry inquiry = open.get(id);
+        if (inquiry != null && inquiry.question.wantsSignatures()) {
+            actions.verifyAnswers(id, answers, waveOver);
+        } else {
+            answers(nowNanos, id, answers, waveOver);
+        }
+    }
+
     /** @param waveOver nothing more comes in answer to one of the waves */
     void answers(long nowNanos, long id, List<StateMessage.Answer> answers, boolean waveOver) {
         Inquiry inquiry = open.get(id);

@@ -156,7 +156,7 @@ final class QueryRouter {
         here.waitsForHost = true;
         if (!known.askedHost) {
             known.askedHost = true;
-            actions.questionAsked(question.id(), question.topic(), question.question());
+            actions.questionAsked(question);
         }
     }
 
@@ -180,12 +180,19 @@ final class QueryRouter {
     void answers(long nowNanos, int link, StateMessage.Answers message) {
         Open here = open.get(new Wave(message.id(), message.wave()));
         if (here != null && here.waiting.contains(link)) {
-            here.gathered.addAll(message.answers());
+            // This node's own response never arrives over a link, so it needs no signature.
+            message.answers().stream()
+                    .filter(answer -> here.asker != null || !answer.member().equals(self))
+                    .forEach(here.gathered::add);
             if (message.last()) {
                 here.waiting.remove(link);
             }
             look(here, nowNanos);
         }
+    }
+
+    void verified(long nowNanos, long id, List<StateMessage.Answer> answers, boolean waveOver) {
+        inquiries.answers(nowNanos, id, answers, waveOver);
     }
 
     void linkClosed(long nowNanos, int link) {
@@ -227,7 +234,7 @@ final class QueryRouter {
     private void tell(
             long nowNanos, Wave wave, @Nullable Neighbour asker, List<StateMessage.Answer> gathered, boolean last) {
         if (asker == null) {
-            inquiries.answers(nowNanos, wave.id(), gathered, last);
+            inquiries.arrived(nowNanos, wave.id(), gathered, last);
             return;
         }
         List<StateMessage.Answer> some = new ArrayList<>();

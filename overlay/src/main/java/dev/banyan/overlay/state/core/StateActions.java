@@ -21,7 +21,13 @@ public interface StateActions {
     void valueRefused(Entry entry);
 
     /** Somebody asks this node too; {@link StateCore#answered} is the answer, at any time. Called once for each question. */
-    void questionAsked(long id, String topic, Value question);
+    void questionAsked(StateMessage.Asked question);
+
+    /**
+     * Responses have arrived for a query of this node that {@linkplain StateMessage.Asked#wantsSignatures wants signatures}. They count only once the
+     * host has passed them to {@link StateCore#answersVerified}, in the same order.
+     */
+    default void verifyAnswers(long id, List<StateMessage.Answer> answers, boolean waveOver) {}
 
     /**
      * Members have answered a question of this node, each once.

@@ -142,6 +142,11 @@ public final class StateCore {
         questions.answered(now, id, answer, Optional.empty());
     }
 
+    /** Takes the authentic responses among those of a {@link StateActions#verifyAnswers}. */
+    public void answersVerified(long now, long id, List<StateMessage.Answer> answers, boolean waveOver) {
+        questions.verified(now, id, answers, waveOver);
+    }
+
     /** This node's responder has failed; the member that asked learns the reason. */
     public void answerFailed(long now, long id, String reason) {
         questions.answered(now, id, Optional.empty(), Optional.of(reason));

@@ -104,7 +104,7 @@ public sealed interface StateMessage {
      * Somebody asks all members. The receiver asks those beyond it, and brings back what they answer.
      *
      * @param id chosen by chance
-     * @param wave how often the question was asked before
+     * @param wave increases each time that the question is repeated
      * @param topic 1 to {@value Entry#TABLE_CHARS_MAX} characters
      * @param atMostMillis how long the answers are waited for
      * @param to names of the members that are asked; empty: all
@@ -113,6 +113,9 @@ public sealed interface StateMessage {
             implements StateMessage {
         /** A query whose topic starts with this travels only towards the root. Nodes of protocol version 4 pass it to all neighbours. */
         public static final String TO_ROOT = "banyan.root.";
+
+        /** The waves of a query for signed responses are numbered from here. Unlike a new field, the number passes through relays of earlier releases. */
+        private static final int FIRST_SIGNED_WAVE = 1 << 15;
 
         public Asked {
             Entry.requireTable(topic);
@@ -124,12 +127,22 @@ public sealed interface StateMessage {
             this(id, 0, topic, question, atMostMillis, to);
         }
 
+        /** The first wave of a query whose responses are to be signed. The ID must be unpredictable. */
+        public static Asked signed(long id, String topic, Value question, long atMostMillis, List<String> to) {
+            return new Asked(id, FIRST_SIGNED_WAVE, topic, question, atMostMillis, to);
+        }
+
+        /** Whether the asker verifies signed responses. */
+        public boolean wantsSignatures() {
+            return wave >= FIRST_SIGNED_WAVE;
+        }
+
         Asked within(long millis) {
             return new Asked(id, wave, topic, question, millis, to);
         }
 
-        Asked again(int nextWave, long millis, List<String> missing) {
-            return new Asked(id, nextWave, topic, question, millis, missing);
+        Asked again(int wavesLater, long millis, List<String> missing) {
+            return new Asked(id, wave + wavesLater, topic, question, millis, missing);
         }
 
         @Override

@@ -109,7 +109,7 @@ class StateConvergenceTest {
         }
 
         @Override
-        public void questionAsked(long query, String topic, Value question) {}
+        public void questionAsked(StateMessage.Asked question) {}
 
         @Override
         public void questionAnswered(long query, List<StateMessage.Answer> answers, boolean last) {}

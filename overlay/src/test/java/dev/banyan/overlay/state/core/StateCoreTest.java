@@ -77,10 +77,10 @@ class StateCoreTest {
         }
 
         @Override
-        public void questionAsked(long id, String topic, Value question) {
+        public void questionAsked(StateMessage.Asked query) {
             timesAsked++;
             if (!mute) {
-                answers.add(() -> core.answered(now, id, Optional.of(question)));
+                answers.add(() -> core.answered(now, query.id(), Optional.of(query.question())));
             }
         }
 

@@ -321,7 +321,9 @@ final class AdminRoutes extends AllDirectives implements PortRoutes {
                 path(
                         segment("v1").slash("questions").slash(segment()),
                         topic -> concat(
-                                get(() -> withoutParameters(() -> questions.questions(topic))),
+                                get(() -> parameters(
+                                        List.of(QuestionRoutes.FROM),
+                                        values -> questions.questions(topic, new QueryParameters(values)))),
                                 post(() -> withoutParameters(() -> body(bytes -> questions.ask(topic, bytes)))))),
                 path(
                         segment("v1").slash("answers"),

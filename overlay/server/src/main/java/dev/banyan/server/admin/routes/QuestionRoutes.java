@@ -14,10 +14,12 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
@@ -31,6 +33,9 @@ import org.apache.pekko.stream.javadsl.Source;
 
 /** Queries over HTTP. A responder reads one line per query and posts each response separately. */
 final class QuestionRoutes extends AllDirectives {
+    /** The parameter that lists the permitted askers, separated by commas. */
+    static final String FROM = "from";
+
     /** Pending queries per responder. A further one fails, unless it can replace one that is overdue. */
     private static final int WAITING_MAX = 100;
 
@@ -76,14 +81,18 @@ final class QuestionRoutes extends AllDirectives {
     }
 
     /** Registers the client as the responder for the topic until it disconnects. */
-    Route questions(String topic) {
+    Route questions(String topic, QueryParameters parameters) {
+        Optional<List<String>> from = parameters.text(FROM).map(names -> List.of(names.split(",", -1)));
         return streams.ifBelowLimit(() -> {
             var running = Source.<QuestionLine>queue(WAITING_MAX)
                     .watchTermination(Keep.both())
                     .preMaterialize(system);
             BoundedSourceQueue<QuestionLine> queue = running.first().first();
             Map<String, Pending> own = new ConcurrentHashMap<>();
-            AutoCloseable answering = backend.questions(topic).answerLater(question -> asked(question, queue, own));
+            Function<byte[], CompletionStage<byte[]>> how = question -> asked(question, queue, own);
+            AutoCloseable answering = from.isPresent()
+                    ? backend.questions(topic).answerLater(from.get(), how)
+                    : backend.questions(topic).answerLater(how);
             // The queue also ends if the response is never sent, at its subscription timeout or with the ActorSystem.
             running.first().second().whenComplete((done, failure) -> end(answering, own));
             Source<QuestionLine, NotUsed> lines =

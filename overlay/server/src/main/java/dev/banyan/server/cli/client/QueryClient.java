@@ -39,9 +39,14 @@ public final class QueryClient {
         return report;
     }
 
-    /** Registers as the node's responder for a topic, and streams the queries. */
-    public LineStream listen(String topic) {
-        return connection.lines(path(topic), "the query stream");
+    /**
+     * Registers as the node's responder for a topic, and streams the queries.
+     *
+     * @param from the permitted askers, which an earlier node rejects as an unknown parameter; empty for all members
+     */
+    public LineStream listen(String topic, List<String> from) {
+        String parameter = from.isEmpty() ? "" : "?from=" + UrlText.encoded(String.join(",", from));
+        return connection.lines(path(topic) + parameter, "the query stream");
     }
 
     /** Responds to a query from {@link #listen}. */

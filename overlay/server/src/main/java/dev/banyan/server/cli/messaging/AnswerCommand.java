@@ -38,7 +38,11 @@ import picocli.CommandLine.Parameters;
                     + " ask' shows the cause.",
             "A response is limited to banyan.state.value-limit (16 KiB by default)."
         },
-        footer = {"banyan answer uptime -- uptime", "banyan answer free --within 2s -- sh -c 'df -h /var | tail -1'"})
+        footer = {
+            "banyan answer uptime -- uptime",
+            "banyan answer restart --from 'ops-*' -- systemctl restart app",
+            "banyan answer free --within 2s -- sh -c 'df -h /var | tail -1'"
+        })
 public final class AnswerCommand implements Runnable {
     private static final int ANSWER_BYTES_MAX = 32 * 1024;
 
@@ -62,6 +66,14 @@ public final class AnswerCommand implements Runnable {
             description = "Kill the program if it runs longer than this (default: ${DEFAULT-VALUE}).")
     private Duration within = Duration.ZERO;
 
+    // The node splits the list, because picocli would turn "," into an empty one, which permits all members.
+    @Option(
+            names = "--from",
+            paramLabel = "NODES",
+            description = "Run the program only for queries that these nodes have signed: names or patterns such as"
+                    + " 'ops-*', separated by commas. Needs certificates. Default: all members.")
+    private List<String> from = List.of();
+
     @Mixin
     private final NodeOptions node = new NodeOptions();
 
@@ -73,7 +85,7 @@ public final class AnswerCommand implements Runnable {
     public void run() {
         requireProgram();
         QueryClient client = node.client().queries();
-        LineStream queries = client.listen(topic);
+        LineStream queries = client.listen(topic, from);
         console.note("banyan: responding to queries on " + topic);
         queries.forEach(line -> {
             respond(client, Json.read(line, QuestionLine.class));

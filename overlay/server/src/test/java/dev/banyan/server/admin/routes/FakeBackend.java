@@ -536,7 +536,7 @@ final class FakeBackend implements AdminBackend, TransferBackend, TopicBackend {
     private final class Alone implements QueryService.Group {
         @Override
         public void ask(StateMessage.Asked question, Collection<String> members) {
-            questions.asked(question.id(), question.topic(), question.question());
+            questions.asked(question);
         }
 
         @Override

@@ -2,6 +2,7 @@ package dev.banyan.server.admin.routes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.banyan.overlay.Questions;
@@ -9,6 +10,7 @@ import dev.banyan.server.admin.AdminSettings;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -36,7 +38,7 @@ class QuestionRoutesTest {
 
     @Test
     void aResponderThatDisconnectsCanBeReplaced() throws Exception {
-        HttpResponse response = routes.questions("load")
+        HttpResponse response = routes.questions("load", new QueryParameters(Map.of()))
                 .handler(system)
                 .apply(HttpRequest.GET("/"))
                 .toCompletableFuture()
@@ -49,11 +51,19 @@ class QuestionRoutesTest {
 
     @Test
     void aResponderWhoseResponseIsNeverSentCanBeReplaced() {
-        routes.questions("load");
+        routes.questions("load", new QueryParameters(Map.of()));
 
         system.terminate();
 
         awaitAnotherResponder();
+    }
+
+    @Test
+    void aListOfAskersIsNeverIgnored() {
+        Map.of("ops-*,ci", "needs certificates", "", "invalid permitted asker", ",", "invalid permitted asker")
+                .forEach((from, error) -> assertThatThrownBy(
+                                () -> routes.questions("load", new QueryParameters(Map.of("from", List.of(from)))))
+                        .hasMessageContaining(error));
     }
 
     private void awaitAnotherResponder() {
