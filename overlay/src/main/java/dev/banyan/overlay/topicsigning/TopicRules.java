@@ -51,6 +51,11 @@ public record TopicRules(List<Rule> rules) {
                 && rules.stream().anyMatch(rule -> rule.pattern().overlaps(key));
     }
 
+    /** Whether one rule applies to every topic of a key. */
+    public boolean restrictsAll(String key) {
+        return rules.stream().anyMatch(rule -> rule.pattern().covers(key));
+    }
+
     /** Whether a node is permitted for a topic, or for every topic of a {@linkplain TopicFilter#key pattern's key}. */
     public boolean permits(String key, String node) {
         List<Rule> matching =

@@ -16,11 +16,18 @@ final class ClockFence {
     /** A store that is silent for longer delays no acknowledgement until it responds again. */
     static final Duration WAIT_MAX = Duration.ofSeconds(1);
 
+    private static final Duration REPEAT = Duration.ofMillis(100);
+
     private static final class Peer {
         long clock;
         long askedNanos;
         boolean asking;
         boolean failed;
+
+        /** Whether it has declined to follow, as a store does until a listed store has signed that time. */
+        boolean behind;
+
+        long behindSinceNanos;
 
         /** One entry per publisher at most. */
         final Set<Runnable> waiting = new LinkedHashSet<>();
@@ -50,23 +57,26 @@ final class ClockFence {
         if (peer.clock >= stamp) {
             return true;
         }
-        if (!peer.asking && (!peer.failed || host.hasElapsed(WAIT_MAX, peer.askedNanos))) {
+        Duration pause = peer.failed ? WAIT_MAX : peer.behind ? REPEAT : Duration.ZERO;
+        if (!peer.asking && (pause.isZero() || host.hasElapsed(pause, peer.askedNanos))) {
             peer.asking = true;
             peer.askedNanos = host.nanos();
             client.ask(store, new StoreMessage.RaiseClock(target), response -> received(peer, target, response));
         }
-        if (peer.failed || host.hasElapsed(WAIT_MAX, peer.askedNanos)) {
+        if (peer.failed || host.hasElapsed(WAIT_MAX, peer.behind ? peer.behindSinceNanos : peer.askedNanos)) {
             return true;
         }
         peer.waiting.add(responded);
         return false;
     }
 
-    private static void received(Peer peer, long stamp, StoreMessage response) {
+    private void received(Peer peer, long stamp, StoreMessage response) {
         peer.asking = false;
         peer.failed = !(response instanceof StoreMessage.Clock);
         if (response instanceof StoreMessage.Clock clock) {
-            peer.clock = Math.max(stamp, clock.micros());
+            peer.clock = clock.micros();
+            peer.behindSinceNanos = peer.behind ? peer.behindSinceNanos : host.nanos();
+            peer.behind = peer.clock < stamp;
         }
         List<Runnable> woken = List.copyOf(peer.waiting);
         peer.waiting.clear();

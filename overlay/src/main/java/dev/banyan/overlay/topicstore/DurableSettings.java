@@ -112,4 +112,9 @@ public record DurableSettings(
                 .map(RetentionRule::maxAge)
                 .reduce(maxAge, (one, other) -> one.compareTo(other) > 0 ? one : other);
     }
+
+    /** The keys of the patterns. */
+    List<String> keys() {
+        return patterns.stream().map(pattern -> new TopicFilter(pattern).key()).toList();
+    }
 }

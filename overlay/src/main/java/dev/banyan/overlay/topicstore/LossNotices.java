@@ -72,14 +72,16 @@ final class LossNotices {
     }
 
     private boolean isFullyStored() {
-        return context.catalog.of(position.key).stream().anyMatch(store -> store.storesAllOf(position.key));
+        return context.catalog.of(position.key).stream()
+                .anyMatch(store -> context.catalog.storesAllOf(store, position.key));
     }
 
     /** Whether some store has recorded all the topics, without an interruption, since the last complete pass. */
     private boolean isCovered() {
         return context.catalog.of(position.key).stream()
-                .anyMatch(store ->
-                        store.online() && position.isContinuous(store.id()) && store.storesAllOf(position.key));
+                .anyMatch(store -> store.online()
+                        && position.isContinuous(store.id())
+                        && context.catalog.storesAllOf(store, position.key));
     }
 
     /** A store that is gone is a loss, unless another one has stored the same topics all along. */
@@ -97,7 +99,7 @@ final class LossNotices {
     private boolean wentUnrecorded(List<KnownStore> stores) {
         return stores.stream().anyMatch(store -> position.outagesOf(store.id()).orElse(0) > 0)
                 && stores.stream()
-                        .noneMatch(store ->
-                                position.outagesOf(store.id()).orElse(1) == 0 && store.storesAllOf(position.key));
+                        .noneMatch(store -> position.outagesOf(store.id()).orElse(1) == 0
+                                && context.catalog.storesAllOf(store, position.key));
     }
 }

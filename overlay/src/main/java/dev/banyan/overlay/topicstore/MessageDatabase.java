@@ -67,7 +67,7 @@ final class MessageDatabase implements AutoCloseable {
         long saved = Math.max(
                 counters.get("clock"), Math.max(counters.get("revision"), sql.number("SELECT max(stamp) FROM marks")));
         long expected = clock.wallMicros() + counters.get("clock-lead");
-        clock.observe(expected >= saved ? expected : saved + TimeUnit.MILLISECONDS.toMicros(2 * HEARTBEAT_MILLIS));
+        clock.trust(expected >= saved ? expected : saved + TimeUnit.MILLISECONDS.toMicros(2 * HEARTBEAT_MILLIS));
     }
 
     StoreClock clock() {

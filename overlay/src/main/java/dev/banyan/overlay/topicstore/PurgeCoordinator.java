@@ -15,6 +15,8 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +37,10 @@ final class PurgeCoordinator implements StoreContext.Activity {
 
     private final Map<String, StoreMessage> clocks = new HashMap<>();
     private final Map<String, StoreMessage> progress = new HashMap<>();
+
+    /** The stores that may have messages beyond the stamp, and so never count as purged. */
+    private final Map<String, StoreMessage> ahead = new HashMap<>();
+
     private @Nullable Purge purge;
 
     PurgeCoordinator(StoreContext context, String key, CompletableFuture<PurgeResult> result) {
@@ -53,6 +59,14 @@ final class PurgeCoordinator implements StoreContext.Activity {
                 .toList();
     }
 
+    /** The stores that take part. Of a restricted topic, those of other topics do not. */
+    private List<KnownStore> participants() {
+        List<KnownStore> stores = reachable(context);
+        return context.host.permissions().stores().restricts(key)
+                ? stores.stream().filter(context.catalog.of(key)::contains).toList()
+                : stores;
+    }
+
     /** @param responses to {@link StoreMessage.ApplyPurges}, by node */
     static PurgeResult resultOf(StoreContext context, Purge purge, Map<String, StoreMessage> responses) {
         List<String> purged = new ArrayList<>();
@@ -62,10 +76,12 @@ final class PurgeCoordinator implements StoreContext.Activity {
             StoreMessage response = responses.get(store.node());
             matched |= !(response instanceof StoreMessage.Purged known
                     && known.unmatched().contains(purge.key()));
-            if (response instanceof StoreMessage.Purged done && done.completeUpTo() >= purge.stamp()) {
+            if (response instanceof StoreMessage.Purged done
+                    && done.completeUpTo() >= purge.stamp()
+                    && refusal(done, purge.key()) == null) {
                 purged.add(store.node());
             } else {
-                pending.put(store.node(), obstacle(store, response));
+                pending.put(store.node(), obstacle(store, response, purge.key()));
             }
         }
         purged.sort(Comparator.naturalOrder());
@@ -78,7 +94,15 @@ final class PurgeCoordinator implements StoreContext.Activity {
                 pending);
     }
 
-    private static String obstacle(KnownStore store, @Nullable StoreMessage response) {
+    private static @Nullable String refusal(@Nullable StoreMessage response, String key) {
+        return response instanceof StoreMessage.Purged purged ? purged.refused().get(key) : null;
+    }
+
+    private static String obstacle(KnownStore store, @Nullable StoreMessage response, String key) {
+        String refusal = refusal(response, key);
+        if (refusal != null) {
+            return "it has refused the purge, because " + refusal;
+        }
         if (!store.keepsOrder()) {
             return "it runs release 0.2.0, which cannot purge; upgrade it";
         }
@@ -106,7 +130,7 @@ final class PurgeCoordinator implements StoreContext.Activity {
 
     /** Every message that a store has confirmed has a stamp below that store's clock. */
     private void readClocks() {
-        for (KnownStore store : reachable(context)) {
+        for (KnownStore store : participants()) {
             if (asked.add(store.address())) {
                 context.client.ask(store, new StoreMessage.RaiseClock(0), response -> {
                     clocks.put(store.node(), response);
@@ -120,33 +144,66 @@ final class PurgeCoordinator implements StoreContext.Activity {
         if (!late && (!context.hasDiscovered(startedNanos - CLOCK_WAIT.toNanos()) || clocks.size() < asked.size())) {
             return;
         }
-        OptionalLong stamp = clocks.values().stream()
-                .filter(StoreMessage.Clock.class::isInstance)
-                .mapToLong(clock -> ((StoreMessage.Clock) clock).micros())
-                .max();
+        OptionalLong stamp = latestClock(node -> true);
         if (stores.isEmpty()) {
-            fail("no node stores it (banyan.topic.durable); 'banyan topics' lists the stored topics");
+            fail("no node stores it (" + context.settingsOf(key) + "); 'banyan topics' lists the stored topics");
         } else if (stamp.isEmpty()) {
             fail("no store can record the purge, so nothing was deleted (" + describe(stores, clocks) + ")");
         } else {
-            purge = new Purge(key, stamp.getAsLong(), context.host.node(), context.host.millis());
+            purge = PurgeGate.create(context.host, key, limit(stamp.getAsLong()));
             asked.clear();
         }
     }
 
-    private static String describe(List<KnownStore> stores, Map<String, StoreMessage> responses) {
+    private OptionalLong latestClock(Predicate<String> ofNode) {
+        return clocks.entrySet().stream()
+                .filter(entry -> ofNode.test(entry.getKey()) && entry.getValue() instanceof StoreMessage.Clock)
+                .mapToLong(entry -> ((StoreMessage.Clock) entry.getValue()).micros())
+                .max();
+    }
+
+    /** Keeps an unlisted store of a wide pattern from moving the stamp into the future of the listed ones. */
+    private long limit(long stamp) {
+        long limit = latestClock(node -> context.host.listed().lists(key, node)).stream()
+                .map(listed -> listed + TimeUnit.MICROSECONDS.convert(StoreClock.UNSIGNED_LEAD))
+                .findAny()
+                .orElse(stamp);
+        clocks.forEach((node, response) -> {
+            if (response instanceof StoreMessage.Clock clock && clock.micros() > limit) {
+                ahead.put(
+                        node,
+                        new StoreMessage.Failed(
+                                "its clock is ahead of the listed stores'; purge its topics separately"));
+            }
+        });
+        return Math.min(stamp, limit);
+    }
+
+    private String describe(List<KnownStore> stores, Map<String, StoreMessage> responses) {
         return stores.stream()
-                .map(store -> store.node() + ": " + obstacle(store, responses.get(store.node())))
+                .map(store -> store.node() + ": " + obstacle(store, responses.get(store.node()), key))
                 .collect(Collectors.joining("; "));
     }
 
     private void apply(Purge order) {
-        List<KnownStore> stores = reachable(context);
-        PurgeResult now = resultOf(context, order, progress);
-        boolean recorded = progress.values().stream().anyMatch(StoreMessage.Purged.class::isInstance);
+        List<KnownStore> stores = participants();
+        Map<String, StoreMessage> outcomes = new HashMap<>(progress);
+        outcomes.putAll(ahead);
+        PurgeResult now = resultOf(context, order, outcomes);
+        List<KnownStore> own = context.catalog.of(key);
+        List<KnownStore> refusing = own.stream()
+                .filter(store -> refusal(progress.get(store.node()), key) != null)
+                .toList();
+        boolean recorded = progress.values().stream()
+                .anyMatch(response -> response instanceof StoreMessage.Purged && refusal(response, key) == null);
         boolean finished = stores.stream().noneMatch(store -> now.pending().containsKey(store.node()));
         boolean late = context.host.hasElapsed(WAIT, startedNanos);
-        if (recorded && (finished || late)) {
+        if (!refusing.isEmpty() && (late || stores.stream().allMatch(store -> progress.containsKey(store.node())))) {
+            boolean partial = own.stream()
+                    .anyMatch(store ->
+                            !refusing.contains(store) && progress.get(store.node()) instanceof StoreMessage.Purged);
+            fail(describe(refusing, progress) + (partial ? "; other stores have accepted it" : ""));
+        } else if (recorded && (finished || late)) {
             context.remove(this);
             result.complete(now);
         } else if (late) {

@@ -27,7 +27,12 @@ final class PurgeHistory {
                         new OverlayException("no store can list its purges; 'banyan topics' shows the stores"));
                 return;
             }
-            List<Purge> purges = latest(pages);
+            List<Purge> purges = latest(IntStream.range(0, stores.size())
+                    .boxed()
+                    .flatMap(i -> pages.get(i) instanceof StoreMessage.Purges page
+                            ? page.purges().stream()
+                                    .filter(purge -> counts(context.host.listed(), stores.get(i), purge))
+                            : Stream.empty()));
             List<KnownStore> responsive = IntStream.range(0, stores.size())
                     .filter(i -> pages.get(i) instanceof StoreMessage.Purges)
                     .mapToObj(stores::get)
@@ -44,11 +49,13 @@ final class PurgeHistory {
         });
     }
 
-    private static List<Purge> latest(List<StoreMessage> pages) {
+    private static boolean counts(ListedStores listed, KnownStore store, Purge purge) {
+        return !listed.rules().restricts(purge.key()) || listed.lists(purge.key(), store.node());
+    }
+
+    private static List<Purge> latest(Stream<Purge> purges) {
         Set<String> keys = new HashSet<>();
-        return pages.stream()
-                .flatMap(page -> page instanceof StoreMessage.Purges listed ? listed.purges().stream() : Stream.empty())
-                .sorted(Comparator.comparingLong(Purge::stamp).reversed())
+        return purges.sorted(Comparator.comparingLong(Purge::stamp).reversed())
                 .filter(purge -> keys.add(purge.key()))
                 .limit(PURGES_MAX)
                 .toList();

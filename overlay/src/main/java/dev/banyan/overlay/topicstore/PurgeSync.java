@@ -81,7 +81,7 @@ final class PurgeSync {
                     store.clock().observe(page.clock());
                     store.access(
                             database -> {
-                                database.purges().apply(page.purges());
+                                store.applyPurges(database, page.purges());
                                 return page;
                             },
                             applied -> copied(other, peer, page),

@@ -45,22 +45,31 @@ record ReplayCursor(long stamp, int stores, long sinceMicros) {
                 + (sinceMicros == StoreMessage.ANY_TIME ? "" : "_" + Long.toString(sinceMicros, RADIX));
     }
 
+    private static long microsOf(StoreMessage response) {
+        return response instanceof StoreMessage.Clock clock ? clock.micros() : 0;
+    }
+
     /** Finds the point that follows all that is stored; empty if no store responds. */
     static void now(StoreContext context, String key, Consumer<Optional<ReplayCursor>> found) {
         List<KnownStore> stores = context.orderedStores(key);
         context.askAll(stores, new StoreMessage.RaiseClock(0), clocks -> {
-            long latest = clocks.stream()
-                    .mapToLong(response -> response instanceof StoreMessage.Clock clock ? clock.micros() : 0)
-                    .max()
-                    .orElse(0);
-            Optional<ReplayCursor> cursor = Optional.of(
-                            new ReplayCursor(latest, digest(context.awaitedStores(key)), StoreMessage.ANY_TIME))
-                    .filter(any -> latest > 0);
+            long latest =
+                    clocks.stream().mapToLong(ReplayCursor::microsOf).max().orElse(0);
+            int digest = digest(context.awaitedStores(key));
             // A store whose clock is behind would otherwise stamp new messages as earlier ones.
-            context.askAll(
-                    stores.size() > 1 ? stores : List.of(),
-                    new StoreMessage.RaiseClock(latest),
-                    raised -> found.accept(cursor));
+            context.askAll(stores.size() > 1 ? stores : List.of(), new StoreMessage.RaiseClock(latest), raised -> {
+                long stamp = latest;
+                for (int i = 0; i < raised.size(); i++) {
+                    // A listed store may decline to follow; see StoreClock.of.
+                    long reached = Math.max(microsOf(clocks.get(i)), microsOf(raised.get(i)));
+                    if (reached > 0
+                            && context.host.listed().lists(key, stores.get(i).node())) {
+                        stamp = Math.min(stamp, reached);
+                    }
+                }
+                found.accept(Optional.of(new ReplayCursor(stamp, digest, StoreMessage.ANY_TIME))
+                        .filter(any -> latest > 0));
+            });
         });
     }
 }

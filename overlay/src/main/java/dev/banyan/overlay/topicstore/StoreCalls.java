@@ -5,6 +5,7 @@ import dev.banyan.overlay.live.MessageFormat;
 import dev.banyan.overlay.live.core.TopicFilter;
 import dev.banyan.overlay.route.Destination;
 import dev.banyan.overlay.route.PacketSender;
+import dev.banyan.overlay.security.MessageSignatures;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -13,6 +14,8 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BiConsumer;
@@ -56,6 +59,17 @@ final class StoreCalls implements StoreClient {
         byte[] encode() {
             return Encoding.encode(CODEC, this);
         }
+
+        /** Encodes a message for a signature, which must cover the bytes as they were sent. */
+        static byte[] nest(StoreMessage message) {
+            return new Envelope(0, "", message).encode();
+        }
+
+        /** Returns null if the bytes are malformed. */
+        static @Nullable StoreMessage unnest(byte[] nested) {
+            Envelope envelope = decode(nested);
+            return envelope == null ? null : envelope.message();
+        }
     }
 
     private static final class Call {
@@ -63,6 +77,13 @@ final class StoreCalls implements StoreClient {
         final KnownStore store;
         final StoreMessage request;
         final Consumer<StoreMessage> response;
+
+        /** Sent instead of the request if the response must be signed. */
+        StoreMessage.@Nullable Challenge challenge;
+
+        /** What the caller is told if no acceptable response arrives. */
+        String silence = "it does not respond";
+
         boolean routed;
         boolean repeated;
         long heardNanos;
@@ -75,6 +96,10 @@ final class StoreCalls implements StoreClient {
             this.response = response;
         }
 
+        byte[] encode(String replyTo) {
+            return new Envelope(id, replyTo, challenge == null ? request : challenge).encode();
+        }
+
         String to() {
             return store.address();
         }
@@ -82,6 +107,8 @@ final class StoreCalls implements StoreClient {
 
     private final StoreHost host;
     private final StoreCatalog catalog;
+    private final ListedStores listed;
+    private final ResponseSignatures signatures;
     private final String address;
     private final StoreMailbox mailbox;
     private final SegmentSender sender;
@@ -105,7 +132,10 @@ final class StoreCalls implements StoreClient {
             StoreCatalog catalog,
             PacketSender packets,
             String address,
-            @Nullable BiConsumer<StoreMessage, Consumer<StoreMessage>> local) {
+            @Nullable BiConsumer<StoreMessage, Consumer<StoreMessage>> local,
+            ResponseSignatures signatures) {
+        this.listed = host.listed();
+        this.signatures = signatures;
         this.host = host;
         this.catalog = catalog;
         this.address = address;
@@ -114,17 +144,40 @@ final class StoreCalls implements StoreClient {
         this.sender = new SegmentSender(host, packets);
         this.requestParts = new SegmentAssembler(host, sender, PARTIAL_REQUEST_BYTES_MAX);
         this.responseParts = new SegmentAssembler(host, sender, PARTIAL_RESPONSE_BYTES_MAX);
-        this.requests = local == null ? null : new RoutedRequests(host, sender, local);
+        this.requests = local == null ? null : new RoutedRequests(host, sender, this::serve);
     }
 
     /** Whether a request can have a large response. Such requests take turns, so a store must not hold one back to wait for an event. */
     static boolean isRead(StoreMessage request) {
-        return !(request instanceof StoreMessage.Confirm || request instanceof StoreMessage.RaiseClock);
+        StoreMessage plain = unwrap(request);
+        return !(plain instanceof StoreMessage.Confirm || plain instanceof StoreMessage.RaiseClock);
+    }
+
+    /** Returns the request within a challenge. Leaves others, and malformed ones, which the store refuses. */
+    private static StoreMessage unwrap(StoreMessage request) {
+        return request instanceof StoreMessage.Challenge challenge && challenge.isValid()
+                ? Objects.requireNonNullElse(Envelope.unnest(challenge.request()), request)
+                : request;
+    }
+
+    private void serve(StoreMessage request, Consumer<StoreMessage> caller) {
+        Objects.requireNonNull(local)
+                .accept(unwrap(request), response -> caller.accept(signatures.sign(request, response)));
     }
 
     @Override
     public void ask(KnownStore store, StoreMessage request, Consumer<StoreMessage> response) {
-        send(new Call(++lastId, store, request, response));
+        Call call = new Call(++lastId, store, request, response);
+        if (!call.to().equals(address) && listed.mustSign(store.node(), request)) {
+            if (!store.keepsOrder()) {
+                host.signatures()
+                        .rejected(MessageSignatures.Kind.STORE, 0, "store " + store.node(), ListedStores.CANNOT_SIGN);
+                host.loop().execute(() -> response.accept(new StoreMessage.Failed(ListedStores.CANNOT_SIGN)));
+                return;
+            }
+            call.challenge = ResponseSignatures.challenge(request);
+        }
+        send(call);
     }
 
     private void sendQueued() {
@@ -150,7 +203,7 @@ final class StoreCalls implements StoreClient {
         } else if (!catalog.isOnline(call.to()) || call.to().equals(address)) {
             host.loop().execute(() -> complete(call, new StoreMessage.Failed("it is offline")));
         } else if (mailed) {
-            mailbox.send(call.to(), new Envelope(call.id, address, call.request).encode());
+            mailbox.send(call.to(), call.encode(address));
         } else {
             route(call);
         }
@@ -158,7 +211,7 @@ final class StoreCalls implements StoreClient {
 
     private void route(Call call) {
         call.repeatNanos = host.nanos() + REPEAT.toNanos();
-        byte[] request = new Envelope(call.id, call.to(), call.request).encode();
+        byte[] request = call.encode(call.to());
         sender.send(new Destination.Member(call.store.node()), Segment.REQUEST, call.id, request, () -> {});
     }
 
@@ -183,7 +236,7 @@ final class StoreCalls implements StoreClient {
             if (isRead(call.request)) {
                 sendQueued();
             }
-            call.response.accept(response);
+            call.response.accept(listed.confine(call.store.node(), call.request, response));
         }
     }
 
@@ -195,7 +248,11 @@ final class StoreCalls implements StoreClient {
         }
         Call call = sent.get(segment.call());
         // A store with a hung disk still takes every repetition of a long request.
-        if (call != null && !segment.is(Segment.CANCEL) && !(segment.is(Segment.NEXT) && call.repeated)) {
+        // The end of a response either completes the call or is rejected, and must not postpone the repetition.
+        if (call != null
+                && !segment.is(Segment.CANCEL)
+                && !(segment.is(Segment.NEXT) && call.repeated)
+                && !(call.challenge != null && segment.has(Segment.LAST))) {
             heard(call);
         }
         if (segment.is(Segment.REQUEST)) {
@@ -223,7 +280,11 @@ final class StoreCalls implements StoreClient {
             requests.received(from, request.id(), request.message(), bytes.length);
         } else {
             // The revisions that the caller knows may be those of an erased store.
-            byte[] refusal = new Envelope(request.id(), "", new StoreMessage.Failed("it has restarted")).encode();
+            byte[] refusal = new Envelope(
+                            request.id(),
+                            "",
+                            signatures.sign(request.message(), new StoreMessage.Failed("it has restarted")))
+                    .encode();
             sender.send(from, Segment.RESPONSE, request.id(), refusal, () -> {});
         }
     }
@@ -256,7 +317,7 @@ final class StoreCalls implements StoreClient {
                 answered(call, envelope.message());
             }
         } else if (local != null && TopicFilter.isInternal(envelope.replyTo())) {
-            local.accept(
+            serve(
                     envelope.message(),
                     response -> mailbox.send(envelope.replyTo(), new Envelope(envelope.id(), "", response).encode()));
         }
@@ -271,9 +332,25 @@ final class StoreCalls implements StoreClient {
         }
     }
 
-    private void answered(Call call, StoreMessage response) {
+    /** A response that is rejected leaves the call open for the real one. */
+    private void answered(Call call, StoreMessage received) {
+        if (call.to().equals(address)) {
+            return;
+        }
+        StoreMessage response = received;
+        if (call.challenge != null) {
+            Optional<String> rejection = signatures.rejection(call.store, call.challenge, received);
+            if (rejection.isPresent()) {
+                call.silence = "its response was rejected, because " + rejection.get();
+                return;
+            }
+            response = signatures.open(call.store, (StoreMessage.SignedResponse) received);
+        }
         complete(
-                call, response.answers(call.request) ? response : new StoreMessage.Failed("its response is malformed"));
+                call,
+                response != null && response.answers(call.request)
+                        ? response
+                        : new StoreMessage.Failed("its response is malformed"));
     }
 
     /** Returns whether further ticks are needed. */
@@ -298,7 +375,7 @@ final class StoreCalls implements StoreClient {
     private void check(Call call) {
         boolean silent = host.hasElapsed(TIMEOUT, call.heardNanos) && (call.routed || !mailbox.isReceiving(TIMEOUT));
         if (silent || !catalog.isOnline(call.to())) {
-            complete(call, new StoreMessage.Failed("it does not respond"));
+            complete(call, new StoreMessage.Failed(call.silence));
         } else if (call.routed && host.nanos() - call.repeatNanos >= 0 && !sender.isSending(call.id)) {
             call.repeated = true;
             route(call);

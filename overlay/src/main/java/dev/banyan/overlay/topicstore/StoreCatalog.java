@@ -31,6 +31,7 @@ final class StoreCatalog {
     record Saved(int version, List<KnownStore> stores) {}
 
     private final StoreHost host;
+    private final ListedStores listed;
     private final Executor disk;
     private final long startedNanos;
 
@@ -42,6 +43,7 @@ final class StoreCatalog {
 
     StoreCatalog(StoreHost host, Executor disk, long startedNanos) {
         this.host = host;
+        this.listed = host.listed();
         this.disk = disk;
         this.startedNanos = startedNanos;
         host.directory()
@@ -64,9 +66,25 @@ final class StoreCatalog {
                 .toList();
     }
 
-    /** Returns the stores for a topic, or for the key of a pattern. */
+    /** Returns the stores that may be used for a topic, or for the key of a pattern. */
     List<KnownStore> of(String key) {
-        return all().stream().filter(store -> store.storesAnyOf(key)).toList();
+        List<KnownStore> all = all();
+        return all.stream()
+                .filter(store -> listed.storesAnyOf(store, key) && !isImpostor(store, key, all))
+                .toList();
+    }
+
+    /** Subscriptions keep their positions by store ID, so a store with the ID of a listed one could move its position. */
+    private boolean isImpostor(KnownStore store, String key, List<KnownStore> all) {
+        return !listed.rules().permits(key, store.node())
+                && all.stream()
+                        .anyMatch(other ->
+                                other.id() == store.id() && !other.equals(store) && listed.lists(key, other.node()));
+    }
+
+    /** Whether a store has every topic of a key, and may be used for each. */
+    boolean storesAllOf(KnownStore store, String key) {
+        return listed.storesAllOf(store, key);
     }
 
     /** Returns the stores that have a topic in common with one of the patterns. */
@@ -76,7 +94,7 @@ final class StoreCatalog {
                 .map(pattern -> new TopicFilter(pattern).key())
                 .toList();
         return all().stream()
-                .filter(store -> keys.stream().anyMatch(store::storesAnyOf))
+                .filter(store -> keys.stream().anyMatch(key -> listed.storesAnyOf(store, key)))
                 .toList();
     }
 

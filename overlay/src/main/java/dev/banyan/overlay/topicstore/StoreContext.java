@@ -94,6 +94,12 @@ final class StoreContext {
                 .toList();
     }
 
+    /** Names the settings that decide which nodes store a topic or pattern. */
+    String settingsOf(String key) {
+        return "banyan.topic.durable"
+                + (host.permissions().stores().restricts(key) ? " and " + ListedStores.SETTING : "");
+    }
+
     /** Sends one request to several stores at once. The responses are in their order. */
     void askAll(List<KnownStore> stores, StoreMessage request, Consumer<List<StoreMessage>> done) {
         Map<Integer, StoreMessage> responses = new TreeMap<>();

@@ -58,7 +58,7 @@ final class StoreFile {
         this.isOnlyCopy = isOnlyCopy;
         this.space = new StoreSpace(
                 host, file, volume, () -> !isOnlyCopy.getAsBoolean() && deleteDamagedCopy("to make room"));
-        this.clock = new StoreClock(host.nanoClock(), host.millisClock());
+        this.clock = StoreClock.of(host);
         this.retryNanos = host.nanos();
         this.replacedNanos = host.nanos() - REPLACEMENT_PAUSE.toNanos();
     }

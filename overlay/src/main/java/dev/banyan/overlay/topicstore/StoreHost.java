@@ -56,6 +56,10 @@ record StoreHost(
                 MessageSignatures.none());
     }
 
+    ListedStores listed() {
+        return new ListedStores(permissions.stores());
+    }
+
     long nanos() {
         return nanoClock.getAsLong();
     }

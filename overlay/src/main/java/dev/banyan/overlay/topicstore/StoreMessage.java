@@ -6,6 +6,7 @@ import dev.banyan.overlay.PublisherId;
 import dev.banyan.overlay.live.core.StreamId;
 import dev.banyan.overlay.live.core.TopicFilter;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -34,6 +35,8 @@ import org.jspecify.annotations.Nullable;
     @JsonSubTypes.Type(value = StoreMessage.Purges.class, name = "purges"),
     @JsonSubTypes.Type(value = StoreMessage.ApplyPurges.class, name = "apply-purges"),
     @JsonSubTypes.Type(value = StoreMessage.Purged.class, name = "purged"),
+    @JsonSubTypes.Type(value = StoreMessage.Challenge.class, name = "challenge"),
+    @JsonSubTypes.Type(value = StoreMessage.SignedResponse.class, name = "signed"),
     @JsonSubTypes.Type(value = StoreMessage.Failed.class, name = "failed")
 })
 sealed interface StoreMessage {
@@ -130,6 +133,10 @@ sealed interface StoreMessage {
             long clock,
             boolean unwritten)
             implements StoreMessage {
+        Page with(List<StreamSummary> some) {
+            return new Page(some, revision, more, forgottenRevision, forgottenMicros, epoch, clock, unwritten);
+        }
+
         Page withUnwritten(boolean some) {
             return new Page(streams, revision, more, forgottenRevision, forgottenMicros, epoch, clock, some);
         }
@@ -324,11 +331,30 @@ sealed interface StoreMessage {
      *
      * @param completeUpTo those of the purges with at most this stamp have left no message in the store's files
      * @param unmatched the keys of the purges that match no topic of which the store has heard
+     * @param refused by key, why the store has not applied a purge
      */
-    record Purged(long completeUpTo, List<String> unmatched) implements StoreMessage {
+    record Purged(long completeUpTo, List<String> unmatched, Map<String, String> refused) implements StoreMessage {
         @Override
         public boolean answers(StoreMessage request) {
-            return request instanceof ApplyPurges && unmatched != null;
+            return request instanceof ApplyPurges && unmatched != null && refused != null;
+        }
+    }
+
+    /** An encoded request whose response must be a {@link SignedResponse}. */
+    @SuppressWarnings("ArrayRecordComponent") // Never compared.
+    record Challenge(byte[] nonce, byte[] request) implements StoreMessage {
+        @Override
+        public boolean isValid() {
+            return nonce != null && request != null;
+        }
+    }
+
+    /** Answers {@link Challenge} with an encoded response; see {@link ResponseSignatures}. */
+    @SuppressWarnings("ArrayRecordComponent") // Never compared.
+    record SignedResponse(byte[] response, String store, long clock, byte[] proof) implements StoreMessage {
+        @Override
+        public boolean isValid() {
+            return response != null && store != null && proof != null;
         }
     }
 

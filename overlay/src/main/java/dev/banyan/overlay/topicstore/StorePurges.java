@@ -41,11 +41,17 @@ final class StorePurges {
                 new String(row.getBytes("key"), StandardCharsets.UTF_8),
                 row.getLong("stamp"),
                 row.getString("author"),
-                row.getLong("millis"));
+                row.getLong("millis"),
+                row.getString("proof"));
     }
 
     private long stampOf(String key) throws SQLException {
         return sql.number("SELECT stamp FROM purges WHERE key = ?", (Object) encode(key));
+    }
+
+    /** Whether no known purge replaces this one. */
+    boolean isNew(Purge purge) throws SQLException {
+        return purge.isValid() && purge.stamp() > stampOf(purge.key());
     }
 
     /** Applies the purges that are new, each in one transaction. */
@@ -53,7 +59,7 @@ final class StorePurges {
         for (Purge purge : purges) {
             clock.observe(purge.stamp());
             // A stamp that the clock cannot pass would cover all future messages.
-            if (purge.isValid() && purge.stamp() < clock.next() && purge.stamp() > stampOf(purge.key())) {
+            if (purge.stamp() < clock.next() && isNew(purge)) {
                 sql.transaction(() -> add(purge));
                 LOG.info(
                         "purging the stored messages of {}, as requested on node {}",
@@ -66,12 +72,13 @@ final class StorePurges {
     private void add(Purge purge) throws SQLException {
         TopicFilter pattern = TopicFilter.ofKey(purge.key());
         sql.update(
-                "REPLACE INTO purges VALUES (NULL, ?, ?, ?, ?, ?)",
+                "REPLACE INTO purges VALUES (NULL, ?, ?, ?, ?, ?, ?)",
                 encode(purge.key()),
                 pattern != null,
                 purge.stamp(),
                 purge.author(),
-                purge.millis());
+                purge.millis(),
+                purge.proof());
         sql.update(
                 "DELETE FROM purges WHERE sequence <= (SELECT sequence FROM purges ORDER BY 1 DESC LIMIT 1 OFFSET ?)",
                 PURGES_MAX);

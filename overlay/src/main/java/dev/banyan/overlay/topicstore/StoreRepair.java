@@ -1,6 +1,5 @@
 package dev.banyan.overlay.topicstore;
 
-import dev.banyan.overlay.live.core.TopicFilter;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -20,6 +19,10 @@ final class StoreRepair {
     private final TopicStore store;
     private final StoreClient client;
     private final KnownStore peer;
+
+    /** The peer as the database records its progress, which starts again if the topics for which it is listed change. */
+    private final KnownStore recorded;
+
     private @Nullable Runnable next = this::resume;
     private long pausedNanos;
     private long marksCopiedUpTo;
@@ -32,6 +35,7 @@ final class StoreRepair {
         this.store = store;
         this.client = client;
         this.peer = peer;
+        this.recorded = peer.withId(peer.id() + host.listed().digestFor(peer.node()));
         this.pausedNanos = host.nanos() - INTERVAL.toNanos();
     }
 
@@ -66,7 +70,7 @@ final class StoreRepair {
     private void resume() {
         storeId = store.id();
         if (peer.keepsOrder()) {
-            access(database -> database.marksCopiedFrom(peer), this::readLog, cause -> pause(this::resume));
+            access(database -> database.marksCopiedFrom(recorded), this::readLog, cause -> pause(this::resume));
         } else {
             resumeListing();
         }
@@ -80,12 +84,14 @@ final class StoreRepair {
                 pause(this::resume);
             } else if (page.marks().isEmpty() && !page.more()) {
                 store.clock().observe(page.upTo());
-                logCopied(clock);
+                logCopied(Math.min(clock, page.upTo()));
             } else {
                 access(
                         database -> {
-                            database.copyMarks(peer, page);
-                            return page.more() ? (Runnable) () -> readLog(page.upTo()) : () -> logCopied(clock);
+                            database.copyMarks(recorded, page);
+                            return page.more()
+                                    ? (Runnable) () -> readLog(page.upTo())
+                                    : () -> logCopied(Math.min(clock, page.upTo()));
                         },
                         Runnable::run,
                         cause -> pause(this::resume));
@@ -104,14 +110,11 @@ final class StoreRepair {
     }
 
     private void resumeListing() {
-        access(database -> database.copiedFrom(peer), this::list, cause -> pause(this::resume));
+        access(database -> database.copiedFrom(recorded), this::list, cause -> pause(this::resume));
     }
 
     private StoreMessage.ListStreams listing(long revision) {
-        List<String> keys = host.settings().patterns().stream()
-                .map(pattern -> new TopicFilter(pattern).key())
-                .toList();
-        return new StoreMessage.ListStreams(keys, revision, StoreMessage.ANY_TIME, Set.of(), true);
+        return new StoreMessage.ListStreams(host.settings().keys(), revision, StoreMessage.ANY_TIME, Set.of(), true);
     }
 
     private void list(long revision) {
@@ -165,7 +168,7 @@ final class StoreRepair {
         Hole hole = holes.poll();
         if (hole == null) {
             access(
-                    database -> database.copied(peer, listedAfter, revision),
+                    database -> database.copied(recorded, listedAfter, revision),
                     copied -> resume(),
                     cause -> pause(this::resume));
             return;

@@ -85,7 +85,7 @@ final class StoreSchema {
     CREATE TABLE topic_counts (topic TEXT PRIMARY KEY, rule INTEGER, messages INTEGER) WITHOUT ROWID;
     CREATE INDEX counts ON topic_counts (rule, messages);
     CREATE TABLE purges (sequence INTEGER PRIMARY KEY AUTOINCREMENT, key BLOB UNIQUE, pattern INTEGER, stamp INTEGER,
-        author TEXT, millis INTEGER);
+        author TEXT, millis INTEGER, proof TEXT);
     CREATE INDEX purge_stamps ON purges (pattern, stamp);
     CREATE TRIGGER new_head AFTER UPDATE OF messages ON streams
         WHEN new.head IS NOT (SELECT first FROM chunks WHERE stream = new.id ORDER BY last LIMIT 1) BEGIN

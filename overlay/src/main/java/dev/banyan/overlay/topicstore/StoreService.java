@@ -104,7 +104,13 @@ final class StoreService {
                         KnownStore.PROTOCOL,
                         settings.rulesDigest()))
                 : Optional.empty();
-        this.calls = new StoreCalls(host, catalog, wiring.packets(), address, store == null ? null : store::serve);
+        this.calls = new StoreCalls(
+                host,
+                catalog,
+                wiring.packets(),
+                address,
+                store == null ? null : store::serve,
+                new ResponseSignatures(host, () -> self, store == null ? null : store.clock()));
         this.context = new StoreContext(host, catalog, calls, awaitsContact, this::startTicks);
         this.survey = new DurableSurvey(context, names, store, wiring.queries(), wiring.responseBytesMax());
         this.handshake = store == null ? null : new ClockHandshake(context, store.clock());
@@ -130,7 +136,7 @@ final class StoreService {
         BooleanSupplier isOnlyCopy = () -> host.settings().patterns().stream()
                 .anyMatch(pattern -> catalog.all().stream()
                         .noneMatch(other -> !other.node().equals(host.node())
-                                && other.storesAllOf(new TopicFilter(pattern).key())));
+                                && catalog.storesAllOf(other, new TopicFilter(pattern).key())));
         try {
             return TopicStore.open(host, volume, isOnlyCopy);
         } catch (LinkageError e) {

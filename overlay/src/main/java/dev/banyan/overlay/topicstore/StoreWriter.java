@@ -144,12 +144,15 @@ final class StoreWriter {
         for (StreamSummary source : page.streams()) {
             rows.add(findOrCreate(source.stream()));
         }
+        // A mark from the future would set the clock at the next start.
+        long now = clock.next();
         for (StoreMessage.Mark mark : page.marks()) {
             StreamRow row = rows.get(mark.stream());
+            long stamp = Math.min(mark.stamp(), now);
             if (mark.last() >= row.expired()) {
-                log.add(row.id(), row.summary().stream().topic(), mark.last(), mark.stamp());
+                log.add(row.id(), row.summary().stream().topic(), mark.last(), stamp);
             }
-            purges.marked(row.id(), row.summary().stream().topic(), mark.last(), mark.stamp());
+            purges.marked(row.id(), row.summary().stream().topic(), mark.last(), stamp);
         }
     }
 }

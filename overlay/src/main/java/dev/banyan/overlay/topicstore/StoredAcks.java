@@ -8,6 +8,7 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -35,6 +36,10 @@ public final class StoredAcks implements StoreContext.Activity {
     private static final class Replica {
         StoreMessage.Confirmed confirmed = new StoreMessage.Confirmed(NumberRanges.NONE, 0, "", 0);
         boolean asked;
+        boolean cannotSign;
+
+        /** Outlives {@link #failure}, so that a timeout can name it. */
+        String lastFailure = "";
 
         /** Why the last request failed, until the next tick repeats it. */
         @Nullable
@@ -45,8 +50,11 @@ public final class StoredAcks implements StoreContext.Activity {
         }
 
         boolean refuses(Waiting waiting) {
-            return confirmed.failedUpTo() >= waiting.from()
-                    && !confirmed.synced().contains(waiting.from(), Math.min(waiting.to(), confirmed.failedUpTo()));
+            return cannotSign
+                    || (confirmed.failedUpTo() >= waiting.from()
+                            && !confirmed
+                                    .synced()
+                                    .contains(waiting.from(), Math.min(waiting.to(), confirmed.failedUpTo())));
         }
     }
 
@@ -118,7 +126,8 @@ public final class StoredAcks implements StoreContext.Activity {
     public void storesChanged() {
         List<KnownStore> stores = context.catalog.of(stream.topic());
         replicas.keySet().retainAll(stores);
-        stores.forEach(store -> replicas.computeIfAbsent(store, any -> new Replica()));
+        stores.forEach(store -> replicas.computeIfAbsent(store, any -> new Replica()).cannotSign =
+                context.host.listed().cannotSign(store, stream.topic()));
         fenced =
                 context
                         .catalog
@@ -221,17 +230,19 @@ public final class StoredAcks implements StoreContext.Activity {
                                     + replicas.keySet().stream()
                                             .map(KnownStore::node)
                                             .collect(Collectors.joining(", ")))
-                    + " (banyan.topic.durable)";
+                    + " (" + context.settingsOf(stream.topic()) + ")";
         }
         List<String> causes = new ArrayList<>();
         replicas.forEach((store, replica) -> {
-            if (replica.refuses(waiting)) {
+            if (replica.cannotSign) {
+                causes.add(store.node() + " cannot confirm it: " + ListedStores.CANNOT_SIGN);
+            } else if (replica.refuses(waiting)) {
                 causes.add(store.node() + " cannot write: " + replica.confirmed.cause());
             } else if (!store.online()) {
                 causes.add(store.node() + " is offline");
             } else if (!replica.has(waiting)) {
                 causes.add(store.node() + " has not confirmed it"
-                        + (replica.failure == null ? "" : ": " + replica.failure));
+                        + (replica.lastFailure.isEmpty() ? "" : ": " + replica.lastFailure));
             }
         });
         return String.join(", ", causes);
@@ -256,6 +267,7 @@ public final class StoredAcks implements StoreContext.Activity {
                                             ? failed.cause()
                                             : "its response is invalid";
                                 }
+                                replica.lastFailure = Objects.requireNonNullElse(replica.failure, "");
                                 advance();
                             });
                 });

@@ -225,11 +225,17 @@ final class TopicStore {
         }
     }
 
+    /** See {@link PurgeGate#apply}. Call it from an {@link Access}. */
+    Map<String, String> applyPurges(MessageDatabase stored, List<Purge> purges) throws SQLException {
+        return new PurgeGate(host, clock()).apply(stored.purges(), purges);
+    }
+
     private StoreMessage purge(MessageDatabase stored, StoreMessage.ApplyPurges request) throws SQLException {
-        stored.purges().apply(request.purges());
+        Map<String, String> refused = applyPurges(stored, request.purges());
         return new StoreMessage.Purged(
                 stored.expiry().isScrubbed() ? peers.online() : 0,
-                stored.purges().unmatched(request.purges()));
+                stored.purges().unmatched(request.purges()),
+                refused);
     }
 
     void serve(StoreMessage request, Consumer<StoreMessage> caller) {

@@ -3,6 +3,8 @@ package dev.banyan.overlay.topicstore;
 import static dev.banyan.overlay.topicstore.StoreRig.chunk;
 import static dev.banyan.overlay.topicstore.StoreRig.stream;
 
+import dev.banyan.overlay.security.MessageSignatures;
+import dev.banyan.overlay.topicsigning.TopicPermissions;
 import java.io.File;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -40,6 +42,10 @@ final class LoneStore implements AutoCloseable {
     /** Runs whenever the store looks at its disk. */
     Runnable onRoom = () -> {};
 
+    TopicPermissions permissions = TopicPermissions.NONE;
+    MessageSignatures signatures = MessageSignatures.none();
+
+    StoreHost host;
     StoreFile file;
     TopicStore store;
     private long millis = System.currentTimeMillis();
@@ -50,7 +56,7 @@ final class LoneStore implements AutoCloseable {
 
     void start() {
         close();
-        StoreHost host = new StoreHost(
+        host = new StoreHost(
                 "self",
                 Optional.of(path.getParent()),
                 new DurableSettings(
@@ -59,7 +65,10 @@ final class LoneStore implements AutoCloseable {
                 tasks::add,
                 tasks::add,
                 () -> millis * 1_000_000,
-                () -> millis);
+                () -> millis,
+                "g",
+                permissions,
+                signatures);
         StoreVolume volume = new StoreVolume() {
             @Override
             public Room room(Path directory) {

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -53,7 +54,7 @@ class MalformedMessagesTest {
                         new StoreMessage.Confirmed(new NumberRanges(null), 0, "", 0),
                         new StoreMessage.Confirmed(new NumberRanges(Collections.singletonList(null)), 0, "", 0),
                         new StoreMessage.Clock(1),
-                        new StoreMessage.Purged(1, List.of())))
+                        new StoreMessage.Purged(1, List.of(), Map.of())))
                 .noneMatch(response -> response.answers(request));
     }
 

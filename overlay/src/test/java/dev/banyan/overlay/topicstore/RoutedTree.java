@@ -47,7 +47,13 @@ final class RoutedTree {
                     () -> millis * 1_000_000,
                     () -> millis);
             catalog = new StoreCatalog(host, unsaved -> {}, host.nanos());
-            calls = new StoreCalls(host, catalog, this, TopicFilter.INTERNAL_PREFIX + name, store);
+            calls = new StoreCalls(
+                    host,
+                    catalog,
+                    this,
+                    TopicFilter.INTERNAL_PREFIX + name,
+                    store,
+                    new ResponseSignatures(host, Optional::empty, null));
         }
 
         /** Returns the list to which the response is added. */
