@@ -16,6 +16,7 @@ import java.util.stream.Collectors;
  * @param settleSeconds how long the nodes may take to converge
  * @param faults the kinds to inject
  * @param faultsRequired whether the run is refused if the machine cannot provide one of them
+ * @param signed whether the nodes require signatures
  */
 public record ChaosOptions(
         long seed,
@@ -24,7 +25,8 @@ public record ChaosOptions(
         long seconds,
         long settleSeconds,
         Set<FaultKind> faults,
-        boolean faultsRequired) {
+        boolean faultsRequired,
+        boolean signed) {
     private static final int NODES_MIN = 4;
     private static final int NODES_MAX = 32;
     /** In a shorter time, not every workload can make progress. */

@@ -88,6 +88,9 @@ final class ChaosRun {
     }
 
     private void setUp() throws IOException {
+        if (options.signed() && assignment.upgrade() == null) {
+            cluster.requireSignatures(true);
+        }
         cluster.setUp();
         long deadline = recorder.now() + FORM_TIMEOUT.toMillis();
         for (Optional<String> problem = workloads.unformed(); problem.isPresent(); problem = workloads.unformed()) {
@@ -186,6 +189,20 @@ final class ChaosRun {
             }
             cluster.enrolWith(next);
             faults.continuesAfter(Duration.ofMillis(due - recorder.now()));
+        }
+        if (options.signed()) {
+            cluster.requireSignatures(false);
+            cluster.nodes().forEach(ChaosRun::restart);
+        }
+    }
+
+    private static void restart(Node node) {
+        node.control().lock();
+        try {
+            node.stop();
+            node.start();
+        } finally {
+            node.control().unlock();
         }
     }
 

@@ -10,6 +10,7 @@ import dev.banyan.bench.live.Wire;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,6 +24,9 @@ import java.util.stream.Stream;
  * core nodes. The last ones form a third site behind NAT if the run allows it. No setting changes a timeout of the protocols. Thread-safe.
  */
 public final class Cluster {
+    /** The topic that no node stores. */
+    public static final String PLAIN_TOPIC = "news";
+
     /** The topic that the {@link #writers} store. */
     public static final String DURABLE_TOPIC = "orders";
 
@@ -42,6 +46,10 @@ public final class Cluster {
     public static final String PUBLIC_ADDRESS = "10.213.254.1";
 
     private static final Duration SETUP_TIMEOUT = Duration.ofMinutes(3);
+
+    /** Two clocks can jump by an hour in opposite directions. */
+    private static final String CLOCK_SKEW = "3h";
+
     private static final int THREE_CORES_FROM = 6;
     private static final int THREE_BEHIND_NAT_FROM = 8;
 
@@ -251,6 +259,7 @@ public final class Cluster {
     private String settings(Node node) {
         List<String> lines = new ArrayList<>(List.of(
                 "banyan.admin.port = " + node.host().adminPort(),
+                includeOfSignatures(),
                 "banyan.origin.limit = " + CACHE_BYTES,
                 "banyan.receive.hook-from = "
                         + Wire.tree(writers().stream().map(Node::name).toList())));
@@ -270,6 +279,49 @@ public final class Cluster {
         return String.join("\n", lines) + "\n";
     }
 
+    /** The file is missing, and therefore ignored, until {@link #requireSignatures}. No fault affects it. */
+    private Path signatureSettings() {
+        return scratch().resolve("signatures.conf").toAbsolutePath();
+    }
+
+    private String includeOfSignatures() {
+        return "include file(" + quoted(signatureSettings().toString()) + ")";
+    }
+
+    /**
+     * Makes each node require signatures from its next start.
+     *
+     * @param ofPublishers whether that includes the messages of topics, which rejects the unsigned ones that are already stored
+     */
+    public void requireSignatures(boolean ofPublishers) {
+        List<String> stored = List.of(DURABLE_TOPIC, Published.LEDGER_PATTERN);
+        List<String> lines = new ArrayList<>(
+                List.of("banyan.security.require-signatures = true", "banyan.topic.max-clock-skew = " + CLOCK_SKEW));
+        for (String topic : stored) {
+            lines.add(rule("stores", topic, writers()));
+            lines.add(rule("purge-from", topic, List.of(issuer())));
+        }
+        if (ofPublishers) {
+            Stream.concat(stored.stream(), Stream.of(PLAIN_TOPIC))
+                    .forEach(topic -> lines.add(rule("from", topic, nodes)));
+        }
+        try {
+            Path written = Files.write(scratch().resolve("signatures.new"), lines);
+            Files.move(written, signatureSettings(), StandardCopyOption.ATOMIC_MOVE);
+        } catch (IOException e) {
+            throw new BenchException("cannot write " + signatureSettings() + ": " + e, e);
+        }
+    }
+
+    private static String rule(String setting, String pattern, List<Node> listed) {
+        return "banyan.topic." + setting + "." + quoted(pattern) + " = "
+                + Wire.tree(listed.stream().map(Node::name).toList());
+    }
+
+    private static String quoted(String text) {
+        return Wire.tree(text).toString();
+    }
+
     /** Creates a machine on the spare host. The previous guest must have been dismissed. */
     public Node newGuest(String name) throws IOException {
         Node node = machine(name, hosts().get(nodes.size()), false);
@@ -286,7 +338,9 @@ public final class Cluster {
         Reply joined = enrol(node, List.of("join", token.output().strip(), "--timeout", "20s"), List.of("role=guest"));
         if (joined.result().succeeded()) {
             Files.writeString(
-                    node.config(), "banyan.admin.port = " + node.host().adminPort() + "\n", StandardOpenOption.APPEND);
+                    node.config(),
+                    "banyan.admin.port = " + node.host().adminPort() + "\n" + includeOfSignatures() + "\n",
+                    StandardOpenOption.APPEND);
         }
         return joined;
     }

@@ -22,7 +22,6 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** All clients of a run, each on its own thread. Subscribers and responders run until the JVM exits. Not thread-safe. */
 public final class Workloads {
-    private static final String PLAIN_TOPIC = "news";
     private static final int SHORT_BATCH_MAX = 3;
     private static final int LONG_BATCH_MAX = 80;
     /** One in so many nodes only relays the plain topic. */
@@ -85,7 +84,7 @@ public final class Workloads {
                 new UsageSampler(sampled, recorder)));
         for (int countMax : List.of(SHORT_BATCH_MAX, SHORT_BATCH_MAX, LONG_BATCH_MAX)) {
             workloads.add(new Publisher(
-                    clients(), new Publisher.Style(Feature.TOPIC, PLAIN_TOPIC, plain, countMax), batches));
+                    clients(), new Publisher.Style(Feature.TOPIC, Cluster.PLAIN_TOPIC, plain, countMax), batches));
         }
         if (cluster.features().contains(Feature.IMAGE)) {
             workloads.add(new ImagePusher(clients()));
@@ -143,7 +142,7 @@ public final class Workloads {
             Node node = nodes.get(i);
             whileServing(node, () -> QueryClient.respond(node, recorder));
             if ((i + 1) % RELAY_ONE_IN != 0) {
-                whileServing(node, () -> subscriptions.follow(node, PLAIN_TOPIC, Start.LATEST));
+                whileServing(node, () -> subscriptions.follow(node, Cluster.PLAIN_TOPIC, Start.LATEST));
             }
         }
         if (cluster.features().contains(Feature.DURABLE_TOPIC)) {
