@@ -176,7 +176,7 @@ final class MemberFeatures {
     private SessionFeatures createFeatures(GroupContext group, GroupFeatures.StateLinks links) {
         Lazy<SessionTransfers> transfers = new Lazy<>(() -> new SessionTransfers(
                 group, services, new SessionTransfers.Wiring(this, storage.get(), releases.get())));
-        SessionFeatures features = new SessionFeatures(group, transfers, state.actions(links), durableTopics);
+        SessionFeatures features = new SessionFeatures(group, transfers, state.actions(group, links), durableTopics);
         features.applyLimits(() -> upLimitBitsPerSecond, () -> crossSiteLimitBitsPerSecond);
         return features;
     }

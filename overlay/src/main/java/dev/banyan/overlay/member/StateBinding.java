@@ -10,6 +10,7 @@ import dev.banyan.overlay.state.Tables;
 import dev.banyan.overlay.state.core.Entry;
 import dev.banyan.overlay.state.core.StateActions;
 import dev.banyan.overlay.state.core.StateMessage;
+import dev.banyan.overlay.state.core.StateSignatures;
 import dev.banyan.overlay.state.core.Value;
 import java.time.Instant;
 import java.util.Collection;
@@ -24,6 +25,7 @@ final class StateBinding implements QueryService.Group {
     private final MemberFeatures member;
     private final Tables tables;
     private final QueryService questions;
+    private final UnsignedMembers unsigned = new UnsignedMembers();
 
     /** @param member is not used during construction */
     StateBinding(MemberFeatures member, String group, int valueBytesMax, QuerySignatures signatures) {
@@ -41,8 +43,13 @@ final class StateBinding implements QueryService.Group {
     }
 
     /** Executes the effects of one session's state core. */
-    StateActions actions(GroupFeatures.StateLinks links) {
-        return new Actions(links);
+    StateActions actions(GroupContext group, GroupFeatures.StateLinks links) {
+        return new Actions(group, links);
+    }
+
+    /** See {@link UnsignedMembers#among}. */
+    List<String> unsignedMembers() {
+        return unsigned.among(member.members.names(), member.self, tables);
     }
 
     private CompletionStage<Done> put(String table, Optional<Value> value) {
@@ -108,8 +115,23 @@ final class StateBinding implements QueryService.Group {
     private final class Actions implements StateActions {
         private final GroupFeatures.StateLinks links;
 
-        Actions(GroupFeatures.StateLinks links) {
+        private final GroupContext group;
+
+        Actions(GroupContext group, GroupFeatures.StateLinks links) {
+            this.group = group;
             this.links = links;
+        }
+
+        @Override
+        public Optional<StateSignatures> signatures() {
+            return group.host().signatures().canSign()
+                    ? Optional.of(new SessionSignatures(group, unsigned))
+                    : Optional.empty();
+        }
+
+        @Override
+        public void valueSigned(Entry entry) {
+            tables.signed(entry);
         }
 
         @Override

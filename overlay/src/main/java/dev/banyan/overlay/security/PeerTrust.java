@@ -6,6 +6,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
@@ -29,6 +31,7 @@ public final class PeerTrust {
 
     private final Map<String, List<Revocation>> revocations = new ConcurrentHashMap<>();
     private final AtomicLong version = new AtomicLong();
+    private final Set<Runnable> watchers = ConcurrentHashMap.newKeySet();
     private volatile Authorities authorities;
     private volatile Runnable listener = () -> {};
 
@@ -40,6 +43,12 @@ public final class PeerTrust {
     /** Sets the listener that is called, on any thread, when open connections must be checked again. It must not block. */
     public void onRestriction(Runnable recheck) {
         listener = recheck;
+    }
+
+    /** Calls a watcher whenever the listener is called, until a stage completes. It must not block. */
+    public void watch(Runnable watcher, CompletionStage<?> until) {
+        watchers.add(watcher);
+        var unused = until.whenComplete((result, failure) -> watchers.remove(watcher));
     }
 
     /** Increases whenever fewer peers are accepted than before. */
@@ -73,6 +82,7 @@ public final class PeerTrust {
     private void restricted() {
         version.incrementAndGet();
         listener.run();
+        watchers.forEach(Runnable::run);
     }
 
     /** All revocations, oldest first. */

@@ -43,6 +43,11 @@ public final class Proof {
         return chain;
     }
 
+    /** The bare signature. */
+    public byte[] signature() {
+        return signature.clone();
+    }
+
     /** Whether the signer's key has signed the statement, regardless of its CA. */
     public boolean signs(byte[] statement) {
         return Signer.verifies(signer().getPublicKey(), statement, signature);

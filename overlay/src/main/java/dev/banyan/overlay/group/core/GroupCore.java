@@ -528,6 +528,13 @@ public final class GroupCore {
         finish();
     }
 
+    /** Passes news about signatures to the state; see {@link StateCore#verified}. */
+    public void signatures(long now, Consumer<StateCore> input) {
+        begin(now);
+        input.accept(values());
+        finish();
+    }
+
     /** There are none before somebody writes one, so that a group without them costs nothing. */
     private StateCore values() {
         stateWakeKnown = false;

@@ -3,6 +3,7 @@ package dev.banyan.overlay.state.core;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +39,10 @@ final class DiscardedEntries {
     Entry newerThan(Entry entry) {
         Discarded held = discarded.isEmpty() ? null : discarded.get(entry.key());
         return held != null && held.entry().isNewerThan(entry) ? held.entry() : null;
+    }
+
+    void forEach(Consumer<Entry> visitor) {
+        discarded.values().forEach(held -> visitor.accept(held.entry()));
     }
 
     /** Drops the oldest entries until the rest are younger than an hour and take at most {@code bytesMax}. */

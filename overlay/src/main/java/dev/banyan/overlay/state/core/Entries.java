@@ -171,6 +171,15 @@ final class Entries {
         return own;
     }
 
+    /** All entries, in any order; the visitor must not change them. */
+    void forEach(Consumer<Entry> visitor) {
+        for (Entry entry : places) {
+            if (entry != null) {
+                visitor.accept(entry);
+            }
+        }
+    }
+
     /** All entries of a bucket, in any order; the visitor must not change them. */
     void forEach(int bucket, Consumer<Entry> visitor) {
         forEach(bucket, 0, 0, visitor);

@@ -12,8 +12,16 @@ import java.util.Optional;
  * @param number grows with each value
  * @param writtenMillis when it was written by the owner's clock, since 1970
  * @param value empty if the owner has removed it
+ * @param seal empty if the owner has no certificate; older nodes neither send nor relay it
  */
-public record Entry(String owner, String table, long life, long number, long writtenMillis, Optional<Value> value) {
+public record Entry(
+        String owner,
+        String table,
+        long life,
+        long number,
+        long writtenMillis,
+        Optional<Value> value,
+        Optional<Seal> seal) {
     /** Longest name of a table. */
     public static final int TABLE_CHARS_MAX = 200;
 
@@ -26,6 +34,11 @@ public record Entry(String owner, String table, long life, long number, long wri
             throw new IllegalArgumentException(
                     "invalid entry: owner '" + owner + "', incarnation " + life + ", number " + number);
         }
+    }
+
+    /** An unsigned entry. */
+    public Entry(String owner, String table, long life, long number, long writtenMillis, Optional<Value> value) {
+        this(owner, table, life, number, writtenMillis, value, Optional.empty());
     }
 
     /**
@@ -53,7 +66,20 @@ public record Entry(String owner, String table, long life, long number, long wri
         return life != other.life ? life > other.life : number > other.number;
     }
 
-    /** About what it takes in memory and in a message. */
+    Entry with(Seal other) {
+        return new Entry(owner, table, life, number, writtenMillis, value, Optional.of(other));
+    }
+
+    /** Whether this is the signed form of a version that {@code other} has without a signature. */
+    boolean signs(Entry other) {
+        return seal.isPresent() && other.seal.isEmpty() && life == other.life && number == other.number;
+    }
+
+    Optional<Author> author() {
+        return seal.map(signed -> new Author(owner, signed.certificates()));
+    }
+
+    /** About what it takes in memory and in a message, without its seal. */
     int bytes() {
         return OVERHEAD_BYTES
                 + WireBytes.of(owner)

@@ -2,6 +2,7 @@ package dev.banyan.overlay.state.core;
 
 import java.util.BitSet;
 import java.util.LinkedHashSet;
+import org.jspecify.annotations.Nullable;
 
 /** One open tree link: what its peer is yet to be sent, and when. */
 final class Neighbour {
@@ -20,9 +21,38 @@ final class Neighbour {
     /** Those in which this node had something then. */
     final BitSet toldFull = new BitSet();
 
+    final Unverified unverified = new Unverified();
+    /** Messages of the peer that are confirmed when {@link #unverified} is empty. */
+    int unconfirmed;
+
+    private @Nullable SealTable sentSeals;
+    private @Nullable SealTable receivedSeals;
+
     Neighbour(int link, boolean isParent, long nowNanos) {
         this.link = link;
         this.isParent = isParent;
         this.nextNanos = nowNanos;
+    }
+
+    /** See {@link SealTable#abbreviate}. */
+    Entry abbreviate(Entry entry) {
+        if (entry.seal().isEmpty()) {
+            return entry;
+        }
+        if (sentSeals == null) {
+            sentSeals = new SealTable();
+        }
+        return sentSeals.abbreviate(entry);
+    }
+
+    /** See {@link SealTable#restore}. */
+    Entry restore(Entry entry) {
+        if (entry.seal().isEmpty()) {
+            return entry;
+        }
+        if (receivedSeals == null) {
+            receivedSeals = new SealTable();
+        }
+        return receivedSeals.restore(entry);
     }
 }

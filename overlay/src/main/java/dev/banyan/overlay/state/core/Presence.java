@@ -5,7 +5,7 @@ package dev.banyan.overlay.state.core;
  * entries of one that has gone stay for a grace time, since it may come back.
  *
  * @param stamp the highest counts
- * @param root digest of the root that says it; the higher one counts where two roots gave the same stamp
+ * @param root digest of the root that says it; the higher one counts where two roots gave the same stamp. See also {@link #canonical}.
  * @param gone whether the owner has left
  * @param graceMillis how long its entries stay from now on; 0 if they do not
  * @param life entries of the owner up to this {@link Entry#life} are void, if {@code isVoid}, or will be after the grace time
@@ -28,6 +28,12 @@ public record Presence(String owner, long stamp, long root, boolean gone, long g
     /** Whether entries that the replaced presence voided are valid under this one. */
     boolean revives(Presence replaced) {
         return replaced.isVoid && !(isVoid && life >= replaced.life);
+    }
+
+    /** Returns this with a {@code root} that encodes the content, so that two presences of one version cannot contradict each other. */
+    Presence canonical(long newStamp) {
+        long content = life << 2 | (gone ? 2 : isVoid ? 1 : 0);
+        return new Presence(owner, newStamp, content, gone, graceMillis, life, isVoid);
     }
 
     Presence withGrace(long millis) {

@@ -1,9 +1,15 @@
 package dev.banyan.overlay.state.core;
 
 import java.util.List;
+import java.util.Optional;
 
 /** What a {@link StateCore} asks of its host, which calls it only after the call that led here has returned. */
 public interface StateActions {
+    /** Empty on a node without certificates. Called once. */
+    default Optional<StateSignatures> signatures() {
+        return Optional.empty();
+    }
+
     /** Sends over a tree link: reliable and in order while it lives. */
     void send(int link, StateMessage message);
 
@@ -13,6 +19,9 @@ public interface StateActions {
      * @param alive whether the owner is a member, as far as is known here
      */
     void valueChanged(Entry entry, boolean alive);
+
+    /** An unsigned entry has been replaced by its signed form, which has the same value and version. */
+    default void valueSigned(Entry entry) {}
 
     /** The entries of an owner that has gone are forgotten. */
     void valueForgotten(Entry entry);

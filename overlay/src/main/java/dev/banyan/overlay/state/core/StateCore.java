@@ -9,6 +9,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -42,6 +43,9 @@ public final class StateCore {
     /** Where the grace time has nearly run out at the root, it has elsewhere. */
     private static final long NEARLY_OVER_MILLIS = 5_000;
 
+    /** How long an owner waits for the root to retract a wrong announcement of its departure. */
+    private static final long REFUTE_AFTER_NANOS = 10_000_000_000L;
+
     private final String self;
     private final long rootDigest;
     private final StateSettings settings;
@@ -55,6 +59,11 @@ public final class StateCore {
     private final Reader reader = new Reader();
     private final Removals removals = new Removals();
     private final DiscardedEntries discarded = new DiscardedEntries();
+    private final Floors floors = new Floors();
+    /** Null on a node without certificates. */
+    private final @Nullable SignedEntries signed;
+
+    private final boolean requiresSignatures;
     private final MemberTableListener memberTable;
     private final Budget valueBudget;
     private final Budget memberBudget = new Budget(MEMBER_TABLE_BYTES_MAX, entries::memberTableBytes);
@@ -65,6 +74,10 @@ public final class StateCore {
 
     /** When to compare with all neighbours, because void entries are valid again. A neighbour that kept them sends only those that change. */
     private long compareNanos = TreeProtocol.NEVER;
+
+    private long refuteNanos = TreeProtocol.NEVER;
+    /** Whether a verification has failed since this node's trust last changed. */
+    private boolean hasRejected;
 
     private boolean starved;
     private long nowNanos;
@@ -82,6 +95,12 @@ public final class StateCore {
         this.messageBytes = settings.messageBytesMax() / MESSAGE_PARTS;
         this.questions = new QueryRouter(this.self, messageBytes, actions);
         this.life = self.incarnation();
+        Optional<StateSignatures> signatures = actions.signatures();
+        this.signed = signatures
+                .map(host -> new SignedEntries(self.name(), host, entries, reader))
+                .orElse(null);
+        this.requiresSignatures =
+                signatures.filter(StateSignatures::areRequired).isPresent();
     }
 
     /** Sets whether this node is short of CPU time. */
@@ -202,6 +221,73 @@ public final class StateCore {
         return presence == null || !presence.gone() || entry.life() > presence.life();
     }
 
+    // ---- signatures
+
+    /**
+     * Answers {@link StateSignatures#verify}.
+     *
+     * @param valid for each entry, whether its owner has signed it with a certificate that this node accepts
+     */
+    public void verified(long now, List<Boolean> valid) {
+        nowNanos = now;
+        hasRejected |= valid.contains(false);
+        Objects.requireNonNull(signed).verified(valid);
+        flush();
+    }
+
+    /** This node has another certificate, with which it signs its entries again. */
+    public void certificateChanged(long now) {
+        nowNanos = now;
+        writeAnew();
+        flush();
+    }
+
+    /** The other owners whose signatures this node relies on. Takes time in proportion to all entries. */
+    public Set<Author> authors() {
+        Set<Author> authors = new LinkedHashSet<>();
+        Consumer<Entry> collect = entry ->
+                entry.author().filter(author -> !author.owner().equals(self)).ifPresent(authors::add);
+        entries.forEach(collect);
+        discarded.forEach(collect);
+        floors.forEach(collect);
+        return authors;
+    }
+
+    /**
+     * The trusted CAs or the revocations have changed. What this node has rejected may be valid now.
+     *
+     * @param distrusted those of {@link #authors} that are no longer accepted; their versions must not block a successor
+     */
+    public void trustChanged(long now, Set<Author> distrusted) {
+        nowNanos = now;
+        List<Entry> invalid = new ArrayList<>();
+        Consumer<Entry> collect =
+                entry -> entry.author().filter(distrusted::contains).ifPresent(author -> invalid.add(entry));
+        entries.forEach(collect);
+        invalid.forEach(this::forget);
+        discarded.forEach(collect);
+        invalid.forEach(discarded::remove);
+        floors.removeIf(entry -> entry.author().filter(distrusted::contains).isPresent());
+        if (hasRejected || !invalid.isEmpty()) {
+            hasRejected = false;
+            compareSoon();
+        }
+    }
+
+    private void compareSoon() {
+        compareNanos = Math.min(compareNanos, nowNanos + COMPARE_AFTER_INTERVALS * newsIntervalNanos());
+    }
+
+    /** Announcements are not signed, and the root may be the one that lies. Entries of a higher life are valid whatever it has announced. */
+    private void refuteDeparture() {
+        refuteNanos = TreeProtocol.NEVER;
+        Presence presence = presences.get(self);
+        if (presence != null && !entries.of(self).stream().allMatch(this::isAlive)) {
+            life = Math.max(life, presence.life() + 1);
+            writeAnew();
+        }
+    }
+
     // ---- the tree
 
     /** A tree link is open. */
@@ -216,13 +302,18 @@ public final class StateCore {
         neighbour.toldBuckets = false;
         long whole = whole();
         if (whole != 0) {
-            actions.send(neighbour.link, new StateMessage.Whole(whole));
+            Optional<Long> unsigned =
+                    Optional.ofNullable(signed).map(SignedEntries::unsigned).map(SignedEntries::digestOf);
+            actions.send(neighbour.link, new StateMessage.Whole(whole, unsigned));
         }
     }
 
     /** A tree link is no more. */
     public void linkClosed(long now, int link) {
-        neighbours.remove(link);
+        Neighbour closed = neighbours.remove(link);
+        if (signed != null && closed != null) {
+            signed.linkClosed(closed);
+        }
         questions.linkClosed(now, link);
     }
 
@@ -274,7 +365,7 @@ public final class StateCore {
     /** When the core wants a {@link #tick} at the latest, or {@link TreeProtocol#NEVER}. */
     public long nextWakeNanos() {
         long next = Math.min(presences.nextWakeNanos(), watch.nextWakeNanos());
-        next = Math.min(next, removals.nextWakeNanos());
+        next = Math.min(next, Math.min(refuteNanos, removals.nextWakeNanos()));
         next = Math.min(next, Math.min(valueBudget.nextWakeNanos(), memberBudget.nextWakeNanos()));
         next = Math.min(next, Math.min(compareNanos, questions.nextWakeNanos()));
         for (Neighbour neighbour : neighbours.values()) {
@@ -295,8 +386,11 @@ public final class StateCore {
         }
         for (Entry removed = removals.takeOver(now); removed != null; removed = removals.takeOver(now)) {
             if (entries.get(removed.owner(), removed.table()) == removed) {
-                entries.remove(removed);
+                expire(removed);
             }
+        }
+        if (now >= refuteNanos) {
+            refuteDeparture();
         }
         if (valueBudget.takeRoomAgain(now) || memberBudget.takeRoomAgain(now) || now >= compareNanos) {
             compareNanos = TreeProtocol.NEVER;
@@ -308,7 +402,21 @@ public final class StateCore {
         flush();
     }
 
+    private void expire(Entry removal) {
+        entries.remove(removal);
+        if (signed != null && removal.owner().equals(self)) {
+            signed.expired(removal);
+        } else if (requiresSignatures) {
+            floors.add(removal);
+        }
+    }
+
     // ---- what the root says of owners
+
+    private void declare(String owner, boolean gone, long graceMillis, long upToLife, boolean isVoid) {
+        Presence presence = new Presence(owner, presences.nextStamp(), rootDigest, gone, graceMillis, upToLife, isVoid);
+        take(signed == null ? presence : presence.canonical(presence.stamp()), null);
+    }
 
     private void lookAfter(Entry entry) {
         if (isAlive(entry)) {
@@ -319,7 +427,7 @@ public final class StateCore {
     private void missed(String owner) {
         long newest = entries.of(owner).stream().mapToLong(Entry::life).max().orElse(0);
         long graceMillis = settings.grace().toMillis();
-        take(new Presence(owner, presences.nextStamp(), rootDigest, true, graceMillis, newest, false), null);
+        declare(owner, true, graceMillis, newest, false);
     }
 
     /** An owner that was said to have gone is a member. Where its entries may be forgotten already, it is to write them anew. */
@@ -327,7 +435,7 @@ public final class StateCore {
         Presence gone = presences.toTell(member, nowNanos);
         if (gone != null && gone.gone() && watch.isMember(member)) {
             boolean isVoid = gone.isVoid() || gone.graceMillis() < NEARLY_OVER_MILLIS;
-            take(new Presence(member, presences.nextStamp(), rootDigest, false, 0, gone.life(), isVoid), null);
+            declare(member, false, 0, gone.life(), isVoid);
         }
     }
 
@@ -340,7 +448,7 @@ public final class StateCore {
             toggle(before);
         }
         if (before != null && presence.revives(before)) {
-            compareNanos = Math.min(compareNanos, nowNanos + COMPARE_AFTER_INTERVALS * newsIntervalNanos());
+            compareSoon();
         }
         presences.put(presence, nowNanos);
         if (!presence.isForgotten()) {
@@ -355,6 +463,9 @@ public final class StateCore {
                 && (presence.life() >= life || left.stream().anyMatch(presence::voids))) {
             life = Math.max(life, presence.life() + 1);
             writeAnew();
+        }
+        if (requiresSignatures && presence.gone() && presence.owner().equals(self)) {
+            refuteNanos = Math.min(refuteNanos, nowNanos + REFUTE_AFTER_NANOS);
         }
         if (presence.gone()) {
             welcome(presence.owner());
@@ -387,6 +498,9 @@ public final class StateCore {
 
     private void forget(Entry entry) {
         entries.remove(entry);
+        if (requiresSignatures) {
+            floors.add(entry);
+        }
         actions.valueForgotten(entry);
         if (entry.isOfMemberTable()) {
             memberTable.forgotten(entry);
@@ -410,9 +524,13 @@ public final class StateCore {
     private void take(Entry entry, @Nullable Neighbour from) {
         entries.put(entry);
         discarded.remove(entry);
+        floors.remove(entry);
         trimDiscarded();
         if (entry.owner().equals(self)) {
             number = Math.max(number, entry.number());
+            if (signed != null) {
+                signed.written(entry);
+            }
         }
         if (entry.value().isEmpty()) {
             removals.add(entry, nowNanos);
@@ -473,13 +591,19 @@ public final class StateCore {
             Key key = neighbour.due.iterator().next();
             Entry entry = key.isPresence() ? null : entries.get(key.owner(), key.table());
             Presence presence = key.isPresence() ? presences.toTell(key.owner(), nowNanos) : null;
-            if (entry != null && bytes > 0 && bytes + entry.bytes() > messageBytes) {
+            if (entry != null && signed != null) {
+                entry = signed.toSend(entry);
+            }
+            if (entry != null
+                    && bytes > 0
+                    && bytes + entry.bytes() + entry.seal().map(Seal::bytes).orElse(0) > messageBytes) {
                 break;
             }
             neighbour.due.remove(key);
             if (entry != null) {
-                toldEntries.add(entry);
-                bytes += entry.bytes();
+                Entry sent = neighbour.abbreviate(entry);
+                toldEntries.add(sent);
+                bytes += sent.bytes() + sent.seal().map(Seal::bytes).orElse(0);
             } else if (presence != null) {
                 toldPresences.add(presence);
                 bytes += KEY_BYTES + WireBytes.of(presence.owner());
@@ -540,7 +664,7 @@ public final class StateCore {
     }
 
     /** Reads what the neighbour at hand has said. */
-    private final class Reader implements StateMessage.Visitor {
+    private final class Reader implements StateMessage.Visitor, SignedEntries.Core {
         private Neighbour sender() {
             return Objects.requireNonNull(speaker, "set while a message is read");
         }
@@ -551,6 +675,13 @@ public final class StateCore {
             sender.toldBuckets = false;
             if (message.digest() != StateCore.this.whole()) {
                 tellBuckets(sender);
+            }
+            if (signed != null && message.unsigned().isPresent()) {
+                // An older relay has dropped signatures that the neighbour may have. It responds with those.
+                List<Entry> unsigned = signed.unsigned();
+                if (SignedEntries.digestOf(unsigned) != message.unsigned().get()) {
+                    unsigned.forEach(entry -> sender.due.add(entry.key()));
+                }
             }
         }
 
@@ -619,45 +750,97 @@ public final class StateCore {
         public void changes(StateMessage.Changes message) {
             Neighbour sender = sender();
             message.presences().forEach(this::presence);
-            message.entries().forEach(this::entry);
-            if (message.more()) {
-                actions.send(sender.link, new StateMessage.Taken());
+            sender.unconfirmed += message.more() ? 1 : 0;
+            if (signed == null) {
+                message.entries().forEach(entry -> accept(entry, sender));
+                drained(sender);
+            } else {
+                signed.received(message.entries(), sender);
+                signed.verifyNext();
             }
         }
 
-        private void presence(Presence presence) {
+        @Override
+        public void drained(Neighbour neighbour) {
+            if (!neighbours.containsKey(neighbour.link)) {
+                return;
+            }
+            for (; neighbour.unconfirmed > 0; neighbour.unconfirmed--) {
+                actions.send(neighbour.link, new StateMessage.Taken());
+            }
+            if (neighbour.unverified.takeOverflow()) {
+                compareSoon();
+            }
+        }
+
+        private void presence(Presence sent) {
+            Presence presence = signed == null ? sent : signed.screen(sent).orElse(null);
+            if (presence == null) {
+                return;
+            }
             Presence known = presences.get(presence.owner());
             if (known == null || presence.isNewerThan(known)) {
-                take(presence, sender());
-            } else if (known.isForgotten() && known.isNewerThan(presence)) {
+                take(presence, presence.equals(sent) ? sender() : null);
+            } else if (known.isForgotten() && known.isNewerThan(sent)) {
                 // No comparison would tell the sender.
                 sender().due.add(Key.presence(presence.owner()));
             }
         }
 
-        private void entry(Entry entry) {
-            if (entry.owner().equals(self)) {
-                takeOwn(entry);
-                return;
-            }
+        @Override
+        public boolean isVoid(Entry entry) {
             Presence presence = presences.get(entry.owner());
-            if (presence != null && presence.voids(entry)) {
-                // Whoever was cut off for long forgets it as well, or is its owner and writes it anew.
-                sender().due.add(Key.presence(entry.owner()));
-                return;
-            }
+            return presence != null && presence.voids(entry);
+        }
+
+        @Override
+        public void accept(Entry entry, Neighbour from) {
             Entry known = entries.get(entry.owner(), entry.table());
-            if (known == null && entry.value().isEmpty()) {
+            if (known != null && known.signs(entry)) {
+                from.due.add(known.key());
+            } else if (entry.owner().equals(self)) {
+                takeOwn(entry);
+            } else if (isVoid(entry)) {
+                // Whoever was cut off for long forgets it as well, or is its owner and writes it anew.
+                from.due.add(Key.presence(entry.owner()));
+            } else if (known == null) {
+                acceptUnknown(entry, from);
+            } else if (entry.signs(known)
+                    && entry.equals(known.with(entry.seal().orElseThrow()))) {
+                replace(entry);
+                actions.valueSigned(entry);
+                announce(entry.key(), from);
+            } else if (entry.isNewerThan(known) || entry.signs(known)) {
+                admit(entry, known, from);
+            } else if (known.isNewerThan(entry)) {
+                from.due.add(known.key());
+            }
+        }
+
+        private void acceptUnknown(Entry entry, Neighbour from) {
+            if (entry.value().isEmpty()) {
                 // Whoever has the old value hears of its removal from whoever knows both.
                 return;
             }
-            Entry restored = known == null ? discarded.newerThan(entry) : null;
+            Entry restored = discarded.newerThan(entry);
+            Entry floor = floors.above(entry);
             if (restored != null) {
                 admit(restored, null, null);
-            } else if (known == null || entry.isNewerThan(known)) {
-                admit(entry, known, sender());
-            } else if (known.isNewerThan(entry)) {
-                sender().due.add(known.key());
+            } else if (floor == null) {
+                admit(entry, null, from);
+            } else if (floor.value().isEmpty()) {
+                admit(floor, null, null);
+            } else if (entries.of(entry.owner()).stream().noneMatch(held -> held.life() == floor.life())) {
+                // The sender then drops its copy, and an owner whose clock was set back continues above the floor.
+                declare(entry.owner(), true, 0, floor.life(), true);
+            }
+        }
+
+        @Override
+        public void replace(Entry withSeal) {
+            entries.put(withSeal);
+            if (withSeal.value().isEmpty()) {
+                removals.add(withSeal, nowNanos);
             }
         }
 

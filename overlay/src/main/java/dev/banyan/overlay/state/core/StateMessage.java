@@ -12,8 +12,17 @@ public sealed interface StateMessage {
     /** Dispatches on the kind; a new kind does not compile until every visitor has an answer to it. */
     void accept(Visitor visitor);
 
-    /** Digest of all that the sender has. */
-    record Whole(long digest) implements StateMessage {
+    /**
+     * Digest of all that the sender has.
+     *
+     * @param unsigned digest of the entries of others that it has without a signature; empty if it does not verify signatures
+     */
+    record Whole(long digest, Optional<Long> unsigned) implements StateMessage {
+        /** Of a node that does not verify signatures. */
+        public Whole(long digest) {
+            this(digest, Optional.empty());
+        }
+
         @Override
         public void accept(Visitor visitor) {
             visitor.whole(this);

@@ -33,6 +33,10 @@ class StateConvergenceTest {
         final StateCore core;
         final Map<Integer, Channel> channels = new TreeMap<>();
         final Map<Key, Entry> alive = new TreeMap<>();
+        /** Null if the member has no certificate. */
+        final FakeSignatures signatures =
+                signing == 0 ? null : new FakeSignatures(signing == 1 || random.nextBoolean());
+
         Member parent;
         int parentLink;
         List<NodeId> roster = List.of();
@@ -89,6 +93,11 @@ class StateConvergenceTest {
         }
 
         @Override
+        public Optional<StateSignatures> signatures() {
+            return Optional.ofNullable(signatures);
+        }
+
+        @Override
         public void send(int link, StateMessage message) {
             channels.get(link).queue().add(message);
         }
@@ -119,6 +128,8 @@ class StateConvergenceTest {
     private SplittableRandom random;
     private long now;
     private int links;
+    /** 0 for no signatures, 1 if all members require them, and 2 if some do. */
+    private long signing;
 
     static LongStream seeds() {
         return Cases.seedStream(200);
@@ -128,6 +139,7 @@ class StateConvergenceTest {
     @MethodSource("seeds")
     void allMembersSeeAllValuesOnceTheTreeIsWhole(long seed) {
         random = new SplittableRandom(seed);
+        signing = Math.floorMod(seed, 3);
         for (int run = 0; run < RUNS_PER_SEED; run++) {
             members.clear();
             for (int index = 0; index < SIZE; index++) {
@@ -147,6 +159,8 @@ class StateConvergenceTest {
                 assertThat(member.alive)
                         .as("%s in run %d", member.id.name(), run)
                         .containsExactlyInAnyOrderEntriesOf(written);
+                assertThat(member.signatures == null ? List.of() : member.signatures.rejected)
+                        .isEmpty();
                 assertThat(member.channels.values())
                         .allMatch(channel -> channel.queue().isEmpty());
             }
@@ -183,6 +197,9 @@ class StateConvergenceTest {
                 }
                 if (member.core.nextWakeNanos() <= now) {
                     member.core.tick(now);
+                }
+                if (member.signatures != null && random.nextBoolean()) {
+                    member.signatures.complete(member.core, now);
                 }
                 member.channels.forEach((link, channel) -> {
                     boolean delivers = random.nextBoolean();
