@@ -98,6 +98,7 @@ class SignedReportsTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("long")
     void withoutVerificationTheSameRelayStartsTheSecondWave(StolenNode.Place place) throws Exception {
         start(place, false);
         replaceFailures((query, real) -> List.of(Tampering.unsigned(CANARY, as(Report.State.CURRENT, real))));

@@ -30,6 +30,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -105,6 +106,7 @@ class PermittedAskersTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("long")
     void aRelayCannotForgeAlterRedirectOrReplayAQuery(StolenNode.Place place) throws Exception {
         start(place);
         respond("b", "wipe");
@@ -136,6 +138,7 @@ class PermittedAskersTest {
     }
 
     @Test
+    @Tag("long")
     void withoutAListTheSameRelayChoosesWhatRuns() throws Exception {
         start(StolenNode.Place.ROOT);
         questions("b", "open").answer(query -> String.valueOf(runs.add(query)));

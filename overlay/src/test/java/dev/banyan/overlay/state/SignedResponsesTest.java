@@ -28,6 +28,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -86,6 +87,7 @@ class SignedResponsesTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("long")
     void withoutVerificationTheSameRelayIsBelieved(StolenNode.Place place) throws Exception {
         start(place, false);
         thief.responses(TOPIC, "b", (query, real) -> List.of(Tampering.unsigned("b", LIE), real));
@@ -133,6 +135,7 @@ class SignedResponsesTest {
     }
 
     @Test
+    @Tag("long")
     void theResponseToAnAlteredQueryOrOfARevokedMemberIsSilence() throws Exception {
         start(StolenNode.Place.RELAY, false);
         thief.queries(query ->

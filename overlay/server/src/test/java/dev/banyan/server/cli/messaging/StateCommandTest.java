@@ -208,6 +208,13 @@ class StateCommandTest {
     }
 
     @Test
+    void aListOfAskersIsRefusedWithoutCertificates() {
+        assertThat(command(ExitCode.FAILED, "a", Stream.of("answer", "any", "true", "--from", "ops-*,b"))
+                        .err())
+                .contains("needs certificates");
+    }
+
+    @Test
     void aValueComesFromAFileAndADashIsStoredWithAWarning() throws IOException {
         Path file = Files.writeString(directory.resolve("value"), "from a file");
         run(ExitCode.OK, "a", "put", "filed", "--file", file.toString());
