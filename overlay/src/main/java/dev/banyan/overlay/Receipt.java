@@ -34,7 +34,7 @@ public record Receipt(
         LEFT,
         /** The member was evicted because it was disconnected from the root for too long. */
         STRUCK,
-        /** The member was too slow for this topic. */
+        /** The member was too slow for this topic, or its {@code banyan.topic.from} does not list the publisher. */
         DEMOTED
     }
 

@@ -137,7 +137,9 @@ final class SettingKeys {
     }
 
     private static SettingKey entry(SettingKey map, List<String> name) {
-        return new SettingKey(append(map.path(), List.of(String.join(".", name))), Kind.ENTRY);
+        // The maps of banyan.topic list nodes by pattern.
+        Kind kind = map.path().get(1).equals("topic") ? Kind.LIST : Kind.ENTRY;
+        return new SettingKey(append(map.path(), List.of(String.join(".", name))), kind);
     }
 
     private static List<String> uniform(List<String> path) {

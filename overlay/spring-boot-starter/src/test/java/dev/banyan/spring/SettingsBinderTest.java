@@ -78,6 +78,14 @@ class SettingsBinderTest {
     }
 
     @Test
+    void bindsThePermittedNodesOfATopicPattern() throws IOException {
+        Config config = bind(Map.of(), "banyan.topic.from: {'[config.>]': [build-1, 'ci-*'], news: 'a,b'}");
+
+        assertThat(config.getObject("topic.from").unwrapped())
+                .isEqualTo(Map.of("config.>", List.of("build-1", "ci-*"), "news", List.of("a", "b")));
+    }
+
+    @Test
     void findsAdvancedAndPekkoSettingsByTheirVariables() throws IOException {
         Config config = bind(Map.of(
                 "BANYAN_TREE_ATTACH_BEACON_INTERVAL", "2s",

@@ -134,6 +134,8 @@ final class OpenLink implements Link, Stage {
         SideChannel side = link.side;
         if (side != null) {
             link.call(() -> side.opened(link));
+        } else if (terms.kind() instanceof LinkKind.Tree) {
+            Optional.ofNullable(runtime.side()).ifPresent(SideChannel::unsupported);
         }
         link.call(() -> listener.opened(link));
         if (!link.isMail()) {

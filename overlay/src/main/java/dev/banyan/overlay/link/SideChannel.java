@@ -8,6 +8,9 @@ public interface SideChannel {
     /** A frame of type {@code FrameTypes.SIDE} has arrived. */
     void received(Link link, byte[] payload);
 
+    /** A tree link of an earlier version has opened, which does not carry this channel. */
+    default void unsupported() {}
+
     /** A link that had opened has ended. */
     void closed(Link link);
 }

@@ -146,7 +146,7 @@ public final class LiveShell implements LiveStreams {
                 return;
             }
             applications.add(number, subscription);
-            tell((core, now) -> core.subscribed(now, number, topic, start, policy));
+            tell((core, now) -> core.subscribed(now, number, topic, start, policy, listener::refuses));
         };
         if (!later(open)) {
             listener.closed("this node has stopped", true);

@@ -6,6 +6,7 @@ import dev.banyan.overlay.live.core.StreamId;
 import dev.banyan.overlay.live.core.StreamPosition;
 import io.netty.buffer.ByteBuf;
 import java.time.Duration;
+import java.util.OptionalLong;
 
 /** What a local subscription is told. On the group's event loop; must not block. */
 public interface SubscriberListener {
@@ -33,6 +34,24 @@ public interface SubscriberListener {
 
     /** The subscription may have missed messages for which there will be no gap. It continues. */
     default void interrupted() {}
+
+    /** Whether the listener rejects all messages of a stream, so that acknowledgements must not count this member. */
+    default boolean refuses(StreamId stream) {
+        return false;
+    }
+
+    /**
+     * For a restricted topic: the publication time before which the listener wants no live message, because it could not tell a replayed one. Such
+     * messages are dropped without a report.
+     *
+     * @return microseconds since 1970; empty to leave that to the start of the subscription
+     */
+    default OptionalLong oldestMicros(StreamId stream) {
+        return OptionalLong.empty();
+    }
+
+    /** Messages of a restricted topic have been dropped. A gap follows if a later message shows that authentic ones are missing. */
+    default void dropped(StreamId stream) {}
 
     /** All stored messages up to this cursor have been delivered. */
     default void cursorMoved(String cursor) {}

@@ -19,19 +19,28 @@ import dev.banyan.overlay.release.receive.ReceiveStorage;
 import dev.banyan.overlay.state.QueryService;
 import dev.banyan.overlay.state.QuerySignatures;
 import dev.banyan.overlay.state.core.StateMessage;
+import dev.banyan.overlay.topic.TopicSettings;
 import dev.banyan.overlay.topic.Topics;
+import dev.banyan.overlay.topicsigning.SignedStreams;
 import dev.banyan.overlay.topicstore.DurableTopics;
 import dev.banyan.overlay.transfers.FileSender;
 import dev.banyan.overlay.transfers.TransferHistory;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Creates and connects the features of a {@link GroupMember}. They outlive a session; each session also has its own {@link SessionFeatures}. A
  * {@link Lazy} feature must not be loaded before its first use, so refer to its methods in lambdas and not by method references. Any thread.
  */
 final class MemberFeatures {
+    /** The query by which a member tells the others to sign the topics that it restricts. */
+    private static final String SIGNED_TOPICS = QueryService.RESERVED + "signed-topics";
+
+    private static final Duration ANNOUNCEMENT_TIMEOUT = Duration.ofSeconds(5);
+
     final String name;
     /** The name of this node. */
     final String self;
@@ -81,7 +90,7 @@ final class MemberFeatures {
         this.history = new Lazy<>(() -> new TransferHistory(self, name, settings, host.nanoClock()));
         this.storage = new Lazy<>(() -> services.transfers().get().storage(this::receiveDirectory));
         this.state = new StateBinding(this, name, valueBytesMax, new QuerySignatures(host.signatures(), name, self));
-        CurrentStreams streams = new CurrentStreams(() -> session().streams());
+        SignedStreams streams = signedStreams(host);
         // Before the sessions, which would have to be stopped if the store cannot be opened.
         this.durableTopics = new DurableTopics(new DurableTopics.Wiring(
                 self,
@@ -93,6 +102,7 @@ final class MemberFeatures {
                 host.signatures(),
                 services.budget(),
                 streams,
+                streams.verifier(),
                 new CurrentPackets(this::session, settings.controlBytesMax() / 2),
                 state.tables(),
                 state.questions(),
@@ -135,6 +145,33 @@ final class MemberFeatures {
         this.topics = new Topics(name, streams, settings.topic(), host.nanoClock(), addressees, durableTopics);
         this.deployments = new Lazy<>(this::startDeployments);
         events.onEvent(lifecycle::onEvent);
+    }
+
+    private SignedStreams signedStreams(GroupHost host) {
+        TopicSettings topic = host.settings().topic();
+        if (host.signatures().canSign()) {
+            state.questions().respondTo(SIGNED_TOPICS, patterns -> {
+                services.signing().require(patterns);
+                return CompletableFuture.completedFuture(new byte[0]);
+            });
+        }
+        return new SignedStreams(
+                new CurrentStreams(() -> session().streams()),
+                new SignedStreams.Wiring(
+                        name,
+                        topic.permissions(),
+                        host.signatures(),
+                        services.signing(),
+                        patterns -> state.questions()
+                                .poll(
+                                        SIGNED_TOPICS,
+                                        max -> patterns,
+                                        ANNOUNCEMENT_TIMEOUT,
+                                        Optional.empty(),
+                                        answer -> {}),
+                        stored -> durableTopics.isStored(stored),
+                        2 * topic.unfinishedLimitBytes(),
+                        topic.lostLimit()));
     }
 
     /** Starts the first session. Call once. */

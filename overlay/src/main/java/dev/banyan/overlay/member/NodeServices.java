@@ -7,6 +7,7 @@ import dev.banyan.overlay.lazy.Lazy;
 import dev.banyan.overlay.patch.PatchResources;
 import dev.banyan.overlay.storage.DiskBudget;
 import dev.banyan.overlay.storage.StorageUsage;
+import dev.banyan.overlay.topicsigning.SigningDirectory;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -17,6 +18,7 @@ public record NodeServices(
         Lazy<FetchResources> fetch,
         Lazy<PatchResources> patches,
         DeploymentWatch deployments,
+        SigningDirectory signing,
         DiskPool disk,
         DiskBudget budget,
         Optional<Path> stateDirectory,

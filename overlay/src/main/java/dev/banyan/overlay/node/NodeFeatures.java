@@ -10,10 +10,13 @@ import dev.banyan.overlay.member.NodeServices;
 import dev.banyan.overlay.member.TransferServices;
 import dev.banyan.overlay.node.config.NodeSettings;
 import dev.banyan.overlay.patch.PatchResources;
+import dev.banyan.overlay.records.RecordService;
+import dev.banyan.overlay.records.core.DurableRecord;
 import dev.banyan.overlay.release.receive.ReceivedDirectories;
 import dev.banyan.overlay.release.receive.ReceivedFiles;
 import dev.banyan.overlay.security.NodeTls;
 import dev.banyan.overlay.signing.SourcePolicy;
+import dev.banyan.overlay.topicsigning.SigningDirectory;
 import dev.banyan.overlay.transfers.TransferFactory;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
@@ -21,7 +24,9 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
@@ -38,7 +43,8 @@ final class NodeFeatures {
             DiskPool disk,
             NodeStorage storage,
             Optional<NodeTls> tls,
-            DeploymentWatch deployments) {
+            RecordService records,
+            List<DurableRecord> stored) {
         return new NodeServices(
                 new Lazy<>(() -> transfers(settings, factory.get(), disk, storage, tls)),
                 new Lazy<>(() -> new FetchResources(settings.origin(), settings.name(), storage.budget())),
@@ -48,12 +54,40 @@ final class NodeFeatures {
                         settings.send(),
                         settings.stateDirectory(),
                         storage.budget())),
-                deployments,
+                new DeploymentWatch(settings.name(), settings.deploy(), records, stored),
+                signing(settings, records, stored),
                 disk,
                 storage.budget(),
                 settings.stateDirectory(),
                 settings.mainGroup(),
                 storage::usageForMembers);
+    }
+
+    private static SigningDirectory signing(NodeSettings settings, RecordService service, List<DurableRecord> stored) {
+        CompletableFuture<?> received =
+                settings.seeds().isEmpty() && !settings.edge().isEdge()
+                        ? CompletableFuture.completedFuture(true)
+                        : service.received();
+        SigningDirectory directory = new SigningDirectory(
+                settings.name(), settings.group().topic().permissions().publishers(), new SigningDirectory.Records() {
+                    @Override
+                    public CompletableFuture<?> write(String key, byte[] body) {
+                        return service.write(key, body, author -> false);
+                    }
+
+                    @Override
+                    public CompletableFuture<?> received() {
+                        return received;
+                    }
+                });
+        if (settings.security().credentials().isPresent()) {
+            stored.forEach(record ->
+                    directory.changed(record.id().author(), record.id().key(), record.body()));
+            service.watch((id, record) -> directory.changed(
+                    id.author(), id.key(), record.map(DurableRecord::body).orElse(new byte[0])));
+            directory.start();
+        }
+        return directory;
     }
 
     private static TransferServices transfers(

@@ -10,7 +10,6 @@ import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.SendOptions;
 import dev.banyan.overlay.TransferTracer;
 import dev.banyan.overlay.bulk.disk.DiskPool;
-import dev.banyan.overlay.deploy.DeploymentWatch;
 import dev.banyan.overlay.fetch.FetchResources;
 import dev.banyan.overlay.fetch.ServedBytes;
 import dev.banyan.overlay.group.Callbacks;
@@ -175,7 +174,8 @@ public final class OverlayNode implements Overlay {
                 disk,
                 storage,
                 tls,
-                new DeploymentWatch(settings.name(), settings.deploy(), trust.records(), records));
+                trust.records(),
+                records);
         this.shutdown = new NodeShutdown(
                 settings,
                 new NodeShutdown.Components(

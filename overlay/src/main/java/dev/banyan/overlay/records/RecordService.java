@@ -93,6 +93,7 @@ public final class RecordService implements SideChannel {
     private final Map<Link, Port> byLink = new ConcurrentHashMap<>();
 
     private final CompletableFuture<Boolean> restored = new CompletableFuture<>();
+    private final CompletableFuture<Boolean> received = new CompletableFuture<>();
 
     // Confined to the thread.
     private final Set<Path> damaged = new HashSet<>();
@@ -176,9 +177,19 @@ public final class RecordService implements SideChannel {
         links.attach(this);
     }
 
-    /** Sets the receiver of all later changes, with an empty record for a deletion. It is called on the service's thread and must not block. */
-    public void watch(BiConsumer<RecordId, Optional<DurableRecord>> changes) {
-        watcher = changes;
+    /** Completes when a node with certificates has received the records of a peer, or has met one that has no records in its protocol. */
+    public CompletableFuture<?> received() {
+        return received;
+    }
+
+    @Override
+    public void unsupported() {
+        received.complete(false);
+    }
+
+    /** Adds a receiver of all later changes, with an empty record for a deletion. It is called on the service's thread and must not block. */
+    public synchronized void watch(BiConsumer<RecordId, Optional<DurableRecord>> changes) {
+        watcher = watcher.andThen(changes);
     }
 
     /** Whether a node that has only the CAs that are trusted now would accept the record without an endorsement, as earlier releases must. Takes about a millisecond. */
@@ -254,7 +265,7 @@ public final class RecordService implements SideChannel {
         byLink.put(link, port);
         run(() -> {
             byNumber.put(port.number(), link);
-            core.linkOpened(port.number(), RecordVisits.isVisit(link));
+            core.linkOpened(port.number(), RecordVisits.isVisit(link) || (tls.isPresent() && !received.isDone()));
         });
     }
 
@@ -425,6 +436,7 @@ public final class RecordService implements SideChannel {
 
         @Override
         public void reconciled(int number) {
+            received.complete(true);
             Link link = byNumber.get(number);
             if (link != null && link.dialled() && RecordVisits.isVisit(link)) {
                 link.close("the records are reconciled");

@@ -1,6 +1,7 @@
 package dev.banyan.overlay.topic;
 
 import dev.banyan.overlay.Headers;
+import dev.banyan.overlay.topicsigning.SignatureHeader;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -25,6 +26,10 @@ final class HeaderBlock {
         List<byte[]> fields = new ArrayList<>();
         int size = Short.BYTES;
         for (String name : headers.names()) {
+            // An earlier release shows it to applications, which may pass it on.
+            if (name.equals(SignatureHeader.NAME)) {
+                continue;
+            }
             byte[] named = name.getBytes(StandardCharsets.UTF_8);
             byte[] value = headers.bytes(name).orElse(NONE);
             fields.add(named);
@@ -32,7 +37,7 @@ final class HeaderBlock {
             size += Short.BYTES + named.length + Integer.BYTES + value.length;
         }
         ByteBuffer block = ByteBuffer.allocate(size);
-        block.putShort((short) headers.names().size());
+        block.putShort((short) (fields.size() / 2));
         for (int i = 0; i < fields.size(); i += 2) {
             byte[] name = fields.get(i);
             byte[] value = fields.get(i + 1);
@@ -45,6 +50,9 @@ final class HeaderBlock {
     static Headers decode(ByteBuffer body) throws BadMessageException {
         int count = Short.toUnsignedInt(
                 take(body, Short.BYTES, "the number of headers").getShort());
+        if (count > 0 && SignatureHeader.take(body) != null && --count == 0) {
+            return Headers.NONE;
+        }
         if (count > Headers.COUNT_MAX) {
             throw new BadMessageException(count + " headers, at most " + Headers.COUNT_MAX + " are allowed");
         }

@@ -11,6 +11,7 @@ import io.netty.buffer.ByteBuf;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +31,12 @@ final class ChunkFeed implements SubscriberListener {
         void ended(StreamKey stream, long last, EndCause cause);
 
         default void interrupted() {}
+
+        default OptionalLong oldestMicros(String topic) {
+            return OptionalLong.empty();
+        }
+
+        default void dropped() {}
 
         void closed(String reason, boolean failure);
 
@@ -167,6 +174,16 @@ final class ChunkFeed implements SubscriberListener {
     @Override
     public void interrupted() {
         later(receiver::interrupted);
+    }
+
+    @Override
+    public OptionalLong oldestMicros(StreamId stream) {
+        return receiver.oldestMicros(stream.topic());
+    }
+
+    @Override
+    public void dropped(StreamId stream) {
+        later(receiver::dropped);
     }
 
     @Override

@@ -18,6 +18,7 @@ import dev.banyan.overlay.status.DurableReport;
 import dev.banyan.overlay.status.DurableStatus;
 import dev.banyan.overlay.storage.DiskBudget;
 import dev.banyan.overlay.storage.DurableBackup;
+import dev.banyan.overlay.topicsigning.BatchVerifier;
 import dev.banyan.overlay.topicsigning.TopicPermissions;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -61,6 +62,7 @@ public final class DurableTopics implements PacketListener {
             MessageSignatures signatures,
             DiskBudget budget,
             LiveStreams streams,
+            BatchVerifier verifier,
             PacketSender packets,
             Tables tables,
             QueryService queries,

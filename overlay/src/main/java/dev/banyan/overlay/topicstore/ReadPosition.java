@@ -172,8 +172,8 @@ final class ReadPosition {
             return null;
         }
         Bookmark bookmark = bookmark(summary.stream(), unwanted);
+        bookmark.closed = summary.last() > bookmark.known ? summary.closed() : bookmark.closed || summary.closed();
         bookmark.known = Math.max(bookmark.known, summary.last());
-        bookmark.closed |= summary.closed();
         return bookmark;
     }
 
@@ -243,15 +243,15 @@ final class ReadPosition {
         return changed;
     }
 
-    /** Replaces the bookmarks of finished streams by a bit each. */
-    void compact(Predicate<Bookmark> inUse) {
-        forget(0, bookmark -> bookmark.closed && !inUse.test(bookmark));
+    /** Replaces the bookmarks of finished streams by a bit each, as long as more than {@code keep} bookmarks remain. */
+    void compact(int keep, Predicate<Bookmark> inUse) {
+        forget(keep, bookmark -> bookmark.closed && !inUse.test(bookmark));
     }
 
     /** Returns false if too many streams are unfinished. */
     boolean makeRoom(Predicate<Bookmark> inUse) {
         if (bookmarks.size() > BOOKMARKS_MAX) {
-            compact(inUse);
+            compact(0, inUse);
             forget(BOOKMARKS_MAX * 9 / 10, inUse.negate());
         }
         return bookmarks.size() <= BOOKMARKS_MAX;

@@ -65,7 +65,7 @@ final class StartBaseline implements StoreListing.Owner {
             candidates.clear();
             newest.forEach(summary -> candidates.put(summary.stream().publisher(), summary));
         }
-        position.compact(bookmark -> false);
+        position.compact(0, bookmark -> false);
         position.makeRoom(bookmark -> false);
     }
 

@@ -5,7 +5,10 @@ import dev.banyan.overlay.live.core.GapReason;
 import dev.banyan.overlay.live.core.SlowPolicy;
 import dev.banyan.overlay.live.core.StartAt;
 import dev.banyan.overlay.live.core.TopicFilter;
+import java.time.Duration;
 import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -84,6 +87,14 @@ final class StoreRecorder implements ChunkFeed.Receiver {
     @Override
     public void interrupted() {
         store.interrupted();
+    }
+
+    /** The store may have forgotten a stream whose messages have expired. */
+    @Override
+    public OptionalLong oldestMicros(String topic) {
+        Duration age = host.settings().rule(host.settings().ruleOf(topic)).maxAge();
+        return OptionalLong.of(TimeUnit.MILLISECONDS.toMicros(
+                host.millis() - age.plus(host.permissions().clockSkew()).toMillis()));
     }
 
     @Override

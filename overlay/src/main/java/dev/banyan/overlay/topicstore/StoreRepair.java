@@ -183,7 +183,7 @@ final class StoreRepair {
                     }
                     List<Chunk> chunks = content.chunks();
                     long reached = chunks.isEmpty()
-                            ? hole.to()
+                            ? (content.last() >= hole.from() ? content.last() : hole.to())
                             : chunks.get(chunks.size() - 1).last();
                     if (reached < hole.to()) {
                         holes.addFirst(new Hole(hole.source(), reached + 1, hole.to()));

@@ -48,6 +48,7 @@ final class StoreService {
     private final @Nullable TopicStore store;
 
     private final StoreCalls calls;
+    private final StoreClient client;
     private final StoreContext context;
     private final DurableSurvey survey;
     private final @Nullable ClockHandshake handshake;
@@ -111,7 +112,8 @@ final class StoreService {
                 address,
                 store == null ? null : store::serve,
                 new ResponseSignatures(host, () -> self, store == null ? null : store.clock()));
-        this.context = new StoreContext(host, catalog, calls, awaitsContact, this::startTicks);
+        this.client = new VerifyingClient(host, wiring.verifier(), calls);
+        this.context = new StoreContext(host, catalog, client, awaitsContact, this::startTicks);
         this.survey = new DurableSurvey(context, names, store, wiring.queries(), wiring.responseBytesMax());
         this.handshake = store == null ? null : new ClockHandshake(context, store.clock());
         this.purgeSync = store == null ? null : new PurgeSync(context, store);
@@ -299,7 +301,7 @@ final class StoreService {
                     "node {} stores the same topics with other rules in banyan.topic.durable-retention, so some messages will have fewer copies; give all stores the same rules",
                     peer.node());
         }
-        return new StoreRepair(host, own, calls, peer);
+        return new StoreRepair(host, own, client, peer);
     }
 
     private PeerProgress peerProgress() {

@@ -99,9 +99,10 @@ final class StoreWriter {
                     bytes += part.bytes().length + ROW_BYTES;
                 }
             }
+            // A later message disproves an end, which relays can forge.
+            closed = update.last() > last ? update.closed() : closed || update.closed();
             last = Math.max(last, update.last());
             micros = Math.max(micros, update.micros());
-            closed |= update.closed();
         }
         if (messages == 0 && last == before.last() && closed == before.closed()) {
             return;

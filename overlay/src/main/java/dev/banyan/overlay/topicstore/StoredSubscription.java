@@ -12,8 +12,10 @@ import dev.banyan.overlay.live.core.StreamId;
 import dev.banyan.overlay.live.core.TopicFilter;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -314,6 +316,8 @@ public final class StoredSubscription implements IncomingStreams {
 
     private final class Live implements ChunkFeed.Receiver {
         private final StreamMerger target;
+        private final long oldestMicros = TimeUnit.MILLISECONDS.toMicros(
+                context.host.millis() - context.host.permissions().clockSkew().toMillis());
 
         Live(StreamMerger target) {
             this.target = target;
@@ -348,6 +352,17 @@ public final class StoredSubscription implements IncomingStreams {
         @Override
         public void interrupted() {
             target.interrupted();
+        }
+
+        /** Only the stores can tell whether an older message is a replay. */
+        @Override
+        public OptionalLong oldestMicros(String topic) {
+            return context.catalog.of(topic).isEmpty() ? OptionalLong.empty() : OptionalLong.of(oldestMicros);
+        }
+
+        @Override
+        public void dropped() {
+            target.dropped();
         }
 
         @Override

@@ -30,6 +30,9 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner {
     /** With more turns, a subscription counts as having a backlog. */
     private static final int TURNS_MAX = 65_536;
 
+    /** The end of a stream is not signed, so on restricted topics this many closed ones can still continue. */
+    private static final int CLOSED_KEPT = 1024;
+
     private final StoreContext context;
     private final ReadPosition position;
     private final ReplayRequest request;
@@ -183,6 +186,7 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner {
 
     void received(StreamKey key, Chunk chunk) {
         update(key, stream -> {
+            stream.bookmark.closed &= chunk.last() <= stream.bookmark.known;
             stream.add(
                     chunk,
                     request.policy() == SlowPolicy.BLOCK
@@ -265,6 +269,11 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner {
             allListed = false;
             listing.relist();
         }
+    }
+
+    /** The stores may have the messages that live delivery has dropped. */
+    void dropped() {
+        listing.hurry();
     }
 
     long pinnedBytes() {
@@ -415,7 +424,8 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner {
             streams.values()
                     .removeIf(
                             stream -> stream.isDispensable() && !turns.stalled().contains(stream));
-            position.compact(this::isInUse);
+            position.compact(
+                    context.host.permissions().publishers().restricts(position.key) ? CLOSED_KEPT : 0, this::isInUse);
         }
         advance();
     }

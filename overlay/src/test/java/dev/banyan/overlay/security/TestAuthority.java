@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /** Issues certificates for tests, as files in a directory. */
@@ -28,6 +29,11 @@ public final class TestAuthority {
                 .setIsCertificateAuthority(true)
                 .buildSelfSigned();
         trusted = Files.writeString(directory.resolve(name + ".ca.pem"), authority.getCertificatePEM());
+    }
+
+    /** The key of the CA. */
+    public Signer signer() {
+        return new Signer(authority.getKeyPair().getPrivate(), List.of(authority.getCertificate()));
     }
 
     /** The certificates that it trusts: its own. */

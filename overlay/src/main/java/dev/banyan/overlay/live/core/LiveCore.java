@@ -3,6 +3,7 @@ package dev.banyan.overlay.live.core;
 import dev.banyan.tree.protocol.LinkRole;
 import dev.banyan.tree.protocol.NodeId;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * All live streams of one group at one node. A pure state machine: one thread, time and input in, effects out.
@@ -285,8 +286,19 @@ public final class LiveCore {
     /** The application subscribes to a topic, or to the pattern with that {@link TopicFilter#key}. */
     public List<LiveEffect> subscribed(
             long nowNanos, long subscription, String topic, StartAt start, SlowPolicy policy) {
+        return subscribed(nowNanos, subscription, topic, start, policy, stream -> false);
+    }
+
+    /** The same for an application that refuses some streams. Their acknowledgements name this member as demoted. */
+    public List<LiveEffect> subscribed(
+            long nowNanos,
+            long subscription,
+            String topic,
+            StartAt start,
+            SlowPolicy policy,
+            Predicate<StreamId> refuses) {
         begin(nowNanos);
-        subscribers.subscribed(subscription, topic, start, policy);
+        subscribers.subscribed(subscription, topic, start, policy, refuses);
         return finish();
     }
 

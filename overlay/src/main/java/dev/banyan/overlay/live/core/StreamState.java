@@ -231,10 +231,10 @@ final class StreamState {
         channels.remove(channel);
     }
 
-    /** A subscription of this node was too slow, and misses some of it. */
+    /** A subscription of this node misses some of it, because it was too slow or refuses the publisher. */
     boolean isMissedHere() {
         for (int i = 0; i < subscribers.size(); i++) {
-            if (subscribers.get(i).demoted) {
+            if (subscribers.get(i).demoted || subscribers.get(i).refused) {
                 return true;
             }
         }

@@ -2,6 +2,7 @@ package dev.banyan.overlay.live.core;
 
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.Predicate;
 
 /** The local subscriptions: where they begin in each stream, and what they are told. */
 final class Subscribers {
@@ -16,7 +17,7 @@ final class Subscribers {
         this.state = state;
     }
 
-    void subscribed(long number, String name, StartAt start, SlowPolicy policy) {
+    void subscribed(long number, String name, StartAt start, SlowPolicy policy, Predicate<StreamId> refuses) {
         if (state.subscriptions.size() >= state.settings.subscriptionLimit()) {
             state.refuse("subscription to " + TopicFilter.display(name), "subscription-limit");
             fail(
@@ -34,6 +35,7 @@ final class Subscribers {
             return;
         }
         SubscriptionState subscription = new SubscriptionState(state, number, topic, start, policy);
+        subscription.refuses = refuses;
         state.subscriptions.put(subscription.number, subscription);
         topic.subscriptions.put(subscription.number, subscription);
         state.touch(topic);
@@ -120,6 +122,10 @@ final class Subscribers {
             reports.demoted(state.self, stream);
         } else {
             Cursor cursor = subscription.open(state, stream);
+            if (subscription.refuses.test(stream.id)) {
+                cursor.refused = true;
+                reports.demoted(state.self, stream);
+            }
             if (subscription.policy != SlowPolicy.BLOCK && subscription.isOverdue(state.nowNanos)) {
                 subscription.demote(state, cursor);
                 reports.demoted(state.self, stream);

@@ -2,6 +2,7 @@ package dev.banyan.overlay.live.core;
 
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** A local subscription to a topic or a pattern. */
@@ -16,6 +17,9 @@ final class SubscriptionState extends Outlet {
     final LinkedHashMap<StreamId, Cursor> cursors = new LinkedHashMap<>();
     /** The application was told that nothing published from now on will be missed. */
     boolean ready;
+
+    /** The streams whose messages it reads only to reject them. */
+    Predicate<StreamId> refuses = stream -> false;
 
     /** Of each stream the last gap that it has not been told of. */
     private final LinkedHashMap<StreamId, LiveEffect.GapFound> gaps = new LinkedHashMap<>();

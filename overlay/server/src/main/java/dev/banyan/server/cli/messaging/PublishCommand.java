@@ -245,7 +245,7 @@ public final class PublishCommand implements Runnable {
         return switch (cause) {
             case "LEFT" -> "left the group";
             case "STRUCK" -> "stopped responding";
-            case "DEMOTED" -> "too slow";
+            case "DEMOTED" -> "too slow, or does not permit this publisher";
             default -> cause;
         };
     }
