@@ -227,6 +227,15 @@ groups:
             Run "banyan doctor" on the node for the reason. Start the issuer, or restore it from its backup, before the
             certificate expires. Data continues to flow until then.
 
+      - alert: BanyanMessagesRejected
+        expr: increase(banyan_signatures_rejected_total[15m]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: 'Node {{ $labels.instance }} rejects messages of the kind {{ $labels.kind }}'
+          action: >-
+            The node's log names the claimed author and the reason. Upgrade nodes that cannot sign, or list a missing
+            node in the setting that the log names. If messages are forged, revoke the node that has relayed them.
+
       - alert: BanyanDiskFull
         expr: banyan_disk_free_bytes / banyan_disk_size_bytes < 0.05
         for: 5m

@@ -211,6 +211,11 @@ public final class GroupMember implements Group {
                 .collect(Collectors.toSet());
     }
 
+    /** The sorted names of the members whose state reaches this node without a signature, or not at all. */
+    public List<String> unsignedMembers() {
+        return features.state.unsignedMembers();
+    }
+
     /** The sorted names of the current members that this node could not dial for a transfer in the last hour. */
     public CompletionStage<List<String>> unreachablePeers() {
         return Callbacks.handOver(features.session().unreachablePeers())

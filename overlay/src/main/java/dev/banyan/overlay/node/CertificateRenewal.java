@@ -9,8 +9,10 @@ import dev.banyan.overlay.node.config.NodeSettings;
 import dev.banyan.overlay.records.core.DurableRecord;
 import dev.banyan.overlay.security.NodeTls;
 import dev.banyan.overlay.security.Proof;
+import dev.banyan.overlay.topicsigning.TopicPermissions;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,11 +30,16 @@ final class CertificateRenewal {
         this.self = settings.name();
         this.tls = wiring.tls();
         this.renewal = wiring.credentials().flatMap(NodeCredentials::renewal);
+        TopicPermissions topics = settings.group().topic().permissions();
         this.declaration = Declaration.of(
                 wiring.linkAddress(),
                 settings.hook().from(),
                 settings.sources().from(),
-                settings.deploy().from());
+                settings.deploy().from(),
+                Stream.of(topics.publishers(), topics.stores(), topics.purgers())
+                        .flatMap(rules -> rules.rules().stream())
+                        .flatMap(rule -> rule.nodes().patterns().stream())
+                        .toList());
     }
 
     /** The state of renewal; empty if the node knows no issuer. */

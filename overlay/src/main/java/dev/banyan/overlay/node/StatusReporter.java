@@ -15,6 +15,7 @@ import dev.banyan.overlay.node.config.NodeSettings;
 import dev.banyan.overlay.node.time.RunningClock;
 import dev.banyan.overlay.security.CertificateWatch;
 import dev.banyan.overlay.security.Expiry;
+import dev.banyan.overlay.security.MessageSignatures;
 import dev.banyan.overlay.security.NodeTls;
 import dev.banyan.overlay.status.JsonNumbers;
 import dev.banyan.overlay.status.NodeMetrics;
@@ -142,7 +143,21 @@ final class StatusReporter {
                 site(group),
                 group.deploymentSummary(),
                 unreachablePeers,
-                group.durableTopics().status());
+                group.durableTopics().status(),
+                node.signatures().canSign() ? signatures(group) : null);
+    }
+
+    private NodeStatus.Signatures signatures(GroupMember group) {
+        MessageSignatures signatures = node.signatures();
+        SortedMap<String, Long> rejected = new TreeMap<>();
+        for (MessageSignatures.Kind kind : MessageSignatures.Kind.values()) {
+            rejected.put(kind.label(), signatures.rejections(kind));
+        }
+        return new NodeStatus.Signatures(
+                signatures.areRequired(),
+                rejected,
+                group.unsignedMembers(),
+                group.durableTopics().storedPatterns());
     }
 
     private NodeStatus.SiteStatus site(GroupMember group) {

@@ -67,6 +67,14 @@ public final class NodeMetrics {
         if (status.certificate() != null) {
             add(status.certificate());
         }
+        if (status.signatures() != null) {
+            all.counters(
+                    "banyan_signatures_rejected",
+                    "Messages that the node rejected because they were forged, altered, replayed, unsigned or from a node that is"
+                            + " not permitted, by kind: state, query, response, report, topic or store.",
+                    "kind",
+                    status.signatures().rejected());
+        }
         if (status.fetched() != null) {
             add(status.fetched());
         }

@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param deployments those that the node follows, by name; null from an older node
  * @param unreachablePeers the members that the node could not dial for a transfer in the last hour, sorted; null from an older node
  * @param durable null from an older node
+ * @param signatures null without TLS, and from an older node
  */
 public record NodeStatus(
         String name,
@@ -56,10 +57,25 @@ public record NodeStatus(
         @Nullable SiteStatus site,
         @Nullable List<Deployment> deployments,
         @Nullable List<String> unreachablePeers,
-        @Nullable DurableStatus durable) {
+        @Nullable DurableStatus durable,
+        @Nullable Signatures signatures) {
     public NodeStatus {
         slow = List.copyOf(slow);
     }
+
+    /**
+     * The node's verification of signed messages.
+     *
+     * @param required the value of {@code banyan.security.require-signatures} that is in effect
+     * @param rejected the number of rejected messages since the node started, by kind
+     * @param unsignedMembers the members whose state reaches this node without a signature, or not at all; sorted
+     * @param durableTopics the patterns of the group's online stores, sorted
+     */
+    public record Signatures(
+            boolean required,
+            SortedMap<String, Long> rejected,
+            List<String> unsignedMembers,
+            List<String> durableTopics) {}
 
     /**
      * The node's site, and the file data that it has exchanged with other sites since it joined the group.

@@ -3,6 +3,7 @@ package dev.banyan.overlay.topicstore;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.PurgeResult;
 import dev.banyan.overlay.Receipt;
+import dev.banyan.overlay.TopicCodec;
 import dev.banyan.overlay.lazy.Lazy;
 import dev.banyan.overlay.live.LiveStreams;
 import dev.banyan.overlay.live.core.StreamId;
@@ -193,6 +194,18 @@ public final class DurableTopics implements PacketListener {
         acknowledgements(new StreamKey(first.topic(), first.publisher()).toStreamId(), copies, timeout, Runnable::run)
                 .await(first.number(), last, stored);
         return stored;
+    }
+
+    /** Returns the patterns of the online stores, sorted. */
+    public List<String> storedPatterns() {
+        return isUnused()
+                ? List.of()
+                : wiring.tables().reserved(TABLE, TopicCodec.cbor(KnownStore.class)).all().stream()
+                        .filter(store -> store.alive() && store.value().isValid())
+                        .flatMap(store -> store.value().patterns().stream())
+                        .distinct()
+                        .sorted()
+                        .toList();
     }
 
     /** Returns whether a known node stores the topic. */

@@ -10,6 +10,7 @@ import dev.banyan.overlay.TopicCodec;
 import dev.banyan.overlay.node.StolenNode.Place;
 import dev.banyan.overlay.node.StolenNode.Sent;
 import dev.banyan.overlay.security.MessageSignatures.Kind;
+import dev.banyan.overlay.security.TestAuthority;
 import dev.banyan.overlay.state.EntrySeals;
 import dev.banyan.overlay.state.StateSchema;
 import dev.banyan.overlay.state.core.Entry;
@@ -19,11 +20,13 @@ import dev.banyan.overlay.state.core.StateMessage;
 import dev.banyan.overlay.state.core.Value;
 import dev.banyan.tree.actor.CborCodec;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -169,6 +172,31 @@ class SignedStateTest {
         assertThat(rejections()).isEqualTo(1);
 
         assertThat(afterUnsignedForgeries()).containsExactly("forged", "none", "forged");
+    }
+
+    @Test
+    void anOwnerSignsItsValuesAgainWithACertificateOfTheNextCa() throws Exception {
+        start(Place.ROOT, true);
+        TestAuthority next = new TestAuthority(directory, "next");
+        Path both = Files.writeString(
+                directory.resolve("both.pem"),
+                Files.readString(rig.authority().trusted()) + Files.readString(next.trusted()));
+        List<String> names = List.of("owner", THIEF, "reader");
+        for (String name : names) {
+            use(name, rig.authority().issue(name), both);
+        }
+        long version = table("reader", "t").get("owner").orElseThrow().version();
+        Map<String, Object> renewed = next.issue("owner");
+        use("owner", renewed, both);
+        await().until(() -> table("reader", "t").get("owner").orElseThrow().version() > version);
+        assertThat(rejections()).isZero();
+        assertThat(read("t")).isEqualTo("first");
+    }
+
+    private void use(String node, Map<String, Object> files, Path trusted) {
+        Map<String, Object> security = new TreeMap<>(files);
+        security.put("trusted", trusted.toString());
+        rig.node(node).certificates().orElseThrow().use(TestAuthority.section(security));
     }
 
     @Test

@@ -176,18 +176,7 @@ class RollingUpgradeTest {
     @Tag("extended")
     void signedFilesReachTheFormerBuildButARevocationFailsUntilItIsUpgraded() throws Exception {
         String ca = directory.resolve("ca").toString();
-        assertThat(run(RecordedConsole.piped(), "ca", "init", "--directory", ca))
-                .isZero();
-        for (String name : List.of("n1", "n2", "stolen")) {
-            assertThat(run(RecordedConsole.piped(), "ca", "issue", name, "--directory", ca))
-                    .isZero();
-        }
-        String settings = """
-                link.threads = 1
-                security.certificate = "%1$s/"${banyan.name}"/certificate.pem"
-                security.key = "%1$s/"${banyan.name}"/key.pem"
-                security.trusted = "%1$s/ca.pem"
-                """.formatted(ca);
+        String settings = withCertificates("n1", "n2", "stolen");
         try (ProcessFleet fleet = new ProcessFleet(directory, 2, settings)) {
             NodeProcess former = fleet.node("n1").install(SECOND);
             Path file = fleet.randomFile("signed", 100_000);
@@ -214,6 +203,71 @@ class RollingUpgradeTest {
             former.awaitTreeOf(2);
             assertThat(run(RecordedConsole.piped(), revoke)).isZero();
             assertThat(former.get("/v1/revocations").toString()).contains("stolen");
+        }
+    }
+
+    /** Creates a CA and certificates, and returns the settings that use them. */
+    private String withCertificates(String... names) {
+        String ca = directory.resolve("ca").toString();
+        assertThat(run(RecordedConsole.piped(), "ca", "init", "--directory", ca))
+                .isZero();
+        for (String name : names) {
+            assertThat(run(RecordedConsole.piped(), "ca", "issue", name, "--directory", ca))
+                    .isZero();
+        }
+        return """
+                link.threads = 1
+                security.certificate = "%1$s/"${banyan.name}"/certificate.pem"
+                security.key = "%1$s/"${banyan.name}"/key.pem"
+                security.trusted = "%1$s/ca.pem"
+                """.formatted(ca);
+    }
+
+    @Test
+    void anUpgradeFromTheLatestReleaseEndsWithSignaturesRequired() throws Exception {
+        String settings = withCertificates("n1", "n2", "n3") + "labels.host = ${banyan.name}";
+        String advice = "note security: all members can sign";
+        try (ProcessFleet fleet = new ProcessFleet(directory, 3, settings)) {
+            // The root, through which the upgraded nodes get each other's values without signatures.
+            NodeProcess relay = fleet.node("n1").install(Release.LATEST.classPath());
+            fleet.startAll().all().forEach(node -> node.run("state put load", node.name));
+            awaitAllValues(fleet);
+            assertThat(outputAt("n2", "doctor")).doesNotContain(advice);
+
+            restartWithItsValue(fleet, relay);
+            for (NodeProcess node : fleet.all()) {
+                await().until(() ->
+                        node.get("/v1/status").at("/signatures/unsignedMembers").isEmpty());
+            }
+            assertThat(outputAt("n2", "doctor")).contains(advice, "no problems found");
+
+            for (NodeProcess node : fleet.all()) {
+                node.configure("security.require-signatures = on");
+                assertThat(node.run("reload")).contains("restart required: banyan.security.require-signatures");
+                restartWithItsValue(fleet, node);
+            }
+            for (NodeProcess node : fleet.all()) {
+                assertThat(node.get("/v1/status").at("/signatures/required").asBoolean())
+                        .isTrue();
+                assertThat(node.get("/v1/status").at("/signatures/rejected")).allMatch(count -> count.asLong() == 0);
+            }
+        }
+    }
+
+    private static void restartWithItsValue(ProcessFleet fleet, NodeProcess node) throws Exception {
+        restart(node, CommandProcess.THIS_BUILD);
+        node.awaitTreeOf(3);
+        node.run("state put load", node.name);
+        awaitAllValues(fleet);
+    }
+
+    private static void awaitAllValues(ProcessFleet fleet) {
+        for (NodeProcess node : fleet.all()) {
+            await().untilAsserted(() -> {
+                assertThat(node.get("/v1/state/load").findValuesAsText("value")).containsExactly("n1", "n2", "n3");
+                assertThat(node.get("/v1/members").findValuesAsText("host"))
+                        .containsExactlyInAnyOrder("n1", "n2", "n3");
+            });
         }
     }
 

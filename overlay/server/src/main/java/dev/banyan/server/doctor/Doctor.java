@@ -102,6 +102,7 @@ public final class Doctor {
                 .map(DurableStatus::store)
                 .map(StoreCheck::run)
                 .ifPresent(findings::addAll);
+        signatures(settings, running);
         findings.addAll(IssuerCheck.run(banyan, settings, running));
         running.filter(status -> !isEdge)
                 .flatMap(status ->
@@ -115,6 +116,20 @@ public final class Doctor {
         } else if (certified && hosts) {
             findings.addAll(new ClusterCheck(asked, settings, running, machine).run(free));
         }
+    }
+
+    private void signatures(NodeSettings settings, Optional<NodeStatus> running) {
+        List<String> durable =
+                new ArrayList<>(settings.group().topic().durable().patterns());
+        boolean hasOthers = running.map(NodeStatus::place)
+                .filter(place -> place.attached()
+                        && (place.parent() != null || !place.children().isEmpty()))
+                .isPresent();
+        running.map(NodeStatus::signatures).ifPresent(status -> {
+            findings.addAll(SignatureCheck.run(status, hasOthers));
+            durable.addAll(status.durableTopics());
+        });
+        findings.addAll(SignatureCheck.stores(settings.group().topic().permissions(), durable));
     }
 
     private void problem(String check, String text) {

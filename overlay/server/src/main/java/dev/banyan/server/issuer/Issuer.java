@@ -234,6 +234,11 @@ public final class Issuer {
             for (String other : damaged.keySet()) {
                 requireIntact(other);
             }
+            Optional<Refused> reserved = JoinRules.refuseByPattern(
+                    token, name, nodes.values().stream().filter(this::isActive).toList());
+            if (reserved.isPresent()) {
+                return reserved.get();
+            }
         }
         CertificateAuthority authority = authority(now);
         if (grant.replaces()

@@ -2,12 +2,15 @@ package dev.banyan.server.issuer;
 
 import dev.banyan.overlay.enrol.EnrolResponse.Cause;
 import dev.banyan.overlay.enrol.EnrolResponse.Refused;
+import dev.banyan.overlay.security.NodeNames;
 import dev.banyan.overlay.security.Revocation;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** Decides whether the holder of an authentic token obtains a name. A pure function. */
 final class JoinRules {
@@ -18,7 +21,7 @@ final class JoinRules {
      *
      * @param enrolled the machine that has or last had it
      * @param isMember whether a running member has it
-     * @param reservedBy a node that accepts files or hooks from this name
+     * @param reservedBy a node that grants this name a permission
      */
     record Name(
             String name,
@@ -104,7 +107,7 @@ final class JoinRules {
         boolean mayBeCore =
                 isTaken && wanted.enrolled().filter(EnrolledNode::edge).isEmpty();
         Optional<String> protection = wanted.reservedBy()
-                .map(node -> "may send files to " + node)
+                .map(node -> "has permissions on " + node)
                 .or(() -> wanted.enrolled()
                         .filter(EnrolledNode::byName)
                         .map(node -> "was enrolled with a token of its own"))
@@ -115,6 +118,31 @@ final class JoinRules {
                     + (isTaken ? " --replace'" : "'"));
         }
         return new Grant(true, isTaken);
+    }
+
+    /**
+     * Refuses a name that a node has listed through a pattern, unless the token is limited to that pattern. A token that has already enrolled
+     * such a name keeps working, so that listing a fleet does not stop it from growing.
+     *
+     * @param active the enrolled machines that are not revoked
+     */
+    static Optional<Refused> refuseByPattern(TokenEntry token, String name, List<EnrolledNode> active) {
+        Set<String> checked = new HashSet<>();
+        for (EnrolledNode lister : active) {
+            for (String pattern :
+                    lister.declaration().patternsFor(name).filter(checked::add).toList()) {
+                NodeNames names = new NodeNames(List.of(pattern));
+                if (!token.isWithin(pattern, name)
+                        && active.stream()
+                                .noneMatch(node -> node.token().equals(token.id()) && names.contains(node.name()))) {
+                    return Optional.of(new Refused(
+                            Cause.DENIED,
+                            "the names " + pattern + " have permissions on " + lister.name() + ", so " + name
+                                    + " needs a token from \"banyan token create --name '" + pattern + "'\""));
+                }
+            }
+        }
+        return Optional.empty();
     }
 
     private static Decision deny(String text) {

@@ -2,6 +2,7 @@ package dev.banyan.server.issuer;
 
 import dev.banyan.overlay.digest.Sha256;
 import dev.banyan.overlay.security.CertificateNames;
+import dev.banyan.overlay.security.NodeNames;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.time.Instant;
@@ -53,10 +54,17 @@ public record TokenEntry(String id, String secretHash, long createdMillis, long 
     }
 
     boolean allows(String name) {
-        return terms.names().isEmpty()
-                || terms.names().stream()
-                        .anyMatch(pattern -> CertificateNames.normalized(name)
-                                .matches(Pattern.quote(pattern).replace("*", "\\E.*\\Q")));
+        return terms.names().isEmpty() || terms.names().stream().anyMatch(entry -> matches(entry, name));
+    }
+
+    /** Whether it allows the name through an entry that matches only names which the pattern matches too. */
+    boolean isWithin(String pattern, String name) {
+        NodeNames outer = new NodeNames(List.of(pattern));
+        return terms.names().stream().anyMatch(entry -> matches(entry, name) && outer.contains(entry));
+    }
+
+    private static boolean matches(String entry, String name) {
+        return CertificateNames.normalized(name).matches(Pattern.quote(entry).replace("*", "\\E.*\\Q"));
     }
 
     /** Whether it was made for exactly this name. */

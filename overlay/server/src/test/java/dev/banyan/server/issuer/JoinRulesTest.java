@@ -78,7 +78,7 @@ class JoinRulesTest {
     @Test
     void theNameOfASenderNeedsATokenOfItsOwn() {
         reservedBy = Optional.of("db-1");
-        assertThat(refusal(token(true, true, "web-*"))).contains("may send files to db-1");
+        assertThat(refusal(token(true, true, "web-*"))).contains("has permissions on db-1");
         assertThat(decide(token(false, false, "web-1"), 0, "new key")).isEqualTo(new JoinRules.Grant(true, false));
         reservedBy = Optional.empty();
         enrol(true, true);

@@ -148,3 +148,13 @@ tests:
         eval_time: 50m
         exp_samples:
           - { labels: '{alertname="BanyanDurableNameBehind", name="billing"}', value: 1 }
+
+  - name: one node rejects messages, and another did long ago
+    interval: 1m
+    input_series:
+      - { series: 'banyan_signatures_rejected_total{job="banyan", instance="a", kind="state"}', values: '0x20 3x10' }
+      - { series: 'banyan_signatures_rejected_total{job="banyan", instance="b", kind="topic"}', values: '7x30' }
+    promql_expr_test:
+      - expr: 'count by (alertname, instance) (ALERTS{alertstate="firing"})'
+        eval_time: 25m
+        exp_samples: [ { labels: '{alertname="BanyanMessagesRejected", instance="a"}', value: 1 } ]

@@ -104,7 +104,7 @@ class StateConvergenceTest {
 
         @Override
         public void valueChanged(Entry entry, boolean isAlive) {
-            alive.compute(entry.key(), (key, before) -> isAlive ? entry : null);
+            alive.compute(entry.key(), (key, before) -> isAlive ? unsigned(entry) : null);
         }
 
         @Override
@@ -154,7 +154,8 @@ class StateConvergenceTest {
             pass(200, false);
 
             Map<Key, Entry> written = new TreeMap<>();
-            members.forEach(owner -> owner.core.of(owner.id.name()).forEach(entry -> written.put(entry.key(), entry)));
+            members.forEach(owner ->
+                    owner.core.of(owner.id.name()).forEach(entry -> written.put(entry.key(), unsigned(entry))));
             for (Member member : members) {
                 assertThat(member.alive)
                         .as("%s in run %d", member.id.name(), run)
@@ -165,6 +166,12 @@ class StateConvergenceTest {
                         .allMatch(channel -> channel.queue().isEmpty());
             }
         }
+    }
+
+    /** An owner signs its entry after it has reported the change. */
+    private static Entry unsigned(Entry entry) {
+        return new Entry(
+                entry.owner(), entry.table(), entry.life(), entry.number(), entry.writtenMillis(), entry.value());
     }
 
     private void disturb(int index) {

@@ -17,6 +17,7 @@ import dev.banyan.server.doctor.Finding;
 import dev.banyan.server.doctor.MemberVersions;
 import dev.banyan.server.doctor.ReachabilityCheck;
 import dev.banyan.server.doctor.ServiceCheck;
+import dev.banyan.server.doctor.SignatureCheck;
 import dev.banyan.server.doctor.SiteCheck;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,7 +35,7 @@ import picocli.CommandLine.Option;
         name = "doctor",
         description = {
             "Diagnose problems with a node and suggest fixes.",
-            "Checks the configuration, addresses, ports, directories, disks, file owners, the systemd service, certificates, deployments, message store, clock and"
+            "Checks the configuration, addresses, ports, directories, disks, file owners, the systemd service, certificates, signatures, deployments, message store, clock and"
                     + " connectivity to the seed nodes. The node does not have to be running. If it is, notes"
                     + " report whether it is behind NAT, which of its traffic is relayed, and members that run different"
                     + " versions of Banyan.",
@@ -43,7 +44,8 @@ import picocli.CommandLine.Option;
         footer = {"banyan doctor", "sudo -u banyan banyan doctor --node /etc/banyan/node.conf"})
 public final class DoctorCommand implements Callable<Integer>, OwnLogging {
     /** Healthy nodes get these notes, and scripts look for the line "no problems found". */
-    private static final Set<String> ROUTINE_CHECKS = Set.of(CongestionCheck.NAME, ReachabilityCheck.NAME);
+    private static final Set<String> ROUTINE_CHECKS =
+            Set.of(CongestionCheck.NAME, ReachabilityCheck.NAME, SignatureCheck.ADVICE);
 
     private final Console console;
 

@@ -26,7 +26,8 @@ class MetricsPageTest {
 
     /** Each metric is listed under the first section whose pattern matches its name. */
     private static final List<Section> SECTIONS = List.of(
-            new Section("Node and cluster", "banyan_(build|node|uptime|cluster|group|certificate|revoked)_.*"),
+            new Section(
+                    "Node and cluster", "banyan_(build|node|uptime|cluster|group|certificate|signatures|revoked)_.*"),
             new Section("Tree", "banyan_tree_.*"),
             new Section("Links", "banyan_(link|messages|limit|cross_site_limit)_.*"),
             new Section("Transfers and downloads", "banyan_(transfer|fetched).*"),

@@ -236,8 +236,29 @@ class JoinCommandTest {
         await().until(() ->
                 issuer.node("hooked").orElseThrow().declaration().senders().contains("build-1"));
 
-        cluster.join(cluster.token(), "build-1").fails("may send files to hooked");
+        cluster.join(cluster.token(), "build-1").fails("has permissions on hooked");
         cluster.join(cluster.token("--name", "build-1"), "build-1").succeeds();
+    }
+
+    @Test
+    void theNamesAndPatternsOfTopicPermissionsAreReservedExceptForTheTokenThatUsesThem() throws IOException {
+        String fleet = cluster.token("--uses", "3");
+        cluster.join(fleet, "till-1").succeeds();
+        cluster.join(cluster.token(), "lister").succeeds();
+        cluster.embed(
+                "lister",
+                "banyan.topic.from={\"config.>\" = [\"ci-*\"], \"sales.>\" = [\"till-*\"], \"chat\" = [\"*\"]}",
+                "banyan.topic.stores={\"config.>\" = [vault]}");
+        IssuerDirectory issuer = IssuerDirectory.in(cluster.directory("issuer").resolve("state"));
+        await().untilAsserted(() -> assertThat(
+                        issuer.node("lister").orElseThrow().declaration().senders())
+                .containsExactly("ci-*", "issuer", "till-*", "vault"));
+
+        cluster.join(fleet, "vault").fails("has permissions on lister");
+        cluster.join(fleet, "ci-1").fails("banyan token create --name 'ci-*'");
+        cluster.join(cluster.token("--name", "c*"), "ci-1").fails("have permissions on lister");
+        cluster.join(cluster.token("--name", "ci-eu-*"), "ci-eu-1").succeeds();
+        cluster.join(fleet, "till-2").succeeds();
     }
 
     @Test

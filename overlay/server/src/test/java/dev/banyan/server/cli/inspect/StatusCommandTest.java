@@ -198,6 +198,7 @@ class StatusCommandTest extends AdminCommandTest {
                 null,
                 null,
                 null,
+                null,
                 null);
         String json = JsonMapper.builder().build().valueToTree(status).toString();
         admin.answers("GET /v1/status", 200, json);
