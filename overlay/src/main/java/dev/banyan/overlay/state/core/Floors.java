@@ -1,6 +1,7 @@
 package dev.banyan.overlay.state.core;
 
 import java.util.LinkedHashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -18,10 +19,14 @@ final class Floors {
     private static final int TOTAL_MAX = 50_000;
     private static final Optional<Value> DROPPED = Optional.of(new Value(new byte[0]));
 
-    /** By owner and table, oldest first. */
-    private final LinkedHashMap<String, LinkedHashMap<String, Entry>> owners = new LinkedHashMap<>();
+    /** By owner, oldest first. One certificate covers all spellings of a name, so they share its limit. */
+    private final LinkedHashMap<String, LinkedHashMap<Key, Entry>> owners = new LinkedHashMap<>();
 
     private int count;
+
+    private static String ownerOf(Entry entry) {
+        return entry.owner().toLowerCase(Locale.ROOT);
+    }
 
     /** Keeps a removal whole, so that it can be sent again, and a value without its content. */
     void add(Entry entry) {
@@ -29,8 +34,8 @@ final class Floors {
                 ? entry
                 : new Entry(entry.owner(), entry.table(), entry.life(), entry.number(), 0, DROPPED, entry.seal());
         remove(entry);
-        Map<String, Entry> tables = owners.computeIfAbsent(entry.owner(), owner -> new LinkedHashMap<>());
-        tables.put(entry.table(), floor);
+        Map<Key, Entry> tables = owners.computeIfAbsent(ownerOf(entry), owner -> new LinkedHashMap<>());
+        tables.put(entry.key(), floor);
         count++;
         if (tables.size() > PER_OWNER_MAX) {
             remove(tables.values().iterator().next());
@@ -41,11 +46,11 @@ final class Floors {
 
     /** Drops the floor that has the key of {@code entry}, if there is one. */
     void remove(Entry entry) {
-        Map<String, Entry> tables = owners.isEmpty() ? null : owners.get(entry.owner());
-        if (tables != null && tables.remove(entry.table()) != null) {
+        Map<Key, Entry> tables = owners.isEmpty() ? null : owners.get(ownerOf(entry));
+        if (tables != null && tables.remove(entry.key()) != null) {
             count--;
             if (tables.isEmpty()) {
-                owners.remove(entry.owner());
+                owners.remove(ownerOf(entry));
             }
         }
     }
@@ -53,8 +58,8 @@ final class Floors {
     /** The floor that is newer than {@code entry}; null if there is none. */
     @Nullable
     Entry above(Entry entry) {
-        Map<String, Entry> tables = owners.isEmpty() ? null : owners.get(entry.owner());
-        Entry floor = tables == null ? null : tables.get(entry.table());
+        Map<Key, Entry> tables = owners.isEmpty() ? null : owners.get(ownerOf(entry));
+        Entry floor = tables == null ? null : tables.get(entry.key());
         return floor != null && floor.isNewerThan(entry) ? floor : null;
     }
 
