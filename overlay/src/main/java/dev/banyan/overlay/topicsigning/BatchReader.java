@@ -148,7 +148,8 @@ public final class BatchReader {
 
     private void read(ByteBuffer view, int length) {
         ByteBuffer header = SignatureHeader.digest(view.slice(scanned, length), digest);
-        Held message = new Held(scanned, length, ByteBuffer.wrap(digest.digest()), header != null);
+        Held message = new Held(
+                scanned, length, ByteBuffer.wrap(SignatureHeader.finish(digest, header != null)), header != null);
         scanned += length;
         number++;
         if (header != null && header.hasRemaining()) {

@@ -61,9 +61,9 @@ final class BatchWriter {
 
     private ByteBuf batch(long last, List<ByteBuffer> messages, int bytes) {
         ByteBuffer digests = ByteBuffer.allocate(messages.size() * BatchSignature.DIGEST_BYTES);
-        for (ByteBuffer message : messages) {
-            SignatureHeader.digest(message.duplicate(), digest);
-            digests.put(digest.digest());
+        for (int i = 0; i < messages.size(); i++) {
+            SignatureHeader.digest(messages.get(i).duplicate(), digest);
+            digests.put(SignatureHeader.finish(digest, i == 0 || i == messages.size() - 1));
         }
         Proof proof = signer.apply(BatchSignature.content(stream, last, digests.array()));
         byte[] signature = new BatchSignature(last, digests.array(), proof).encode();

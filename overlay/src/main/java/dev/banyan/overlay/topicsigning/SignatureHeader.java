@@ -59,6 +59,15 @@ public final class SignatureHeader {
         return value;
     }
 
+    /**
+     * Completes the digest of a message. It includes whether the message has this header, or a relay could strip it from a message that a store then
+     * confirms and its readers reject.
+     */
+    static byte[] finish(MessageDigest digest, boolean hasHeader) {
+        digest.update((byte) (hasHeader ? 1 : 0));
+        return digest.digest();
+    }
+
     /** Writes a message, which is consumed, with this header added. */
     static void write(ByteBuffer message, byte[] value, ByteBuf out) {
         boolean hasHeaders = MessageFormat.hasHeaders(message.getInt());

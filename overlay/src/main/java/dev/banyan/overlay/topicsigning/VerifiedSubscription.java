@@ -68,7 +68,7 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
     /** Oldest first. */
     private final Map<StreamId, Reading> ended = new LinkedHashMap<>();
 
-    private long earliestMicros;
+    private final DeliveredMessages delivered;
     private long heldBytes;
     private long receivedBytes;
     private long passedBytes;
@@ -80,7 +80,7 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
             Wiring wiring, SubscriberListener listener, Function<SubscriberListener, IncomingStreams> subscribe) {
         this.wiring = wiring;
         this.listener = listener;
-        this.earliestMicros = wiring.earliestMicros();
+        this.delivered = new DeliveredMessages(wiring.endedMax(), wiring.clockSkew());
         synchronized (this) {
             this.incoming = subscribe.apply(this);
         }
@@ -111,6 +111,8 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
 
     @Override
     public void grant(long bytes) {
+        // At once, because a stopping node discards its backlog right after granting credit for it.
+        incoming.grant(bytes);
         later(() -> {
             grantedBytes = Math.max(grantedBytes, bytes);
             request();
@@ -205,7 +207,7 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
         }
     }
 
-    /** A batch is sent in one piece, so messages after which the stream pauses are unsigned. */
+    /** A batch is sent in one piece, so messages after which the stream pauses are unsigned, unless it pauses for lack of credit. */
     private void watchUnmarked(Reading reading) {
         if (!reading.isWatched && reading.reader.holdsUnmarked()) {
             reading.isWatched = true;
@@ -215,6 +217,7 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
                         reading.isWatched = false;
                         if (reading.equals(open.get(reading.stream))
                                 && reading.passed == before
+                                && requestedBytes > receivedBytes
                                 && reading.reader.holdsUnmarked()) {
                             change(reading, () -> reading.reader.dropAll(BatchReader.UNSIGNED));
                         }
@@ -271,11 +274,6 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
             Reading oldest = Objects.requireNonNull(
                     ended.remove(ended.keySet().iterator().next()));
             heldBytes -= oldest.reader.heldBytes();
-            if (oldest.passed > 0) {
-                // Limited by this node's clock, so that one publisher's cannot silence the others.
-                long micros = Math.min(oldest.micros, TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis()));
-                earliestMicros = Math.max(earliestMicros, micros - TimeUnit.MICROSECONDS.convert(wiring.clockSkew()));
-            }
         }
     }
 
@@ -307,10 +305,8 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
         boolean hasDropped;
         boolean isWatched;
 
-        /** The signed number and the time of the last message that was passed on. */
+        /** The signed number of the last message that was passed on. */
         long passed;
-
-        long micros;
 
         /** The first message that the listener wants; 0 before the start. */
         private long wanted;
@@ -339,16 +335,17 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
             if (refusal.isPresent()) {
                 return refusal;
             }
-            if (signature.last() <= passed) {
+            OptionalLong oldest = listener.oldestMicros(stream);
+            if (signature.last() <= passed
+                    || (oldest.isEmpty() && delivered.covers(stream, signature.last(), publishedMicros))) {
                 return Optional.of(Refusal.of("it was delivered before; a member has replayed it"));
             }
-            OptionalLong oldest = listener.oldestMicros(stream);
             if (oldest.isPresent() && publishedMicros < oldest.getAsLong()) {
                 accounted = Math.max(accounted, signature.last());
                 hasDropped = true;
                 return Optional.of(Refusal.of("it is too old"));
             }
-            return oldest.isEmpty() && publishedMicros < earliestMicros
+            return oldest.isEmpty() && publishedMicros < wiring.earliestMicros()
                     ? Optional.of(Refusal.of("it was published at "
                             + Instant.ofEpochMilli(TimeUnit.MICROSECONDS.toMillis(publishedMicros))
                             + "; a member has replayed it, or the publisher's clock is more than "
@@ -372,7 +369,7 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
                 }
                 gapReason = GapReason.RELEASED;
                 passed = run.last();
-                micros = run.micros();
+                delivered.add(stream, run, TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis()));
                 pass(stream, Unpooled.wrappedBuffer(run.bytes()));
             }
             // Inserted messages raise the sender's count without a loss.

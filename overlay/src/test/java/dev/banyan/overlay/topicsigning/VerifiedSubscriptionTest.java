@@ -24,6 +24,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -37,6 +38,7 @@ class VerifiedSubscriptionTest {
     private final List<String> heard = new ArrayList<>();
     private SignedTopic topic;
     private VerifiedSubscription subscription;
+    private Executor serial = Runnable::run;
     private long credit;
 
     @BeforeEach
@@ -55,7 +57,7 @@ class VerifiedSubscriptionTest {
                         () -> CompletableFuture.completedFuture(true),
                         HELD_BYTES_MAX,
                         2,
-                        Runnable::run),
+                        serial),
                 new Listener(),
                 listener -> new IncomingStreams() {
                     @Override
@@ -198,6 +200,73 @@ class VerifiedSubscriptionTest {
 
         assertThat(heard).filteredOn(line -> line.contains(" ")).containsExactly("1 a", "2 b");
         assertThat(topic.rejections()).isEqualTo(8);
+    }
+
+    @Test
+    void rejectsAReplayUnderAnotherAddressOfThePublisher() {
+        List<byte[]> real = topic.batch(0, "a");
+
+        send(real);
+        sendWhole(new StreamId("config", new NodeId("build", 7, "elsewhere:1"), 1), real);
+
+        assertThat(heard).filteredOn(line -> line.contains(" ")).containsExactly("1 a");
+        assertThat(topic.rejections()).isEqualTo(1);
+    }
+
+    @Test
+    void forgedStreamsDoNotMakeItForgetWhatWasDelivered() {
+        List<byte[]> real = topic.batch(0, "a");
+        sendWhole(STREAM, real);
+
+        for (int number = 2; number < 6; number++) {
+            StreamId forged = new StreamId("config", STREAM.publisher(), number);
+            subscription.started(forged, StreamPosition.START, 1);
+            send(forged, List.of(new byte[] {0}));
+            subscription.ended(forged, EndCause.LOST);
+        }
+        sendWhole(STREAM, real);
+
+        assertThat(heard).filteredOn(line -> line.contains(" ")).containsExactly("1 a");
+    }
+
+    @Test
+    void rejectsAReplayOfAStreamThatItHasForgotten() {
+        topic.micros -= 1000;
+        List<byte[]> real = topic.batch(0, "old");
+        sendWhole(STREAM, real);
+
+        for (int number = 2; number < 6; number++) {
+            topic.micros++;
+            StreamId later = new StreamId("config", STREAM.publisher(), number);
+            sendWhole(later, topic.batch(topic.build, later, 0, "new"));
+        }
+        sendWhole(STREAM, real);
+
+        assertThat(heard)
+                .filteredOn(line -> line.contains(" "))
+                .containsExactly("1 old", "1 new", "1 new", "1 new", "1 new");
+    }
+
+    /** A store would confirm such a message, which no reader of the store accepts. */
+    @Test
+    void aFirstMessageWithoutItsMarkIsAltered() {
+        List<byte[]> real = topic.batch(0, "a", "b");
+
+        send(topic.batch(0, "decoy", "unused").get(0), topic.unsigned("a"), real.get(1));
+
+        assertThat(heard).containsExactly("gap 1-1", "2 b");
+    }
+
+    /** A stopping node discards its backlog right after it has granted credit for it. */
+    @Test
+    void creditDoesNotWaitForVerification() {
+        List<Runnable> pending = new ArrayList<>();
+        serial = pending::add;
+        restart();
+
+        subscription.grant(100);
+
+        assertThat(credit).isEqualTo(100);
     }
 
     @Test
