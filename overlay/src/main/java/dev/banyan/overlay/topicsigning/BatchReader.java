@@ -90,6 +90,11 @@ public final class BatchReader {
         return held.size();
     }
 
+    /** No more bytes will follow, so the held messages are unsigned. */
+    public void end() {
+        dropAll(UNSIGNED);
+    }
+
     /** Whether only whole messages are held, and none shows that a signature will follow. That happens if a stream is entered in the middle. */
     boolean holdsUnmarked() {
         return !held.isEmpty() && size == scanned && held.stream().noneMatch(Held::beginsBatch);

@@ -15,6 +15,9 @@ final class Bookmark {
     /** Whether messages from before the start time are still being skipped. */
     boolean early;
 
+    /** Whether a restricted stream with the same publisher has been reported as lost. */
+    boolean hasDisplaced;
+
     /** The latest run of skipped messages, which counts as processed once its predecessor does. */
     private long skippedFrom;
 

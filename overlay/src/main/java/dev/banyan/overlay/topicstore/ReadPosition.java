@@ -24,6 +24,9 @@ final class ReadPosition {
 
     private static final int CURSORS_MAX = 1024;
 
+    /** A suffix that no node name has. */
+    private static final String UNVERIFIED = "/unverified";
+
     /**
      * The progress of listing one store.
      *
@@ -72,6 +75,9 @@ final class ReadPosition {
 
     /** Whether it has changed since it was saved. */
     boolean dirty;
+
+    /** Whether this node restricts a topic, or any topic of a pattern's key. */
+    Predicate<String> isRestricted = any -> false;
 
     private final Map<PublisherId, Long> starts;
     private final Map<Long, StoreCursor> cursors = new LinkedHashMap<>();
@@ -165,10 +171,42 @@ final class ReadPosition {
         return !bookmarks.containsKey(publisher) && finished.contains(publisher);
     }
 
-    /** Records what a store has listed. Returns null if the stream is finished. */
+    /** Whether a stream is not wanted, because it is finished or {@linkplain #rivalOf has a rival}. */
+    boolean excludes(StreamKey stream) {
+        return bookmarks.containsKey(stream.publisher())
+                ? rivalOf(stream) != null
+                : isFinished(stream.publisher()) || finished.contains(finishedId(stream));
+    }
+
+    /** Returns the bookmark of another topic with the same publisher. A publisher has one topic, so a member has forged one of the two streams. */
+    @Nullable
+    Bookmark rivalOf(StreamKey stream) {
+        Bookmark bookmark = bookmarks.get(stream.publisher());
+        return bookmark == null || bookmark.stream.topic().equals(stream.topic()) ? null : bookmark;
+    }
+
+    /** Returns true the first time that a rival keeps a stream of a restricted topic from being delivered. */
+    boolean noteDisplaced(StreamKey stream) {
+        Bookmark rival = rivalOf(stream);
+        if (rival == null || rival.hasDisplaced || !isRestricted.test(stream.topic())) {
+            return false;
+        }
+        rival.hasDisplaced = true;
+        return true;
+    }
+
+    /** Any member can end a stream of an unrestricted topic under any ID, which must not finish the restricted stream with that ID. */
+    private PublisherId finishedId(StreamKey stream) {
+        PublisherId publisher = stream.publisher();
+        return isRestricted.test(key) && !isRestricted.test(stream.topic())
+                ? new PublisherId(publisher.node() + UNVERIFIED, publisher.life(), publisher.number())
+                : publisher;
+    }
+
+    /** Records what a store has listed. Returns null if the stream is {@linkplain #excludes excluded}. */
     @Nullable
     Bookmark listed(StreamSummary summary, long unwanted) {
-        if (isFinished(summary.stream().publisher())) {
+        if (excludes(summary.stream())) {
             return null;
         }
         Bookmark bookmark = bookmark(summary.stream(), unwanted);
@@ -263,7 +301,7 @@ final class ReadPosition {
             if (bookmark.done >= bookmark.known && dispensable.test(bookmark)) {
                 oldest.remove();
                 if (bookmark.closed) {
-                    finished.add(bookmark.stream.publisher());
+                    finished.add(finishedId(bookmark.stream));
                 }
                 dirty = true;
             }

@@ -1,6 +1,5 @@
 package dev.banyan.overlay.topicstore;
 
-import dev.banyan.overlay.PublisherId;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,7 +18,7 @@ final class StartBaseline implements StoreListing.Owner {
     private final long openedNanos;
 
     /** The candidates for the newest message. A store that received one late overrates it until the other stores have been listed. */
-    private final Map<PublisherId, StreamSummary> candidates = new LinkedHashMap<>();
+    private final Map<StreamKey, StreamSummary> candidates = new LinkedHashMap<>();
 
     private boolean waited;
 
@@ -28,6 +27,7 @@ final class StartBaseline implements StoreListing.Owner {
         this.position = position;
         this.keepsNewest = keepsNewest;
         this.done = done;
+        position.isRestricted = context.host::restricts;
         this.openedMicros = TimeUnit.MILLISECONDS.toMicros(context.host.millis());
         this.openedNanos = context.host.nanos();
         this.listing = new StoreListing(context, position, false, this);
@@ -57,13 +57,13 @@ final class StartBaseline implements StoreListing.Owner {
             }
             // Beyond what a position can hold, so that the subscription fails instead of omitting topics.
             if (keepsNewest && candidates.size() <= 2 * ReadPosition.BOOKMARKS_MAX) {
-                candidates.merge(summary.stream().publisher(), summary, StartBaseline::moreExact);
+                candidates.merge(summary.stream(), summary, StartBaseline::moreExact);
             }
         }
         if (candidates.size() > ReadPosition.BOOKMARKS_MAX) {
             Collection<StreamSummary> newest = newest();
             candidates.clear();
-            newest.forEach(summary -> candidates.put(summary.stream().publisher(), summary));
+            newest.forEach(summary -> candidates.put(summary.stream(), summary));
         }
         position.compact(0, bookmark -> false);
         position.makeRoom(bookmark -> false);
@@ -101,6 +101,10 @@ final class StartBaseline implements StoreListing.Owner {
             return;
         }
         for (StreamSummary summary : newest()) {
+            if (position.rivalOf(summary.stream()) != null) {
+                position.owesNotice |= position.noteDisplaced(summary.stream());
+                continue;
+            }
             Bookmark bookmark = position.bookmark(summary.stream(), 0);
             bookmark.known = Math.max(bookmark.known, summary.last());
             Removed removed = summary.removed();

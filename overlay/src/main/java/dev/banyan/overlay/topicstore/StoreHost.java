@@ -60,6 +60,11 @@ record StoreHost(
         return new ListedStores(permissions.stores());
     }
 
+    /** Whether this node lists the publishers or the stores of a topic, or of any topic of a pattern's key. */
+    boolean restricts(String key) {
+        return permissions.publishers().restricts(key) || permissions.stores().restricts(key);
+    }
+
     long nanos() {
         return nanoClock.getAsLong();
     }

@@ -71,7 +71,7 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner {
         this.position = position;
         this.request = request;
         this.start = start;
-
+        position.isRestricted = context.host::restricts;
         this.advanced = advanced;
         this.output = new MergedStream.Output(
                 request.listener(), position, request.options().durableName().isEmpty());
@@ -154,8 +154,20 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner {
         advance();
     }
 
+    /** See {@link ReadPosition#excludes}. Reports the loss of a restricted stream. */
+    private boolean excludes(StreamKey key) {
+        if (position.noteDisplaced(key)) {
+            notices.send();
+        }
+        return position.excludes(key);
+    }
+
+    private @Nullable MergedStream find(StreamKey key) {
+        return excludes(key) ? null : streams.get(key.publisher());
+    }
+
     void started(StreamKey key, long fromNumber) {
-        if (position.isFinished(key.publisher())) {
+        if (excludes(key)) {
             return;
         }
         boolean stored = !context.catalog.of(key.topic()).isEmpty();
@@ -205,7 +217,7 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner {
                 renewPosition(stream);
             }
         });
-        MergedStream stream = streams.get(key.publisher());
+        MergedStream stream = find(key);
         if (stream != null && stream.shrinkTo(request.bufferBytes()) && isLive()) {
             catchUp();
             advance();
@@ -254,7 +266,7 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner {
             // It may have been left to the listing.
             started(key, 1);
         }
-        MergedStream stream = streams.get(key.publisher());
+        MergedStream stream = find(key);
         if (stream != null) {
             change.accept(stream);
             position.dirty = true;
@@ -300,7 +312,7 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner {
 
     private @Nullable MergedStream streamOf(StreamSummary summary) {
         boolean isNew = position.find(summary.stream().publisher()) == null;
-        Bookmark bookmark = position.listed(summary, unwanted(summary));
+        Bookmark bookmark = excludes(summary.stream()) ? null : position.listed(summary, unwanted(summary));
         if (bookmark == null) {
             return null;
         }
@@ -320,7 +332,7 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner {
 
     @Override
     public @Nullable MergedStream discovered(StreamSummary summary) {
-        MergedStream stream = draining ? streams.get(summary.stream().publisher()) : streamOf(summary);
+        MergedStream stream = draining ? find(summary.stream()) : streamOf(summary);
         if (stream != null && stream.needsTurn()) {
             waiting.add(stream);
         }

@@ -180,6 +180,13 @@ final class VerifyingClient implements StoreClient {
                     reached = chunk.last();
                 }
             }
+            // Otherwise every reader would wait for the signatures of messages that precede the restriction.
+            if (reached >= content.last()
+                    && storedMillis > 0
+                    && host.millis() - storedMillis
+                            > host.permissions().clockSkew().toMillis()) {
+                reader.end();
+            }
         }
 
         /** The last number that no further signature can make authentic. */

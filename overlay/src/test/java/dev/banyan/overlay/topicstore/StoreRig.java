@@ -6,6 +6,8 @@ import dev.banyan.overlay.PublisherId;
 import dev.banyan.overlay.live.LiveStreams;
 import dev.banyan.overlay.live.MessageFormat;
 import dev.banyan.overlay.live.core.TopicFilter;
+import dev.banyan.overlay.security.MessageSignatures;
+import dev.banyan.overlay.topicsigning.TopicPermissions;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,6 +40,10 @@ final class StoreRig implements AutoCloseable {
     private long wallOffsetMillis;
 
     StoreRig(Path directory, String... rules) throws Exception {
+        this(directory, TopicPermissions.NONE, rules);
+    }
+
+    StoreRig(Path directory, TopicPermissions permissions, String... rules) throws Exception {
         this.directory = directory;
         StoreHost host = new StoreHost(
                 "self",
@@ -55,7 +61,10 @@ final class StoreRig implements AutoCloseable {
                 tasks::add,
                 tasks::add,
                 () -> millis * 1_000_000,
-                () -> millis + wallOffsetMillis);
+                () -> millis + wallOffsetMillis,
+                "",
+                permissions,
+                MessageSignatures.none());
         context = new StoreContext(
                 host,
                 new StoreCatalog(host, unsaved -> {}, host.nanos()),

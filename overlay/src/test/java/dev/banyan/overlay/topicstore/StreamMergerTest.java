@@ -91,6 +91,54 @@ class StreamMergerTest {
         assertThat(heard).containsExactly("2:1", "1:1", "1:2", "3:1", "replayed");
     }
 
+    /** Returns a stream of an unrestricted topic that a member has forged under the ID of a publisher of the restricted one. */
+    private StreamKey subscribeToRestricted(Path directory) throws Exception {
+        rig.close();
+        rig = new StoreRig(directory, ListedStoresTest.permissions("from { \"orders.eu\" = [p] }"));
+        subscribe(ALL);
+        heard.clear();
+        return new StreamKey("orders.open", stream(1).publisher());
+    }
+
+    @Test
+    void aStreamOfAnotherTopicCannotContinueARestrictedOne(@TempDir Path directory) throws Exception {
+        StreamKey forged = subscribeToRestricted(directory);
+        merger.received(stream(1), chunk(1, 1));
+
+        merger.received(forged, chunk(2, 2));
+        rig.write("a", List.of(StoreUpdate.received(forged, chunk(1, 3))));
+        pass(A_PASS);
+
+        assertThat(heard).containsExactly("1:1");
+    }
+
+    @Test
+    void aRestrictedStreamWhoseIdIsTakenIsReportedOnce(@TempDir Path directory) throws Exception {
+        StreamKey forged = subscribeToRestricted(directory);
+        merger.received(forged, chunk(1, 1));
+
+        merger.received(stream(1), chunk(1, 1));
+        merger.received(stream(1), chunk(2, 2));
+
+        assertThat(heard).containsExactly("1:1", "interrupted");
+    }
+
+    @Test
+    void aFinishedStreamOfAnotherTopicHidesNoRestrictedOne(@TempDir Path directory) throws Exception {
+        StreamKey forged = subscribeToRestricted(directory);
+        merger.received(forged, chunk(1, 1));
+        merger.ended(forged, EndCause.CLOSED);
+        pass(A_PASS);
+        position.compact(0, bookmark -> false);
+        subscribe(ALL);
+        heard.clear();
+
+        merger.received(forged, chunk(1, 1));
+        merger.received(stream(1), chunk(1, 2));
+
+        assertThat(heard).containsExactly("1:1", "1:2");
+    }
+
     @Test
     void aClockJumpDoesNotEndTheWaitForAnOfflineStore() {
         rig.store("b", 1, chunk(1, 1));

@@ -23,6 +23,7 @@ class VerifyingClientTest {
     /** Each is a chunk of its own, and a response has one chunk. */
     private final List<byte[]> stored = new ArrayList<>();
 
+    private long millis = STORED_MILLIS;
     private SignedTopic topic;
     private VerifyingClient client;
 
@@ -37,7 +38,7 @@ class VerifyingClientTest {
                 Runnable::run,
                 Runnable::run,
                 () -> 0,
-                () -> 0,
+                () -> millis,
                 "g",
                 new TopicPermissions(topic.rules, TopicRules.NONE, TopicRules.NONE, Duration.ZERO),
                 topic.reader);
@@ -85,6 +86,17 @@ class VerifyingClientTest {
         assertThat(read("other", 1, 3)).isEqualTo(new StoreMessage.Content(List.of(), 1, 0, null));
         assertThat(read("other", 2, 3).chunks()).singleElement().matches(chunk -> chunk.first() == 3);
         assertThat(topic.rejections()).isEqualTo(2);
+    }
+
+    @Test
+    void unsignedMessagesAtTheEndOfAStreamAreMissingOnceTheyAreOld() {
+        stored.addAll(List.of(topic.unsigned("a"), topic.unsigned("b")));
+        assertThat(read("other", 2, 2)).isEqualTo(new StoreMessage.Content(List.of(), 1, 0, null));
+
+        millis++;
+
+        assertThat(read("other", 2, 2)).isEqualTo(new StoreMessage.Content(List.of(), 2, 0, null));
+        assertThat(topic.rejections()).isEqualTo(1);
     }
 
     @Test
