@@ -129,7 +129,7 @@ final class FanoutBenchCommand extends BenchmarkCommand<FanoutOptions, FanoutRep
             split = ",",
             defaultValue = "banyan,tcp-tree,jgroups,nats",
             description =
-                    "Systems to measure, in this order; aeron, pekko, banyan-durable and nats-jetstream are also available (default:"
+                    "Systems to measure, in this order; aeron, pekko, banyan-durable, banyan-tls, banyan-signed and nats-jetstream are also available (default:"
                             + " ${DEFAULT-VALUE}).")
     private List<String> contestants = List.of();
 

@@ -47,7 +47,7 @@ public class BanyanPeer implements Peer {
                                 "banyan.edge-seeds",
                                 List.of(seat.publisherHost() + ":" + seat.port())));
         settings.putAll(settings(seat));
-        member = BenchMember.start("node-" + seat.index(), List.of(), settings);
+        member = BenchMember.start(nameOf(seat.index()), List.of(), settings);
         member.join();
         return Wire.object();
     }
@@ -67,6 +67,10 @@ public class BanyanPeer implements Peer {
                             .ready(),
                     "subscribing");
         }
+    }
+
+    static String nameOf(int index) {
+        return "node-" + index;
     }
 
     Map<String, Object> settings(Seat own) {

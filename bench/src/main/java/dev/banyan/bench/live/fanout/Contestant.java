@@ -14,6 +14,10 @@ public enum Contestant {
     BANYAN("dev.banyan.bench.live.fanout.BanyanPeer", false, null),
     /** A durable topic of Banyan, which the publisher's node stores. */
     BANYAN_DURABLE("dev.banyan.bench.live.fanout.DurableBanyanPeer", false, null),
+    /** Banyan's topics over TLS. */
+    BANYAN_TLS("dev.banyan.bench.live.fanout.TlsBanyanPeer", false, null),
+    /** A topic of Banyan over TLS whose messages are signed. */
+    BANYAN_SIGNED("dev.banyan.bench.live.fanout.SignedBanyanPeer", false, null),
     /** A bare tree of sockets. */
     TCP_TREE("dev.banyan.bench.live.fanout.TcpTree", false, null),
     /** JGroups over TCP. */
@@ -49,7 +53,11 @@ public enum Contestant {
 
     /** Whether members find each other in whatever order they start. */
     boolean startsTogether() {
-        return this == BANYAN || this == BANYAN_DURABLE;
+        return this == BANYAN || this == BANYAN_DURABLE || needsCertificates();
+    }
+
+    boolean needsCertificates() {
+        return this == BANYAN_TLS || this == BANYAN_SIGNED;
     }
 
     /** When a stored message is acknowledged; empty for a system that stores none. */

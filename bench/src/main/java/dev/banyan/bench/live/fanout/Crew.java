@@ -13,10 +13,12 @@ import dev.banyan.bench.live.Reading;
 import dev.banyan.bench.live.WarmUp;
 import dev.banyan.bench.live.Wire;
 import dev.banyan.bench.live.node.ProcessWork;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** The processes of one contestant: a publisher and its subscribers.  */
@@ -84,7 +86,16 @@ final class Crew implements AutoCloseable {
         return turn;
     }
 
+    private Path directoryOf(int index) {
+        return fleet.scratch().resolve(contestant.label() + "-" + index);
+    }
+
     private void open() {
+        if (contestant.needsCertificates()) {
+            TlsBanyanPeer.issueCertificates(
+                    fleet.scratch().resolve("ca"),
+                    IntStream.range(0, all.size()).mapToObj(this::directoryOf).toList());
+        }
         List<CompletableFuture<Reading>> opening = new ArrayList<>();
         CompletableFuture<Reading> first = publisher().ask("open", seat(0));
         opening.add(first);
@@ -117,7 +128,7 @@ final class Crew implements AutoCloseable {
                 options.subscribers(),
                 options.fanOut(),
                 options.sizeBytes(),
-                fleet.scratch().resolve(contestant.label() + "-" + index).toString(),
+                directoryOf(index).toString(),
                 hosts.address(index),
                 hosts.address(0),
                 port);

@@ -920,6 +920,7 @@ class PackageDirectionTest {
                 Part.of("bench.live.relay", "bench.live", "bench.live.member"),
                 Part.of(
                         "bench.live.fanout",
+                        "server.ca",
                         "overlay",
                         "bench.live",
                         "bench.live.member",
