@@ -1,5 +1,6 @@
 package dev.banyan.overlay.live;
 
+import dev.banyan.overlay.live.core.StreamId;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -33,6 +34,11 @@ final class LocalSubscription implements IncomingStreams {
         called.set(false);
         long bytes = granted.get();
         shell.tell((core, now) -> core.granted(now, number, bytes));
+    }
+
+    @Override
+    public void receiveAgain(StreamId stream) {
+        shell.later(() -> shell.tell((core, now) -> core.forgeryFound(now, stream)));
     }
 
     @Override

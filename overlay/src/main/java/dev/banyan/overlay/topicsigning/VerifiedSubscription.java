@@ -58,6 +58,11 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
     /** How long a stream that was entered in the middle may show no sign of a signature. */
     private static final Duration SIGNATURE_WAIT = Duration.ofSeconds(10);
 
+    /** How often a stream is received again without yielding an authentic message. The first time is at once, and each further pause is longer by this. */
+    private static final int RETRIES_MAX = 3;
+
+    private static final Duration RETRY_PAUSE = Duration.ofSeconds(1);
+
     private final Wiring wiring;
     private final SubscriberListener listener;
     private final IncomingStreams incoming;
@@ -246,6 +251,7 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
             Reading reading = open.get(stream);
             if (reading != null) {
                 reading.gapReason = reason;
+                reading.counted = Math.max(reading.counted, reading.reader.number());
                 change(reading, () -> reading.reader.begin(resume.number()));
             } else if (!wiring.verifier().restricts(stream.topic())) {
                 listener.gap(stream, resume, reason);
@@ -305,6 +311,9 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
         boolean hasDropped;
         boolean isWatched;
 
+        /** Rejections up to this number have been counted, and recur if the stream is received again. */
+        long counted;
+
         /** The signed number of the last message that was passed on. */
         long passed;
 
@@ -314,6 +323,10 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
         /** Messages up to this number need no report, because they were passed on, unwanted or reported. */
         private long accounted;
 
+        /** Since the last authentic message. */
+        private int retries;
+
+        private boolean isRetrying;
         private boolean announced;
         private boolean wasClosed;
 
@@ -372,6 +385,8 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
                 delivered.add(stream, run, TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis()));
                 pass(stream, Unpooled.wrappedBuffer(run.bytes()));
             }
+            counted = 0;
+            retries = 0;
             // Inserted messages raise the sender's count without a loss.
             accounted = Math.max(accounted, reader.number());
         }
@@ -380,10 +395,28 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
         @Override
         public void rejected(int count, String reason) {
             boolean permitted = wiring.verifier().permits(stream);
-            if (reader.number() > accounted || wasClosed) {
+            if (reader.number() > Math.max(accounted, counted) || wasClosed) {
                 hasDropped |= permitted;
                 wiring.verifier().rejected(stream, count, permitted ? reason : BatchVerifier.unlisted(stream));
             }
+            if (permitted && reader.number() > accounted && !isRetrying && retries < RETRIES_MAX) {
+                retry();
+            }
+        }
+
+        /** The forged bytes occupy the offsets of real ones, which the node would drop as duplicates. */
+        private void retry() {
+            isRetrying = true;
+            CompletableFuture.delayedExecutor(
+                            RETRY_PAUSE.toMillis() * retries++,
+                            TimeUnit.MILLISECONDS,
+                            VerifiedSubscription.this::unlessClosed)
+                    .execute(() -> {
+                        isRetrying = false;
+                        if (reader.number() > accounted) {
+                            incoming.receiveAgain(stream);
+                        }
+                    });
         }
 
         /** A lost publisher may return, and complete its batch. */

@@ -11,6 +11,7 @@ import dev.banyan.overlay.live.core.StartAt;
 import dev.banyan.overlay.live.core.StreamId;
 import dev.banyan.overlay.live.core.TopicFilter;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -59,12 +60,19 @@ public final class StoredSubscription implements IncomingStreams {
     }
 
     private void tryToOpen() {
-        if (request.needsStore() && context.catalog.of(request.key()).isEmpty()) {
+        List<KnownStore> stores = context.catalog.of(request.key());
+        if (request.needsStore() && stores.isEmpty()) {
             if (context.hasDiscovered(openedNanos)) {
                 close(
-                        "no node stores it, which a durable name and the start 'last' require; add it to banyan.topic.durable on some node",
+                        "no node stores it, which a durable name and the start 'last' require; add it to "
+                                + context.settingsOf(request.key()) + " on some node",
                         true);
             }
+            return;
+        }
+        if (!stores.isEmpty()
+                && stores.stream().allMatch(store -> context.host.listed().cannotSign(store, request.key()))) {
+            close("its store " + stores.get(0).node() + " is unusable: " + ListedStores.CANNOT_SIGN, true);
             return;
         }
         if (!hasDeadLetterStore()) {
@@ -89,8 +97,8 @@ public final class StoredSubscription implements IncomingStreams {
             run(opened, new StartAt(1));
         } else if (cursor.isPresent()) {
             // The stores have all that nodes retain, and need no lookup for each retained stream.
-            boolean covered =
-                    context.catalog.of(request.key()).stream().anyMatch(store -> store.storesAllOf(request.key()));
+            boolean covered = context.catalog.of(request.key()).stream()
+                    .anyMatch(store -> context.catalog.storesAllOf(store, request.key()));
             ReplayCursor.now(
                     context,
                     request.key(),

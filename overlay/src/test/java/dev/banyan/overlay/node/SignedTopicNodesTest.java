@@ -34,15 +34,19 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Restricted topics on real nodes, all of whose traffic passes through a stolen one. Only {@code build} may publish. */
 @Tag("long")
@@ -114,6 +118,18 @@ class SignedTopicNodesTest {
         return frame.with(bytes.array());
     }
 
+    /** Replaces the message in a data frame by a shorter, earlier one, and padding. */
+    private static StolenNode.Sent replaying(StolenNode.Sent frame, byte[] earlier) {
+        ByteBuffer bytes = ByteBuffer.wrap(frame.payload().clone());
+        bytes.put(DATA_HEADER_BYTES, earlier, DATA_HEADER_BYTES, earlier.length - DATA_HEADER_BYTES)
+                .putInt(earlier.length, bytes.capacity() - earlier.length - MessageFormat.HEADER_BYTES);
+        return frame.with(bytes.array());
+    }
+
+    private static long rejections(StolenNode rig) {
+        return rig.signatures("web").rejections(MessageSignatures.Kind.TOPIC);
+    }
+
     @ParameterizedTest
     @CsvSource({"ROOT, true", "RELAY, true", "ROOT, false", "RELAY, false"})
     void onlyASubscriberWithoutVerificationAcceptsWhatTheThiefForges(StolenNode.Place place, boolean verifies)
@@ -122,42 +138,60 @@ class SignedTopicNodesTest {
         try (StolenNode rig = rig(place, verifies ? "web" : "build")) {
             List<String> heard = listen(rig.at("web"), ListenOptions.latest());
             BlockingPublisher<String> publisher = acknowledged(rig.at("build"));
-            publisher.publishAndWait("first" + " ".repeat(20));
-            byte[] first = rig.recorded(frame -> frame.contains("first")).stream()
-                    .filter(frame -> frame.to().equals("web"))
-                    .findFirst()
-                    .orElseThrow()
+            publisher.publishAndWait("first");
+            byte[] first = rig.recorded(
+                            frame -> frame.contains("first") && frame.to().equals("web"))
+                    .get(0)
                     .payload();
-            rig.rewrite(frame -> {
-                if (frame.contains("strip")) {
-                    return List.of(unsigned(frame, "stripped"));
-                }
-                if (frame.contains("replay")) {
-                    // Signatures differ in length, so the rest becomes a message of its own.
-                    ByteBuffer bytes = ByteBuffer.wrap(frame.payload().clone());
-                    bytes.put(DATA_HEADER_BYTES, first, DATA_HEADER_BYTES, first.length - DATA_HEADER_BYTES);
-                    bytes.putInt(first.length, bytes.capacity() - first.length - MessageFormat.HEADER_BYTES);
-                    return List.of(frame.with(bytes.array()));
-                }
-                return List.of(frame.replace("genuine", "altered"));
+            Map<String, UnaryOperator<StolenNode.Sent>> attacks = new LinkedHashMap<>();
+            attacks.put("genuine", frame -> frame.replace("genuine", "altered"));
+            attacks.put("strip", frame -> unsigned(frame, "forged"));
+            attacks.put("replay" + " ".repeat(100), frame -> replaying(frame, first));
+
+            attacks.forEach((value, attack) -> {
+                int before = heard.size();
+                long rejections = rejections(rig);
+                AtomicBoolean due = new AtomicBoolean(true);
+                rig.rewrite(frame -> List.of(
+                        frame.contains(value) && frame.to().equals("web") && due.getAndSet(false)
+                                ? attack.apply(frame)
+                                : frame));
+                publisher.publish(value);
+                await().until(() -> heard.size() > before);
+                assertThat(rejections(rig) > rejections).isEqualTo(verifies);
             });
 
-            publisher.publishAndWait("genuine");
-            publisher.publishAndWait("strip");
-            config(rig.at(THIEF)).blockingPublisher().publish("forged");
-            publisher.publish("replay" + " ".repeat(100));
-            await().until(() -> !rig.recorded(frame -> frame.contains("replay")).isEmpty());
-            publisher.publish("last");
+            if (verifies) {
+                assertThat(heard).map(String::strip).containsExactly("first", "genuine", "strip", "replay");
+            } else {
+                assertThat(heard).map(text -> text.substring(0, 5)).startsWith("first", "alter", "forge", "first");
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aForgeryThatArrivesFirstDoesNotDisplaceTheRealMessage(StolenNode.Place place) throws Exception {
+        try (StolenNode rig = rig(place, "web")) {
+            List<String> heard = listen(rig.at("web"), ListenOptions.latest());
+            BlockingPublisher<String> publisher = acknowledged(rig.at("build"));
+            publisher.publishAndWait("first");
+            StolenNode.Sent first = rig.recorded(
+                            frame -> frame.contains("first") && frame.to().equals("web"))
+                    .get(0);
+            StolenNode.Sent forged = unsigned(first, "forged");
+            ByteBuffer.wrap(forged.payload()).putLong(Integer.BYTES, first.payload().length - DATA_HEADER_BYTES);
+
+            rig.inject(forged);
+            await().until(() -> rejections(rig) == 1);
+            publisher.publishAndWait("second");
+            await().until(() -> heard.contains("second"));
+            rig.rewrite(frame -> List.of(frame.replace("withheld", "WITHHELD")));
+            publisher.publishAndWait("withheld");
+            publisher.publishAndWait("last");
 
             await().until(() -> heard.contains("last"));
-            if (verifies) {
-                assertThat(heard).map(String::strip).containsExactly("first", "gap 2-4", "last");
-                await().until(() -> rig.signatures("web").rejections(MessageSignatures.Kind.TOPIC) == 5);
-            } else {
-                await().until(() -> heard.contains("forged"));
-                assertThat(heard).contains("altered").anyMatch(text -> text.startsWith("stripped"));
-                assertThat(heard).filteredOn(text -> text.startsWith("first")).hasSize(2);
-            }
+            assertThat(heard).containsExactly("first", "second", "gap 3-3", "last");
         }
     }
 
@@ -172,7 +206,7 @@ class SignedTopicNodesTest {
             assertThat(receipt.members()).isEqualTo(1);
             assertThat(receipt.departed()).containsExactly(new Receipt.Departed("web", Receipt.Cause.DEMOTED));
             await().until(() -> accepting.equals(List.of("forged")));
-            await().until(() -> rig.signatures("web").rejections(MessageSignatures.Kind.TOPIC) == 1);
+            await().until(() -> rejections(rig) == 1);
             assertThat(refusing).isEmpty();
             assertThatThrownBy(() -> acknowledged(rig.at("web")).publishAndWait("own"))
                     .isInstanceOf(OverlayException.class)
@@ -259,7 +293,7 @@ class SignedTopicNodesTest {
             rig.revoke("build", "web");
             publisher.publishAndWait("after");
 
-            await().until(() -> rig.signatures("web").rejections(MessageSignatures.Kind.TOPIC) == 1);
+            await().until(() -> rejections(rig) == 1);
             assertThat(heard).containsExactly("before");
         }
     }

@@ -22,6 +22,9 @@ final class Channel {
     /** A child says that the publisher is there or below, as of its last word: when it told the stream, or in a report since then. */
     boolean publisherBelow;
 
+    /** How often a forgery was found while this was the upstream. */
+    int forgeries;
+
     /** What a parent's last word on the floor says besides the offset. */
     @Nullable
     Floor floorTold;

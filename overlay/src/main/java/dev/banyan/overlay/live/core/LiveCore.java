@@ -302,6 +302,16 @@ public final class LiveCore {
         return finish();
     }
 
+    /** A subscription has found forged messages in a stream, whose log is therefore received again. Only for topics whose subscriptions all ignore duplicates. */
+    public List<LiveEffect> forgeryFound(long nowNanos, StreamId id) {
+        begin(nowNanos);
+        StreamState stream = state.streams.get(id);
+        if (stream != null) {
+            upstreams.rewind(stream);
+        }
+        return finish();
+    }
+
     /** The application subscribes no more. */
     public List<LiveEffect> unsubscribed(long nowNanos, long subscription) {
         begin(nowNanos);

@@ -88,6 +88,15 @@ final class Retention {
         }
     }
 
+    /** The log has been emptied, so its local readers start again where it begins. */
+    void rewindSubscribers(StreamState stream) {
+        for (Cursor subscriber : stream.subscribers) {
+            if (subscriber.open && subscriber.offset > stream.have) {
+                skip(subscriber, stream.low, GapReason.RELEASED);
+            }
+        }
+    }
+
     private void skip(Cursor subscriber, StreamPosition to, GapReason reason) {
         subscriber.offset = to.offset();
         SubscriptionState subscription = (SubscriptionState) subscriber.outlet;

@@ -74,6 +74,9 @@ final class StreamState {
     /** A neighbour has said that it waits for this node no longer. */
     boolean demotedHere;
 
+    /** Whether its log has been discarded because of a forgery. */
+    boolean rewound;
+
     long end = StreamPosition.UNKNOWN;
     /** Its last message, when it has ended. */
     StreamPosition lastOfAll = StreamPosition.START;

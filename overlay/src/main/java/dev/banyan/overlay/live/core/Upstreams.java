@@ -61,6 +61,22 @@ final class Upstreams {
         }
     }
 
+    /** Discards a log in which forged bytes have taken the place of real ones, and receives it again, preferably from another neighbour. */
+    void rewind(StreamState stream) {
+        // The log is empty when further subscriptions report the same forgery.
+        if (stream.local || !stream.held || stream.appending || stream.low.offset() >= stream.have) {
+            return;
+        }
+        stream.rewound = true;
+        if (stream.upstream != null) {
+            stream.upstream.forgeries++;
+        }
+        jump(stream, stream.low);
+        retention.rewindSubscribers(stream);
+        leave(stream);
+        state.touch(stream);
+    }
+
     /** When somebody else may have to be followed, if nothing comes until then. */
     long nextWakeNanos(StreamState stream) {
         Channel current = stream.upstream;
@@ -105,6 +121,9 @@ final class Upstreams {
     }
 
     private boolean isBetter(Channel one, Channel other) {
+        if (suspicion(one) != suspicion(other)) {
+            return suspicion(one) < suspicion(other);
+        }
         if (rank(one) != rank(other)) {
             return rank(one) > rank(other);
         }
@@ -112,6 +131,14 @@ final class Upstreams {
             return one.peerHave > other.peerHave;
         }
         return !one.link.isChild() && other.link.isChild();
+    }
+
+    /** After a forgery, a child without the publisher below it can only be its source, or have received it from this node. */
+    private static int suspicion(Channel channel) {
+        if (!channel.stream.rewound || channel.stream.isEnded()) {
+            return 0;
+        }
+        return channel.link.isChild() && !channel.publisherBelow ? Integer.MAX_VALUE : channel.forgeries;
     }
 
     private static int rank(Channel channel) {
