@@ -2,6 +2,7 @@ package dev.banyan.server.cli.messaging;
 
 import dev.banyan.server.admin.json.TopicLine;
 import dev.banyan.server.cli.CommandFailedException;
+import dev.banyan.server.cli.ExitCode;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -19,6 +20,9 @@ final class MessageProgram {
     /** The exit codes of a shell for a program that is not executable, or not found. */
     private static final Set<Integer> NOT_STARTED = Set.of(126, 127);
 
+    private static final Set<Integer> SIGNALLED =
+            Set.of(ExitCode.ofSignal("SIGHUP"), ExitCode.ofSignal("SIGINT"), ExitCode.ofSignal("SIGTERM"));
+
     /** The command has not run, which says nothing about the message. */
     static final class NotStarted extends RuntimeException {
         private static final long serialVersionUID = 1;
@@ -32,8 +36,16 @@ final class MessageProgram {
     static final class Failure extends RuntimeException {
         private static final long serialVersionUID = 1;
 
-        Failure(String message) {
+        private final int status;
+
+        Failure(String message, int status) {
             super(message);
+            this.status = status;
+        }
+
+        /** Whether a termination signal has ended the command. */
+        boolean wasSignalled() {
+            return SIGNALLED.contains(status);
         }
     }
 
@@ -45,17 +57,31 @@ final class MessageProgram {
         this.command = command;
     }
 
+    /** Delays a repeated message, for twice as long each time. */
+    void pauseBefore(TopicLine message) {
+        String name = nameOf(message);
+        pauseMillis =
+                name.equals(lastMessage) ? Math.min(PAUSE_MILLIS_MAX, Math.max(PAUSE_MILLIS_MIN, 2 * pauseMillis)) : 0;
+        lastMessage = name;
+        try {
+            TimeUnit.MILLISECONDS.sleep(pauseMillis);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CommandFailedException("interrupted", e);
+        }
+    }
+
+    private static String nameOf(TopicLine message) {
+        return "message " + message.number() + " of " + message.publisher();
+    }
+
     /**
-     * Runs the command with the message on its stdin. A repeated message is first delayed, for twice as long each time.
+     * Runs the command with the message on its stdin.
      *
      * @throws Failure if it rejects the message
      * @throws NotStarted if it cannot be run
      */
     void run(TopicLine message, String topic) {
-        String name = "message " + message.number() + " of " + message.publisher();
-        pauseMillis =
-                name.equals(lastMessage) ? Math.min(PAUSE_MILLIS_MAX, Math.max(PAUSE_MILLIS_MIN, 2 * pauseMillis)) : 0;
-        lastMessage = name;
         ProcessBuilder builder = new ProcessBuilder("/bin/sh", "-c", command)
                 .redirectOutput(ProcessBuilder.Redirect.INHERIT)
                 .redirectError(ProcessBuilder.Redirect.INHERIT);
@@ -65,7 +91,6 @@ final class MessageProgram {
                         "BANYAN_MESSAGE_PUBLISHER", String.valueOf(message.publisher()),
                         "BANYAN_MESSAGE_NUMBER", String.valueOf(message.number())));
         try {
-            TimeUnit.MILLISECONDS.sleep(pauseMillis);
             Process program = builder.start();
             write(program, message);
             int status = program.waitFor();
@@ -74,7 +99,8 @@ final class MessageProgram {
                         "the shell exited with code " + status + "; check the program's path and permissions");
             }
             if (status != 0) {
-                throw new Failure("the command of --exec exited with code " + status + " on " + name);
+                throw new Failure(
+                        "the command of --exec exited with code " + status + " on " + nameOf(message), status);
             }
         } catch (IOException e) {
             throw new NotStarted(String.valueOf(e.getMessage()));

@@ -67,6 +67,18 @@ final class PositionSaver implements AutoCloseable {
         node.acknowledge(printed.lastRead().orElse(null), true);
     }
 
+    /** Ends the subscription on a signal, unless it has ended. */
+    synchronized void stop(boolean hasDeliveryLimit) {
+        if (isClosed) {
+            return;
+        }
+        if (hasDeliveryLimit) {
+            decline();
+        } else {
+            end();
+        }
+    }
+
     /** The node accepts an acknowledgement after the end of its connection, unless it has restarted. */
     @Override
     public synchronized void close() {

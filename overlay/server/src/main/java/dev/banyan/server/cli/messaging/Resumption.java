@@ -52,18 +52,20 @@ final class Resumption {
         return Optional.empty();
     }
 
-    /** Records a message, and returns whether an earlier connection has delivered it. */
+    /** Returns whether this is a message that an earlier connection has processed. */
     boolean isRepeated(TopicLine event) {
-        if (!TopicLine.MESSAGE.equals(event.type()) || event.publisher() == null || event.number() == null) {
-            return false;
+        return TopicLine.MESSAGE.equals(event.type())
+                && event.number() != null
+                && event.number() <= printed.getOrDefault(event.publisher(), 0L);
+    }
+
+    /** Records that an event has been printed, or that its command has succeeded. */
+    void processed(TopicLine event) {
+        if (TopicLine.MESSAGE.equals(event.type()) && event.publisher() != null && event.number() != null) {
+            printed.merge(event.publisher(), event.number(), Math::max);
         }
-        if (event.number() <= printed.getOrDefault(event.publisher(), 0L)) {
-            return true;
-        }
-        printed.put(event.publisher(), event.number());
         if (printed.size() > PUBLISHERS_MAX) {
             printed.remove(printed.keySet().iterator().next());
         }
-        return false;
     }
 }

@@ -7,6 +7,8 @@ import dev.banyan.server.admin.json.TopicLine;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.Json;
+import dev.banyan.server.cli.JvmSignals;
+import dev.banyan.server.cli.Signals;
 import dev.banyan.server.cli.client.AdminClient;
 import dev.banyan.server.cli.client.LineStream;
 import dev.banyan.server.cli.client.TopicClient;
@@ -135,7 +137,7 @@ public final class SubscribeCommand implements Runnable {
             names = "--exec",
             paramLabel = "COMMAND",
             description =
-                    "Run this shell command for each message instead of printing it, with the message on stdin, and BANYAN_MESSAGE_TOPIC, _PUBLISHER and _NUMBER set. Exit code 0 marks the message as processed. Any other ends the subscription, unless --max-deliveries is set. 126 and 127 (cannot run) always end it, and count as no delivery.")
+                    "Run this shell command for each message instead of printing it, with the message on stdin, and BANYAN_MESSAGE_TOPIC, _PUBLISHER and _NUMBER set. Exit code 0 marks the message as processed. Any other ends the subscription, unless --max-deliveries is set. 126 and 127 (cannot run) always end it, and count as no delivery. SIGINT and SIGTERM wait for a running command.")
     private @Nullable String exec;
 
     @Option(
@@ -157,6 +159,7 @@ public final class SubscribeCommand implements Runnable {
     private long left;
 
     private final PrintedEvents printed;
+    private final SubscriptionStop stop;
     private final Resumption resumption = new Resumption();
 
     /** Whether the command has its result, or an error that a reconnection would repeat. */
@@ -180,6 +183,11 @@ public final class SubscribeCommand implements Runnable {
     private CommandSpec spec;
 
     public SubscribeCommand(Console console) {
+        this(console, new JvmSignals());
+    }
+
+    public SubscribeCommand(Console console, Signals signals) {
+        this.stop = new SubscriptionStop(console, signals);
         this.console = console;
         this.printed = new PrintedEvents(() -> exec == null ? console.unreadBytes() : 0);
     }
@@ -196,6 +204,9 @@ public final class SubscribeCommand implements Runnable {
         }
         checkProcessing();
         program = exec == null ? null : new MessageProgram(exec);
+        if (durable != null || exec != null) {
+            stop.listen();
+        }
         left = count;
         replays = durable != null || !start.equals("latest");
         lastEventNanos = System.nanoTime();
@@ -300,7 +311,7 @@ public final class SubscribeCommand implements Runnable {
             wasConnected = true;
             return consume(client, stream) ? Optional.of(LEAVING) : Optional.empty();
         } catch (CommandFailedException e) {
-            if (isFinished || (stream == null && !(e.getCause() instanceof IOException))) {
+            if (isFinished || stop.isRequested() || (stream == null && !(e.getCause() instanceof IOException))) {
                 throw e;
             }
             return Optional.of(String.valueOf(e.getMessage()));
@@ -313,6 +324,7 @@ public final class SubscribeCommand implements Runnable {
                 console, printed, (ack, end) -> client.acknowledge(topic, Objects.requireNonNull(durable), ack, end))) {
             if (durable != null) {
                 saver.start();
+                stop.endWith(() -> saver.stop(maxDeliveries != null));
             }
             Runnable onIdle = () -> {
                 explainDelay();
@@ -329,6 +341,9 @@ public final class SubscribeCommand implements Runnable {
                         return event.isEmpty() || handle(saver, event.get());
                     },
                     onIdle);
+        } finally {
+            // After a signal, the end of the stream is no failure of the node.
+            stop.check();
         }
     }
 
@@ -355,22 +370,17 @@ public final class SubscribeCommand implements Runnable {
         lastEventNanos = System.nanoTime();
         ready |= TopicLine.READY.equals(event.type());
         replays &= !TopicLine.REPLAYED.equals(event.type());
-        // A message whose command has failed is repeated on purpose.
-        if (!reconnect || (program != null && durable != null) || !resumption.isRepeated(event)) {
-            try {
-                left -= show(event, line);
-            } catch (MessageProgram.NotStarted e) {
-                isFinished = true;
-                if (maxDeliveries != null) {
-                    saver.decline();
-                }
-                throw new CommandFailedException(String.valueOf(e.getMessage()), e);
-            }
+        stop.check();
+        if (reconnect && resumption.isRepeated(event)) {
+            processed(event);
+        } else if (program != null && TopicLine.MESSAGE.equals(event.type())) {
+            execute(program, saver, event);
+            left--;
+        } else {
+            left -= show(event, line);
+            processed(event);
         }
         boolean failed = console.outFailed();
-        if (!failed && event.ack() != null) {
-            printed.add(event.ack());
-        }
         if (failed || left == 0) {
             isFinished = true;
             if (!failed && !printed.awaitReader(FINAL_PAUSE)) {
@@ -384,6 +394,31 @@ public final class SubscribeCommand implements Runnable {
             saver.save();
         }
         return true;
+    }
+
+    private void execute(MessageProgram command, PositionSaver saver, TopicLine message) {
+        command.pauseBefore(message);
+        try {
+            stop.process(() -> {
+                command.run(message, topic);
+                processed(message);
+            });
+        } catch (MessageProgram.NotStarted e) {
+            isFinished = true;
+            if (maxDeliveries != null) {
+                saver.decline();
+            }
+            throw new CommandFailedException(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    private void processed(TopicLine event) {
+        if (reconnect) {
+            resumption.processed(event);
+        }
+        if (!console.outFailed() && event.ack() != null) {
+            printed.add(event.ack());
+        }
     }
 
     /** Says once why the subscription is not ready, or its replay has not ended. */
@@ -429,8 +464,6 @@ public final class SubscribeCommand implements Runnable {
             console.note(line);
         } else if (json) {
             print(line);
-        } else if (message && program != null) {
-            program.run(event, topic);
         } else if (message) {
             print(event.value() != null ? event.value() : Objects.requireNonNullElse(event.base64(), ""));
         } else if (TopicLine.READY.equals(event.type())) {

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.banyan.overlay.FreePorts;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.ExitCode;
+import dev.banyan.server.cli.FakeSignals;
 import dev.banyan.server.cli.TestConsole;
 import dev.banyan.server.cli.messaging.SubscribeCommand;
 import java.io.IOException;
@@ -42,6 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The topic routes and commands on a real node. */
 @Tag("long")
 @Timeout(120)
+@SuppressWarnings("try") // tests close nodes early, to restart them
 class HttpTopicsTest {
     private static final String SHOP = "shop0123456789abcdef";
     private static final String OTHER = "other0123456789abcdef";
@@ -583,6 +585,100 @@ class HttpTopicsTest {
         }
 
         assertThat(node.run(ExitCode.OK, command).out()).isEqualTo("innocent\n");
+    }
+
+    /** A command for --exec that appends its message to a file, and then runs until it is released. */
+    private record HeldJob(Path seen, Path release, String command) {
+        static HeldJob create(Path directory, String name, int status) {
+            Path seen = directory.resolve(name + ".seen");
+            Path release = directory.resolve(name + ".release");
+            return new HeldJob(
+                    seen,
+                    release,
+                    "--exec=read m; echo $m >> %s; until [ -e %s ]; do sleep 0.05; done; exit %d"
+                            .formatted(seen, release, status));
+        }
+    }
+
+    /** Sends SIGTERM to a subscription while its command runs, which then exits with this status. */
+    private void terminateDuringAJob(String name, int run, int status) throws Exception {
+        HeldJob job = HeldJob.create(directory, name + run, status);
+        FakeSignals signals = new FakeSignals();
+        TestConsole console = new TestConsole();
+        var exit = CompletableFuture.supplyAsync(
+                () -> console.run(
+                        new SubscribeCommand(console.console(), signals),
+                        "d." + name,
+                        "--durable=" + name,
+                        "--from=earliest",
+                        "--max-deliveries=2",
+                        "--dead-letter=d.stopped-dead",
+                        job.command(),
+                        "--node=" + node.config),
+                task -> new Thread(task).start());
+        try {
+            await().until(() -> Files.exists(job.seen()));
+            new Thread(() -> signals.send("SIGTERM", 15)).start();
+            await().until(() -> console.err().contains("waiting for the command"));
+            assertThat(signals.halted()).isNull();
+        } finally {
+            Files.createFile(job.release());
+        }
+        await().until(() -> exit.isDone() && signals.halted() != null);
+        assertThat(signals.halted()).isEqualTo(143);
+    }
+
+    @Test
+    void execFinishesItsCommandOnASignalAndSavesThePosition() throws Exception {
+        post(200, request("d.finished/batch?ack=stored"), "{\"messages\":[{\"value\":\"a\"},{\"value\":\"b\"}]}");
+
+        terminateDuringAJob("finished", 0, 0);
+
+        assertThat(node.run(ExitCode.OK, "subscribe d.finished --durable finished --count 1")
+                        .out())
+                .isEqualTo("b\n");
+    }
+
+    @Test
+    void execCountsNoDeliveryForACommandThatASignalEnds() throws Exception {
+        post(200, request("d.stopped/messages?ack=stored"), "innocent");
+
+        for (int run = 0; run < 3; run++) {
+            terminateDuringAJob("stopped", run, 143);
+        }
+
+        assertThat(Files.readAllLines(directory.resolve("stopped2.seen"))).containsExactly("innocent");
+    }
+
+    @Test
+    void execWithReconnectRepeatsNoSuccessfulCommandAfterARestartOfItsNode() throws Exception {
+        try (TopicNode restarted = new TopicNode(directory, "rerun", "topic.durable = [\"d.>\"]")) {
+            post(200, request(restarted, SHOP, "d.rerun/messages?ack=stored"), "before");
+            HeldJob job = HeldJob.create(directory, "rerun", 0);
+            var exit = CompletableFuture.supplyAsync(
+                    () -> new TestConsole()
+                            .run(
+                                    "subscribe",
+                                    "d.rerun",
+                                    "--durable=rerun",
+                                    "--reconnect",
+                                    "--from=earliest",
+                                    "--count=2",
+                                    job.command(),
+                                    "--node=" + restarted.config),
+                    task -> new Thread(task).start());
+            try {
+                await().until(() -> Files.exists(job.seen()));
+                restarted.close();
+                restarted.start();
+                restarted.run(ExitCode.OK, "publish d.rerun after --ack stored");
+            } finally {
+                Files.createFile(job.release());
+            }
+
+            assertThat(exit.join()).isEqualTo(ExitCode.OK);
+            assertThat(Files.readAllLines(job.seen())).containsExactly("before", "after");
+        }
     }
 
     @Test

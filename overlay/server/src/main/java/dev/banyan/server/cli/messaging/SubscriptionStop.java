@@ -1,0 +1,100 @@
+package dev.banyan.server.cli.messaging;
+
+import dev.banyan.server.cli.CommandFailedException;
+import dev.banyan.server.cli.Console;
+import dev.banyan.server.cli.ExitCode;
+import dev.banyan.server.cli.FirstSignal;
+import dev.banyan.server.cli.Signals;
+import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+
+/**
+ * Ends {@code subscribe} on a signal: a running command finishes, and the position is saved. A connection that merely broke
+ * would repeat processed messages, and count against a delivery limit. Thread-safe.
+ */
+final class SubscriptionStop {
+    /** A signal to the process group can end the command of {@code --exec} before this process handles it. */
+    private static final Duration SIGNAL_DELAY_MAX = Duration.ofMillis(500);
+
+    private final Console console;
+    private final Signals signals;
+    private final ReentrantLock processing = new ReentrantLock();
+    private final CountDownLatch signalled = new CountDownLatch(1);
+    private volatile int exitCode;
+    private volatile Runnable endSubscription = () -> {};
+
+    SubscriptionStop(Console console, Signals signals) {
+        this.console = console;
+        this.signals = signals;
+    }
+
+    void listen() {
+        signals.redirect(new FirstSignal(signals, System::nanoTime, this::received));
+    }
+
+    /** Sets how the current connection is ended. It must be idempotent. */
+    void endWith(Runnable action) {
+        endSubscription = action;
+    }
+
+    /** The main thread may be blocked on its connection or on stdout, so this one ends the process. */
+    private void received(String name, int number) {
+        exitCode = ExitCode.ofSignal(number);
+        signalled.countDown();
+        if (processing.isLocked()) {
+            console.note("banyan: " + name + ": waiting for the command of --exec; a second signal stops immediately");
+        }
+        end();
+        signals.halt(exitCode);
+    }
+
+    private void end() {
+        processing.lock();
+        try {
+            endSubscription.run();
+        } catch (CommandFailedException e) {
+            console.note("banyan: warning: the position was not saved: " + e.getMessage());
+        } finally {
+            processing.unlock();
+        }
+    }
+
+    boolean isRequested() {
+        return signalled.getCount() == 0;
+    }
+
+    /** After a signal, ends the subscription and throws {@link CommandFailedException}. */
+    void check() {
+        if (isRequested()) {
+            end();
+            throw new CommandFailedException("interrupted", exitCode);
+        }
+    }
+
+    /** Runs the command of a message unless a signal has arrived. A later signal waits for it. */
+    void process(Runnable command) {
+        processing.lock();
+        try {
+            check();
+            command.run();
+        } catch (MessageProgram.Failure e) {
+            if (e.wasSignalled()) {
+                awaitSignal();
+            }
+            check();
+            throw e;
+        } finally {
+            processing.unlock();
+        }
+    }
+
+    private void awaitSignal() {
+        try {
+            boolean unused = signalled.await(SIGNAL_DELAY_MAX.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}
