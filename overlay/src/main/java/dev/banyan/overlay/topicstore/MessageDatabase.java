@@ -109,6 +109,11 @@ final class MessageDatabase implements AutoCloseable {
         });
     }
 
+    /** Adds the marks of a damaged file, before their messages. */
+    void restoreMarks(List<UnwrittenUpdates.Arrival> marks) throws SQLException {
+        sql.transaction(() -> writer.restoreMarks(marks));
+    }
+
     private long outages(long nowMillis) throws SQLException {
         long alive = counters.get("alive");
         return counters.get("outages")

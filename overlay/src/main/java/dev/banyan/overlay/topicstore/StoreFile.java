@@ -39,6 +39,7 @@ final class StoreFile {
     private final Path damagedCopy;
 
     private final BooleanSupplier isOnlyCopy;
+    private final StoreVolume volume;
     private final StoreSpace space;
     private final StoreClock clock;
     private @Nullable Open open;
@@ -56,6 +57,7 @@ final class StoreFile {
         this.file = file;
         this.damagedCopy = Path.of(file + ".damaged");
         this.isOnlyCopy = isOnlyCopy;
+        this.volume = volume;
         this.space = new StoreSpace(
                 host, file, volume, () -> !isOnlyCopy.getAsBoolean() && deleteDamagedCopy("to make room"));
         this.clock = new StoreClock(host.nanoClock(), host.millisClock());
@@ -233,7 +235,7 @@ final class StoreFile {
         AtomicFile.at(damagedCopy).moveFrom(file);
         damaged = false;
         hasDamagedCopy = true;
-        salvaging = isOnlyCopy.getAsBoolean();
+        salvaging = true;
         if (Files.exists(Sqlite.logOf(file))) {
             AtomicFile.at(Sqlite.logOf(damagedCopy)).moveFrom(Sqlite.logOf(file));
         }
@@ -241,19 +243,27 @@ final class StoreFile {
         LOG.warn(
                 "moved the damaged store of durable topics to {}; {}; check this node's disk",
                 damagedCopy,
-                salvaging
+                isOnlyCopy.getAsBoolean()
                         ? "no other node has all of its topics, so messages may be lost"
-                        : "its messages will be copied from the other stores");
+                        : "unreadable messages will be copied from the other stores");
     }
 
+    /** Also when there are other stores: one that is offline, full or behind lacks messages and purges of this one. */
     private void salvage(Open into) throws SQLException {
         StoreCounters counters = new StoreCounters(into.sql());
         counters.set(SALVAGING, 1);
-        into.database().recordUnknownLoss(host.millis());
+        boolean alone = isOnlyCopy.getAsBoolean();
+        if (alone) {
+            into.database().recordUnknownLoss(host.millis());
+        }
         long messages = 0;
         try (StoreSalvage salvage = new StoreSalvage(damagedCopy)) {
-            for (List<StoreUpdate> batch = salvage.next(); !batch.isEmpty(); batch = salvage.next()) {
+            into.database().purges().apply(salvage.purges());
+            // Messages that are evicted to make room would not be copied from the other stores.
+            List<StoreUpdate> first = alone || hasRoomForBoth() ? salvage.next() : List.of();
+            for (List<StoreUpdate> batch = first; !batch.isEmpty(); batch = salvage.next()) {
                 space.admit(into.sql(), into.database().expiry(), batch);
+                into.database().restoreMarks(salvage.takeMarks());
                 into.database().write(batch, host.millis());
                 messages += batch.stream()
                         .flatMap(update -> update.chunks().stream())
@@ -266,6 +276,12 @@ final class StoreFile {
         counters.set(SALVAGING, 0);
         salvaging = false;
         LOG.warn("salvaged {} messages from {}", messages, damagedCopy);
+    }
+
+    private boolean hasRoomForBoth() {
+        return volume.room(Objects.requireNonNull(file.getParent())).spareBytes()
+                > damagedCopy.toFile().length()
+                        + Sqlite.logOf(damagedCopy).toFile().length();
     }
 
     private boolean deleteDamagedCopy(String reason) {

@@ -15,7 +15,7 @@ final class StorePurges {
     private static final Logger LOG = LoggerFactory.getLogger(StorePurges.class);
 
     /** Beyond this, the purge that the store learned first is forgotten. */
-    private static final int PURGES_MAX = 10_000;
+    static final int PURGES_MAX = 10_000;
 
     private static final int PAGE_PURGES_MAX = 256;
 
@@ -36,7 +36,7 @@ final class StorePurges {
         return key.getBytes(StandardCharsets.UTF_8);
     }
 
-    private static Purge read(ResultSet row) throws SQLException {
+    static Purge read(ResultSet row) throws SQLException {
         return new Purge(
                 new String(row.getBytes("key"), StandardCharsets.UTF_8),
                 row.getLong("stamp"),

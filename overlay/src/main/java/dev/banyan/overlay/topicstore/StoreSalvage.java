@@ -28,6 +28,8 @@ final class StoreSalvage implements AutoCloseable {
     /** The streams whose last chunk has not been read. Their ends come last, because an earlier one would give all of a stream's messages one stamp. */
     private final Map<StreamKey, StoreUpdate> unfinished = new HashMap<>();
 
+    private final List<UnwrittenUpdates.Arrival> marks = new ArrayList<>();
+
     StoreSalvage(Path file) throws SQLException {
         this.sql = Sqlite.damaged(file);
     }
@@ -47,7 +49,10 @@ final class StoreSalvage implements AutoCloseable {
                     long purged = purgedOf(stored.stream());
                     if (stored.intact() && stored.chunk().last() > purged) {
                         update(stored.stream(), stored.chunk().slice(purged + 1, Long.MAX_VALUE))
-                                .ifPresent(batch::add);
+                                .ifPresent(update -> {
+                                    batch.add(update);
+                                    readMarks(stored, update.stream());
+                                });
                         bytes += batch.isEmpty() ? 0 : stored.chunk().bytes().length + MessageDatabase.ROW_BYTES;
                     }
                 }
@@ -64,6 +69,39 @@ final class StoreSalvage implements AutoCloseable {
             unfinished.clear();
         }
         return batch;
+    }
+
+    /** Returns the purges that can be read, which a store that is offline has yet to learn. */
+    List<Purge> purges() {
+        List<Purge> purges = new ArrayList<>();
+        try {
+            sql.query("SELECT * FROM purges LIMIT ?", row -> purges.add(StorePurges.read(row)), StorePurges.PURGES_MAX);
+        } catch (SQLException | RuntimeException unreadable) {
+            return purges;
+        }
+        return purges;
+    }
+
+    /** Returns the marks of the last result of {@link #next}. Without them, its messages would follow the later ones of other stores. */
+    List<UnwrittenUpdates.Arrival> takeMarks() {
+        List<UnwrittenUpdates.Arrival> taken = List.copyOf(marks);
+        marks.clear();
+        return taken;
+    }
+
+    private void readMarks(StoredChunk stored, StreamKey key) {
+        long last = stored.chunk().last();
+        try {
+            marks.addAll(sql.query(
+                    "SELECT last, stamp FROM marks WHERE stream = ? AND last >= ? AND last < ? ORDER BY last",
+                    row -> new UnwrittenUpdates.Arrival(key, row.getLong(1), row.getLong(2)),
+                    stored.stream(),
+                    stored.chunk().first(),
+                    last));
+            marks.add(new UnwrittenUpdates.Arrival(key, last, new StoreLog(sql).stampOf(stored.stream(), last)));
+        } catch (SQLException | RuntimeException unreadable) {
+            // The messages get new stamps.
+        }
     }
 
     /** A purge deletes its messages some time after it is recorded. */

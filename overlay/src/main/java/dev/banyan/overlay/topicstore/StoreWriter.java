@@ -138,6 +138,18 @@ final class StoreWriter {
         return bytes;
     }
 
+    /** Adds the marks of a damaged file, in the caller's transaction. */
+    void restoreMarks(List<UnwrittenUpdates.Arrival> marks) throws SQLException {
+        for (UnwrittenUpdates.Arrival mark : marks) {
+            // Marks have no checksum, so they must not advance the clock.
+            if (mark.stamp() > 0 && mark.stamp() < clock.next()) {
+                long stream = findOrCreate(mark.stream()).id();
+                log.add(stream, mark.stream().topic(), mark.last(), mark.stamp());
+                purges.marked(stream, mark.stream().topic(), mark.last(), mark.stamp());
+            }
+        }
+    }
+
     /** Adds the marks of another store, in the caller's transaction. */
     void addMarks(StoreMessage.LogPage page) throws SQLException {
         List<StreamRow> rows = new ArrayList<>();

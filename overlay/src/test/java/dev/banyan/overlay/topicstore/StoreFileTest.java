@@ -72,9 +72,10 @@ class StoreFileTest {
     }
 
     @Test
-    void damageThatAReadFindsIsSetAsideAndLeftToTheOtherStores() throws Exception {
+    void damageThatAReadFindsIsSetAsideAndLeftToTheOtherStoresIfBothFilesDoNotFit() throws Exception {
         node.isOnlyCopy = false;
         eraseRootOf("streams");
+        node.foreignBytes = node.freeBytes() - LoneStore.RESERVE_BYTES - Files.size(node.path);
         assertThat(node.list()).isInstanceOf(StoreMessage.Failed.class);
         assertThat(node.store.status().failure()).contains("damaged");
 
@@ -83,9 +84,30 @@ class StoreFileTest {
         assertThat(node.store.id()).isNotIn(id, 0L);
         assertThat(node.numbers()).isEmpty();
         assertThat(reportsLoss()).isFalse();
+        node.foreignBytes = 0;
         assertThat(node.write(11, 11)).isTrue();
         assertThat(node.store.status().failure()).isEmpty();
         assertThat(node.store.status().damagedCopy()).isEqualTo(damagedCopy.toString());
+    }
+
+    @Test
+    void messagesStampsAndPurgesAreSalvagedBecauseAnotherStoreMayLackThem() throws Exception {
+        node.isOnlyCopy = false;
+        Purge purge = new Purge("orders.secret", node.store.clock().next(), "self", 0);
+        node.ask(new StoreMessage.ApplyPurges(List.of(purge)));
+        StoreMessage stamps = new StoreMessage.FindStamps(List.of(
+                new StoreMessage.Read(stream(1), 1, 1, StoreMessage.ANY_TIME),
+                new StoreMessage.Read(stream(1), 10, 10, StoreMessage.ANY_TIME)));
+        StoreMessage before = node.ask(stamps);
+        eraseRootOf("counters");
+        node.pass(SECOND);
+
+        assertThat(node.store.id()).isNotIn(id, 0L);
+        assertThat(node.numbers()).hasSize(10);
+        assertThat(node.ask(stamps)).isEqualTo(before);
+        assertThat(((StoreMessage.Purges) node.ask(new StoreMessage.ListPurges(0, false, 0))).purges())
+                .containsExactly(purge);
+        assertThat(reportsLoss()).isFalse();
     }
 
     @Test
