@@ -138,6 +138,9 @@ class StoreSpaceTest {
                             number,
                             System.currentTimeMillis(),
                             MESSAGE_BYTES);
+                    sql.update(
+                            "UPDATE streams SET messages = messages + 1, bytes = bytes + ?",
+                            MESSAGE_BYTES + MessageDatabase.ROW_BYTES);
                     new StoreCounters(sql).add("bytes", MESSAGE_BYTES + MessageDatabase.ROW_BYTES);
                 }
             });
