@@ -493,10 +493,19 @@ public final class OverlayNode implements Overlay {
 
     @Override
     public CompletionStage<Group> join(String group) {
-        GroupMember member = member(group);
+        GroupMember known = groups.get(group);
+        GroupMember member = known != null && known.lifecycle().isLeftByApplication() ? known : member(group);
         return member.lifecycle().isLeftByApplication()
-                ? member.lifecycle().stopped().thenCompose(done -> join(group))
+                ? released(member).thenCompose(done -> join(group))
                 : member.joined();
+    }
+
+    /** Forgets a member once it has stopped and closed its files. Until then, closing the node or joining the group again must wait for it. */
+    private CompletionStage<?> released(GroupMember member) {
+        return member.lifecycle()
+                .stopped()
+                .thenCompose(done -> member.durableTopics().stop())
+                .thenRunAsync(() -> groups.remove(member.name(), member), Callbacks.POOL);
     }
 
     /**
@@ -544,7 +553,7 @@ public final class OverlayNode implements Overlay {
         member.lifecycle().stopped().thenRun(() -> {
             hasLeftGroups = true;
             links.left(incarnations.present, group);
-            groups.remove(group, member);
+            var unused = released(member);
         });
         return member;
     }

@@ -149,6 +149,7 @@ final class StoreService {
         table.onChange(change -> host.loop().execute(this::storesChanged));
         host.loop().execute(() -> {
             if (store != null && handshake != null) {
+                store.onRecovery(() -> announceId(store.id()));
                 for (String pattern : host.settings().patterns()) {
                     recorders.add(new StoreRecorder(host, store, handshake::submit, new TopicFilter(pattern)));
                 }
@@ -267,12 +268,6 @@ final class StoreService {
     private void maintain(TopicStore own) {
         own.tick();
         Optional.ofNullable(purgeSync).ifPresent(PurgeSync::tick);
-        long id = own.id();
-        if (id != 0 && self.orElseThrow().id() != id) {
-            self = self.map(known -> known.withId(id));
-            storesChanged();
-            announce();
-        }
         recorders.forEach(StoreRecorder::tick);
         Optional.ofNullable(handshake).ifPresent(ClockHandshake::tick);
         List<KnownStore> peers = catalog.sharingTopicsWith(host.settings().patterns()).stream()
@@ -282,6 +277,15 @@ final class StoreService {
         peers.forEach(
                 peer -> repairs.computeIfAbsent(peer, any -> meet(own, peer)).tick());
         own.copiedMarks(peerProgress());
+    }
+
+    /** A subscription that reads a new database under the former ID would later report that store as lost. */
+    private void announceId(long id) {
+        if (self.orElseThrow().id() != id) {
+            self = self.map(known -> known.withId(id));
+            storesChanged();
+            announce();
+        }
     }
 
     private StoreRepair meet(TopicStore own, KnownStore peer) {

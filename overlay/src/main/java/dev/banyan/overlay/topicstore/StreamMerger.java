@@ -402,6 +402,7 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner {
 
     void storesChanged() {
         streams.values().forEach(this::findStores);
+        allListed &= listing.unlisted().stream().noneMatch(context::isAwaited);
         listing.hurry();
     }
 

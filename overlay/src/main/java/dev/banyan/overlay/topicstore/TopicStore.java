@@ -61,6 +61,7 @@ final class TopicStore {
     private int requestCount;
     private boolean maintaining;
     private boolean recovering;
+    private Runnable recovered = () -> {};
     private long maintainedNanos;
 
     // On the disk thread.
@@ -95,6 +96,11 @@ final class TopicStore {
     /** Changes when the database is replaced; 0 until it has been opened. Any thread. */
     long id() {
         return file.id();
+    }
+
+    /** Sets the task that runs when the database has become usable, before any response from it. */
+    void onRecovery(Runnable task) {
+        recovered = task;
     }
 
     /** Records that messages may have passed the store unnoticed, so that subscriptions do not rely on it for that time. Any thread. */
@@ -327,6 +333,7 @@ final class TopicStore {
                 if (!closed && file.recover()) {
                     run++;
                     health.written();
+                    host.loop().execute(() -> recovered.run());
                 }
                 if (!isAvailable()) {
                     waiters.removeIf(this::answer);

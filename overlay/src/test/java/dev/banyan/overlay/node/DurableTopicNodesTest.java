@@ -301,6 +301,30 @@ class DurableTopicNodesTest {
     }
 
     @Test
+    void aNodeHasClosedItsStoreWhenItHasStopped(@TempDir Path other) {
+        Path log = other.resolve("state/topics/g/messages.db-wal");
+        try (Nodes alone = new Nodes(other)) {
+            alone.start(
+                    "s",
+                    settings -> settings.with(
+                                    "banyan.state-directory",
+                                    other.resolve("state").toString())
+                            .with("banyan.topic.durable", List.of("orders.>")));
+            try (BlockingPublisher<String> publisher = alone.party("g")
+                    .at("s")
+                    .topic("orders.a", TopicCodec.text())
+                    .blockingPublisher(PublisherOptions.defaults(), AckRequirement.stored(1))) {
+                publisher.publish("x".repeat(3 << 20));
+            }
+            assertThat(log).exists();
+
+            alone.node("s").close();
+
+            assertThat(log).doesNotExist();
+        }
+    }
+
+    @Test
     void aHungDurableListenerStallsNoPublisherAndMissesNothing() {
         int count = 40_000;
         CompletableFuture<Boolean> released = new CompletableFuture<>();
