@@ -84,7 +84,7 @@ final class FleetBenchCommand extends BenchmarkCommand<FleetOptions, FleetReport
             paramLabel = "PHASE",
             split = ",",
             description =
-                    "Phases to run: ${COMPLETION-CANDIDATES}. They run in this order, and tree always runs (default: all).")
+                    "Phases to run: ${COMPLETION-CANDIDATES}. They run in this order, and tree always runs (default: all but durable).")
     private List<Phase> phases = new ArrayList<>();
 
     @Option(
@@ -151,7 +151,7 @@ final class FleetBenchCommand extends BenchmarkCommand<FleetOptions, FleetReport
         RunFiles.requireUsable(directory, html);
         return new FleetOptions(
                 new FleetOptions.Nodes(nodes, coreNodes, role == Role.edge, nodesPerJvm, tls),
-                phases.isEmpty() ? EnumSet.allOf(Phase.class) : EnumSet.copyOf(phases),
+                phases.isEmpty() ? EnumSet.complementOf(EnumSet.of(Phase.DURABLE)) : EnumSet.copyOf(phases),
                 size,
                 new FleetOptions.Times(timeout, settle(), idle, partition),
                 directory,
