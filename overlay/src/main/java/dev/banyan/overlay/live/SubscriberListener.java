@@ -53,6 +53,11 @@ public interface SubscriberListener {
     /** Messages of a restricted topic have been dropped. A gap follows if a later message shows that authentic ones are missing. */
     default void dropped(StreamId stream) {}
 
+    /** A stream of a restricted topic has ended after missing messages, which no signature proves, up to this number. */
+    default void mayHaveMissed(StreamId stream, long last) {
+        interrupted();
+    }
+
     /** All stored messages up to this cursor have been delivered. */
     default void cursorMoved(String cursor) {}
 

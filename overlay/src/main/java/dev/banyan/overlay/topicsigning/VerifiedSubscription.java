@@ -428,7 +428,7 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
             long settled = reader.number() - reader.heldCount();
             if (settled > accounted && wiring.verifier().permits(stream)) {
                 accounted = settled;
-                listener.interrupted();
+                listener.mayHaveMissed(stream, settled);
             }
             if (announced) {
                 announced = false;

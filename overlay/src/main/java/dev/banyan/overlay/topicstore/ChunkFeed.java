@@ -38,6 +38,10 @@ final class ChunkFeed implements SubscriberListener {
 
         default void dropped() {}
 
+        default void mayHaveMissed(StreamKey stream, long last) {
+            interrupted();
+        }
+
         void closed(String reason, boolean failure);
 
         /** The bytes that the receiver has not finished with, which reduce the credit. */
@@ -184,6 +188,11 @@ final class ChunkFeed implements SubscriberListener {
     @Override
     public void dropped(StreamId stream) {
         later(receiver::dropped);
+    }
+
+    @Override
+    public void mayHaveMissed(StreamId stream, long last) {
+        later(() -> receiver.mayHaveMissed(StreamKey.of(stream), last));
     }
 
     @Override

@@ -374,6 +374,11 @@ public final class StoredSubscription implements IncomingStreams {
         }
 
         @Override
+        public void mayHaveMissed(StreamKey stream, long last) {
+            target.mayHaveMissed(stream, last);
+        }
+
+        @Override
         public long heldBytes() {
             return target.pinnedBytes();
         }

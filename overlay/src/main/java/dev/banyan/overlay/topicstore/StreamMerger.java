@@ -33,6 +33,9 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner {
     /** The end of a stream is not signed, so on restricted topics this many closed ones can still continue. */
     private static final int CLOSED_KEPT = 1024;
 
+    /** The end of a stream as a relay has stated it. */
+    private record ClaimedEnd(long last, long sinceNanos) {}
+
     private final StoreContext context;
     private final ReadPosition position;
     private final ReplayRequest request;
@@ -52,6 +55,9 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner {
 
     /** The streams that have not reached what was listed. */
     private final Set<MergedStream> owing = new LinkedHashSet<>();
+
+    /** Those that no store has listed yet; at most {@link #BACKLOG_MAX}. */
+    private final Map<StreamKey, ClaimedEnd> claimedEnds = new LinkedHashMap<>();
 
     private final StartAt start;
     private final long openedNanos;
@@ -288,6 +294,35 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner {
         listing.hurry();
     }
 
+    /** This is an interruption only if the stores do not list the messages either. A durable name defers all interruptions that way. */
+    void mayHaveMissed(StreamKey key, long last) {
+        boolean isStored = !context.catalog.of(key.topic()).isEmpty();
+        if (isStored && output.acknowledges && !draining && claimedEnds.size() < BACKLOG_MAX) {
+            claimedEnds.merge(
+                    key,
+                    new ClaimedEnd(last, context.host.nanos()),
+                    (earlier, later) -> new ClaimedEnd(Math.max(earlier.last(), last), earlier.sinceNanos()));
+            checkClaimedEnds();
+        } else {
+            interrupted();
+        }
+    }
+
+    private void checkClaimedEnds() {
+        claimedEnds.entrySet().removeIf(claim -> {
+            Bookmark bookmark = position.find(claim.getKey().publisher());
+            return excludes(claim.getKey())
+                    || (bookmark != null && bookmark.known >= claim.getValue().last());
+        });
+        if (claimedEnds.values().stream()
+                .anyMatch(end -> draining || context.host.hasElapsed(TurnQueue.IN_FLIGHT_MAX, end.sinceNanos()))) {
+            claimedEnds.clear();
+            interrupted();
+        } else if (!claimedEnds.isEmpty()) {
+            listing.hurry();
+        }
+    }
+
     long pinnedBytes() {
         return output.pinnedBytes;
     }
@@ -432,6 +467,7 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner {
             retriedNanos = context.host.nanos();
             // A node that is cut off can still read its own store.
             lists |= !liveReady && !context.catalog.of(position.key).isEmpty();
+            checkClaimedEnds();
             turns.retry();
             log.retry();
             streams.values()
@@ -495,6 +531,7 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner {
     void drain() {
         lists = false;
         draining = true;
+        checkClaimedEnds();
         listing.cancel();
         endFirstPass();
         advance();

@@ -17,7 +17,7 @@ import java.util.function.Consumer;
  */
 final class TurnQueue {
 
-    private static final Duration IN_FLIGHT_MAX = Duration.ofSeconds(30);
+    static final Duration IN_FLIGHT_MAX = Duration.ofSeconds(30);
 
     private static final class Turn {
         final MergedStream stream;

@@ -140,6 +140,20 @@ class StreamMergerTest {
     }
 
     @Test
+    void anUnprovenLossIsReportedOnlyIfTheStoresLackTheMessages() {
+        subscribe(ALL);
+        merger.mayHaveMissed(stream(1), 2);
+        rig.store("a", 1, chunk(1, 2));
+        pass(A_PASS);
+        pass(A_PASS);
+        assertThat(heard).containsExactly("replayed", "1:1", "1:2");
+
+        merger.mayHaveMissed(stream(1), 3);
+        pass(TurnQueue.IN_FLIGHT_MAX);
+        assertThat(heard).endsWith("1:2", "interrupted");
+    }
+
+    @Test
     void aClockJumpDoesNotEndTheWaitForAnOfflineStore() {
         rig.store("b", 1, chunk(1, 1));
         rig.store("a", 1, chunk(2, 2));
