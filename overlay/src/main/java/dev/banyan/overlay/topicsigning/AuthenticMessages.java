@@ -1,6 +1,7 @@
 package dev.banyan.overlay.topicsigning;
 
 import dev.banyan.overlay.live.MessageFormat;
+import java.nio.ByteBuffer;
 
 /**
  * Consecutive messages of a stream that its publisher has signed, as {@link MessageFormat} lays them out.
@@ -8,6 +9,6 @@ import dev.banyan.overlay.live.MessageFormat;
  * @param first the signed number of the first message
  * @param last the signed number of the last message
  * @param micros the latest publication time, in microseconds since 1970
+ * @param bytes a part of an array that no longer changes
  */
-@SuppressWarnings("ArrayRecordComponent") // never compared or changed
-public record AuthenticMessages(long first, long last, long micros, byte[] bytes) {}
+public record AuthenticMessages(long first, long last, long micros, ByteBuffer bytes) {}

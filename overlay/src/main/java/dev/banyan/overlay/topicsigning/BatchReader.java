@@ -59,6 +59,9 @@ public final class BatchReader {
     /** What is left of a message that is being dropped. */
     private long skipBytes;
 
+    /** The size of the last authentic batch, so that the buffer for the next one need not grow. */
+    private int expectedBytes;
+
     private long number;
     private boolean atBatchStart = true;
     private boolean malformed;
@@ -114,7 +117,8 @@ public final class BatchReader {
         }
         int more = length - skipped;
         if (size + more > buffer.length) {
-            buffer = Arrays.copyOf(buffer, Math.max(size + more, 2 * size));
+            buffer =
+                    Arrays.copyOf(buffer, Math.max(size + more, Math.max(2 * size, expectedBytes + expectedBytes / 4)));
         }
         System.arraycopy(bytes, offset + skipped, buffer, size, more);
         size += more;
@@ -239,16 +243,25 @@ public final class BatchReader {
         return runs;
     }
 
+    /** Copies only if messages were inserted or reordered. {@link #compact} then replaces the buffer, so a view stays valid. */
     private AuthenticMessages join(long last, List<Held> run) {
-        ByteBuffer bytes =
-                ByteBuffer.allocate(run.stream().mapToInt(Held::length).sum());
+        ByteBuffer view = ByteBuffer.wrap(buffer);
+        int start = run.get(0).offset();
+        int length = 0;
         long micros = Long.MIN_VALUE;
+        boolean isAdjacent = true;
         for (Held message : run) {
-            int at = bytes.position();
-            bytes.put(buffer, message.offset(), message.length());
-            micros = Math.max(micros, bytes.getLong(at + Integer.BYTES));
+            isAdjacent &= message.offset() == start + length;
+            length += message.length();
+            micros = Math.max(micros, view.getLong(message.offset() + Integer.BYTES));
         }
-        return new AuthenticMessages(last - run.size() + 1, last, micros, bytes.array());
+        ByteBuffer bytes = isAdjacent ? view.slice(start, length) : ByteBuffer.allocate(length);
+        if (!isAdjacent) {
+            run.forEach(message -> bytes.put(buffer, message.offset(), message.length()));
+            bytes.flip();
+        }
+        expectedBytes = Math.min(length, BatchSignature.BYTES_MAX);
+        return new AuthenticMessages(last - run.size() + 1, last, micros, bytes);
     }
 
     private long microsOf(Held message) {

@@ -23,7 +23,7 @@ import java.util.concurrent.CompletableFuture;
  */
 final class SigningStream implements OutgoingStream {
     /** The time between a batch of several messages and the next one, unless that is half full. Isolated messages are not delayed. */
-    private static final Duration PAUSE = Duration.ofMillis(5);
+    private static final Duration PAUSE = Duration.ofMillis(1);
 
     /** What a stream uses of its group. */
     interface Signing {

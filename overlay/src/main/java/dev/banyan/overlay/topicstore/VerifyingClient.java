@@ -2,6 +2,8 @@ package dev.banyan.overlay.topicstore;
 
 import dev.banyan.overlay.topicsigning.BatchReader;
 import dev.banyan.overlay.topicsigning.BatchVerifier;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -133,7 +135,12 @@ final class VerifyingClient implements StoreClient {
                         ? read.from()
                         : authentic.get(authentic.size() - 1).last() + 1;
                 if (next <= read.to() && run.last() >= next && run.first() <= read.to()) {
-                    authentic.add(new Chunk(run.first(), run.last(), run.micros(), storedMillis, run.bytes())
+                    authentic.add(new Chunk(
+                                    run.first(),
+                                    run.last(),
+                                    run.micros(),
+                                    storedMillis,
+                                    ByteBufUtil.getBytes(Unpooled.wrappedBuffer(run.bytes())))
                             .slice(next, read.to()));
                 }
             });
