@@ -17,9 +17,6 @@ final class Cursor {
     /** Nobody waits for it. */
     boolean demoted;
 
-    /** Its subscription rejects the messages, so acknowledgements name the member instead of counting it. */
-    boolean refused;
-
     private long paceSinceNanos;
     private long paceBytes;
 

@@ -87,6 +87,9 @@ final class StreamState {
     /** A hung subscription of this node was not even told of it. */
     boolean skippedHere;
 
+    /** The subscriptions of this node reject its publisher. This outlasts their cursors, which close before the last acknowledgement. */
+    boolean refusedHere;
+
     /** It waits for room since then. */
     long stillSinceNanos = NOT_STILL;
 
@@ -237,11 +240,11 @@ final class StreamState {
     /** A subscription of this node misses some of it, because it was too slow or refuses the publisher. */
     boolean isMissedHere() {
         for (int i = 0; i < subscribers.size(); i++) {
-            if (subscribers.get(i).demoted || subscribers.get(i).refused) {
+            if (subscribers.get(i).demoted) {
                 return true;
             }
         }
-        return skippedHere;
+        return skippedHere || (refusedHere && topic.isWantedHere());
     }
 
     /** A child says whether the publisher is there or below. */

@@ -114,6 +114,10 @@ final class Subscribers {
         if (subscription.hasStarted(stream)) {
             return;
         }
+        if (subscription.refuses.test(stream.id)) {
+            stream.refusedHere = true;
+            reports.demoted(state.self, stream);
+        }
         if (subscription.needsReadinessFor(stream)) {
             subscription.deferred.add(stream);
         } else if (subscription.isFlooded()) {
@@ -122,10 +126,6 @@ final class Subscribers {
             reports.demoted(state.self, stream);
         } else {
             Cursor cursor = subscription.open(state, stream);
-            if (subscription.refuses.test(stream.id)) {
-                cursor.refused = true;
-                reports.demoted(state.self, stream);
-            }
             if (subscription.policy != SlowPolicy.BLOCK && subscription.isOverdue(state.nowNanos)) {
                 subscription.demote(state, cursor);
                 reports.demoted(state.self, stream);

@@ -83,6 +83,25 @@ class OmittedMemberTest extends OneNode {
                 .toList();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aMemberThatRefusesThePublisherIsNamedAndNotCounted(boolean closesAtOnce) {
+        core.rootChanged(++now, true);
+        core.subscribed(++now, 1, TOPIC, new StartAt(1), SlowPolicy.BLOCK, stream -> true);
+        core.granted(++now, 1, 1000);
+        core.publisherOpened(++now, OWN);
+        waits(30);
+
+        publishesAwaited(10);
+        if (closesAtOnce) {
+            effects.addAll(core.publisherClosed(++now, OWN));
+        }
+        waits(1);
+
+        assertThat(only(LiveEffect.ReceiptReady.class, effects))
+                .containsExactly(new LiveEffect.ReceiptReady(OWN, 1, 0, List.of(slow(ME, OWN)), true));
+    }
+
     @Test
     void aStalledChildIsNamedUntilItHasCaughtUp() {
         core.rootChanged(++now, true);
