@@ -216,6 +216,11 @@ public final class GroupMember implements Group {
         return features.state.unsignedMembers();
     }
 
+    /** The sorted patterns that another member has in {@code banyan.topic.from}, but this node lacks. */
+    public List<String> topicsRestrictedElsewhere() {
+        return features.services.signing().restrictedOnlyBy(features.members.names());
+    }
+
     /** The sorted names of the current members that this node could not dial for a transfer in the last hour. */
     public CompletionStage<List<String>> unreachablePeers() {
         return Callbacks.handOver(features.session().unreachablePeers())

@@ -22,6 +22,7 @@ import dev.banyan.overlay.status.NodeMetrics;
 import dev.banyan.overlay.status.NodeStatus;
 import dev.banyan.overlay.transfers.OutcomeCounter;
 import dev.banyan.overlay.transfers.TransferActivity;
+import dev.banyan.tree.protocol.NodeId;
 import io.netty.util.internal.PlatformDependent;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -157,7 +158,14 @@ final class StatusReporter {
                 signatures.areRequired(),
                 rejected,
                 group.unsignedMembers(),
-                group.durableTopics().storedPatterns());
+                group.durableTopics().storedPatterns(),
+                node.settings()
+                        .group()
+                        .topic()
+                        .permissions()
+                        .namesOutside(
+                                group.memberIds().stream().map(NodeId::name).toList()),
+                group.topicsRestrictedElsewhere());
     }
 
     private NodeStatus.SiteStatus site(GroupMember group) {

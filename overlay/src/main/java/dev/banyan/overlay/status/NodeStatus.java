@@ -70,12 +70,16 @@ public record NodeStatus(
      * @param rejected the number of rejected messages since the node started, by kind
      * @param unsignedMembers the members whose state reaches this node without a signature, or not at all; sorted
      * @param durableTopics the patterns of the group's online stores, sorted
+     * @param absentNodes the names in this node's topic permissions that no member has, without patterns; sorted
+     * @param restrictedElsewhere the patterns that another member has in {@code banyan.topic.from}, but this node lacks; sorted
      */
     public record Signatures(
             boolean required,
             SortedMap<String, Long> rejected,
             List<String> unsignedMembers,
-            List<String> durableTopics) {}
+            List<String> durableTopics,
+            List<String> absentNodes,
+            List<String> restrictedElsewhere) {}
 
     /**
      * The node's site, and the file data that it has exchanged with other sites since it joined the group.

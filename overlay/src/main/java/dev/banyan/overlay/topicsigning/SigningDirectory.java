@@ -11,6 +11,7 @@ import dev.banyan.overlay.security.Certificates;
 import dev.banyan.overlay.security.Signer;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -176,6 +177,20 @@ public final class SigningDirectory {
     boolean isRestrictedSomewhere(String topic) {
         List<TopicFilter> patterns = signed;
         return !patterns.isEmpty() && patterns.stream().anyMatch(pattern -> pattern.matches(topic));
+    }
+
+    /** The sorted patterns that one of these nodes has declared, and that no pattern of this node covers. */
+    public List<String> restrictedOnlyBy(Collection<String> nodes) {
+        return nodes.stream()
+                .map(CertificateNames::normalized)
+                .filter(node -> !node.equals(self))
+                .flatMap(node -> declarations.getOrDefault(node, List.of()).stream())
+                .filter(pattern -> !covers(restricted, pattern))
+                .map(TopicFilter::text)
+                .distinct()
+                .sorted()
+                .limit(PATTERNS_MAX)
+                .toList();
     }
 
     /** Whether a node has recorded a certificate while its CA was trusted. A CA that succeeds it endorses that record. */

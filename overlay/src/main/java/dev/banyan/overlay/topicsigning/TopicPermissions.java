@@ -1,8 +1,14 @@
 package dev.banyan.overlay.topicsigning;
 
+import dev.banyan.overlay.security.CertificateNames;
 import dev.banyan.tree.config.Section;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The settings of {@code banyan.topic} that need certificates.
@@ -33,6 +39,18 @@ public record TopicPermissions(TopicRules publishers, TopicRules stores, TopicRu
             }
         }
         return permissions;
+    }
+
+    /** The listed names that none of these nodes has, sorted. Patterns are omitted, because they often stand for future nodes. */
+    public List<String> namesOutside(Collection<String> nodes) {
+        Set<String> present = nodes.stream().map(CertificateNames::normalized).collect(Collectors.toSet());
+        return Stream.of(publishers, stores, purgers)
+                .flatMap(setting -> setting.rules().stream())
+                .flatMap(rule -> rule.nodes().patterns().stream())
+                .filter(name -> !name.contains("*") && !present.contains(name))
+                .distinct()
+                .sorted()
+                .toList();
     }
 
     /** The key of a setting that restricts something, if there is one. */

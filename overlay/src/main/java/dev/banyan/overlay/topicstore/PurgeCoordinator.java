@@ -146,7 +146,8 @@ final class PurgeCoordinator implements StoreContext.Activity {
         }
         OptionalLong stamp = latestClock(node -> true);
         if (stores.isEmpty()) {
-            fail("no node stores it (" + context.settingsOf(key) + "); 'banyan topics' lists the stored topics");
+            fail("no node stores it (" + context.settingsOf(key) + ")" + context.unlistedStoresOf(key)
+                    + "; 'banyan topics' lists the stored topics");
         } else if (stamp.isEmpty()) {
             fail("no store can record the purge, so nothing was deleted (" + describe(stores, clocks) + ")");
         } else {

@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /** What publishers and subscriptions share: the stores, and the ticks that drive retries and timeouts. */
 final class StoreContext {
@@ -98,6 +99,16 @@ final class StoreContext {
     String settingsOf(String key) {
         return "banyan.topic.durable"
                 + (host.permissions().stores().restricts(key) ? " and " + ListedStores.SETTING : "");
+    }
+
+    /** The end of an error about missing stores, which names those that this node ignores; empty if there are none. */
+    String unlistedStoresOf(String key) {
+        List<KnownStore> usable = catalog.of(key);
+        String names = catalog.all().stream()
+                .filter(store -> store.storesAnyOf(key) && !usable.contains(store))
+                .map(KnownStore::node)
+                .collect(Collectors.joining(", "));
+        return names.isEmpty() ? "" : "; " + ListedStores.SETTING + " on this node does not list " + names;
     }
 
     /** Sends one request to several stores at once. The responses are in their order. */

@@ -230,7 +230,7 @@ public final class StoredAcks implements StoreContext.Activity {
                                     + replicas.keySet().stream()
                                             .map(KnownStore::node)
                                             .collect(Collectors.joining(", ")))
-                    + " (" + context.settingsOf(stream.topic()) + ")";
+                    + " (" + context.settingsOf(stream.topic()) + ")" + context.unlistedStoresOf(stream.topic());
         }
         List<String> causes = new ArrayList<>();
         replicas.forEach((store, replica) -> {

@@ -65,7 +65,8 @@ public final class StoredSubscription implements IncomingStreams {
             if (context.hasDiscovered(openedNanos)) {
                 close(
                         "no node stores it, which a durable name and the start 'last' require; add it to "
-                                + context.settingsOf(request.key()) + " on some node",
+                                + context.settingsOf(request.key()) + " on some node"
+                                + context.unlistedStoresOf(request.key()),
                         true);
             }
             return;

@@ -303,12 +303,21 @@ final class TopicStore {
         }
     }
 
+    /** The messages of an unlisted publisher never arrive, so it need not wait for its timeout. */
+    private FailedWrite failureOf(StoreMessage.Confirm request) {
+        StreamKey stream = request.stream();
+        String publisher = stream.publisher().node();
+        return host.permissions().publishers().permits(stream.topic(), publisher)
+                ? failedWrites.getOrDefault(stream, new FailedWrite(0, ""))
+                : new FailedWrite(request.to(), "its banyan.topic.from does not list " + publisher + " for the topic");
+    }
+
     /** Returns false if the waiter is to wait longer. */
     private boolean answer(Waiter waiter) {
         StoreMessage.Confirm request = waiter.request();
         try {
             NumberRanges synced = file.database().synced(request.stream());
-            FailedWrite failed = failedWrites.getOrDefault(request.stream(), new FailedWrite(0, ""));
+            FailedWrite failed = failureOf(request);
             if (!synced.contains(request.from(), request.to())
                     && failed.upTo() < request.to()
                     && !host.hasElapsed(CONFIRM_WAIT, waiter.sinceNanos())) {

@@ -16,6 +16,7 @@ import dev.banyan.overlay.Headers;
 import dev.banyan.overlay.ListenOptions;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.OverlaySettings;
+import dev.banyan.overlay.Publisher;
 import dev.banyan.overlay.PublisherOptions;
 import dev.banyan.overlay.Receipt;
 import dev.banyan.overlay.SubscribeOptions;
@@ -29,6 +30,7 @@ import dev.banyan.overlay.records.Endorsements;
 import dev.banyan.overlay.records.core.RecordTable;
 import dev.banyan.overlay.security.MessageSignatures;
 import dev.banyan.overlay.security.TestAuthority;
+import dev.banyan.overlay.status.NodeStatus;
 import dev.banyan.overlay.topicsigning.SignatureHeader;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -212,6 +214,51 @@ class SignedTopicNodesTest {
                     .isInstanceOf(OverlayException.class)
                     .hasMessageContaining("banyan.topic.from on this node does not list web");
         }
+    }
+
+    @Test
+    void thePublisherOfOneMessageLearnsThatItIsRefused() throws Exception {
+        try (StolenNode rig = rig(StolenNode.Place.RELAY, "web", "store")) {
+            listen(rig.at("web"), ListenOptions.latest());
+            Publisher<String> publisher =
+                    config(rig.at(THIEF)).publisher(PublisherOptions.defaults().withAck(Ack.ALL));
+
+            var receipt = publisher.publish("forged");
+            publisher.close();
+
+            assertThat(Await.result(receipt, SOON).members()).isZero();
+            rig.add("store");
+            await().until(() ->
+                    Await.result(((GroupMember) rig.at(THIEF)).durableTopics().isStored("config.db"), SOON));
+            assertThatThrownBy(() -> store(rig.at(THIEF), 1, "forged"))
+                    .hasMessageContaining("store cannot write: its banyan.topic.from does not list " + THIEF);
+        }
+    }
+
+    @Test
+    void namesMistypedNodesAndForgottenSettings() throws Exception {
+        try (StolenNode rig = new StolenNode(
+                directory,
+                StolenNode.Place.ROOT,
+                List.of("store", "web"),
+                (name, settings) -> name.equals("web")
+                        ? restricted(settings).with("banyan.topic.stores", Map.of("config.>", List.of("stroe", "WEB")))
+                        : settings.with(
+                                "banyan.topic.durable", name.equals("store") ? List.of("config.>") : List.of()))) {
+            await().untilAsserted(() -> assertThat(signatureStatus(rig, "store").restrictedElsewhere())
+                    .containsExactly("config.>"));
+            await().until(() -> !signatureStatus(rig, "web").durableTopics().isEmpty());
+
+            assertThat(signatureStatus(rig, "web").restrictedElsewhere()).isEmpty();
+            assertThat(signatureStatus(rig, "web").absentNodes()).containsExactly("stroe");
+            assertThatThrownBy(() -> listen(rig.at("web"), ListenOptions.last()))
+                    .hasMessageContaining("banyan.topic.stores on this node does not list store");
+        }
+    }
+
+    private static NodeStatus.Signatures signatureStatus(StolenNode rig, String name) {
+        return Await.result(rig.node(name).status((GroupMember) rig.at(name)), SOON)
+                .signatures();
     }
 
     @Test

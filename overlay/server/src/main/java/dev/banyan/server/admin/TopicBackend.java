@@ -46,6 +46,9 @@ public interface TopicBackend {
     /** Opens a publisher; see {@link dev.banyan.overlay.Topic#publisher(PublisherOptions, AckRequirement)}. */
     Publisher<byte[]> publisher(String topic, PublisherOptions options, AckRequirement requirement);
 
+    /** Returns whether this node's own {@code banyan.topic.from} lets it publish on a topic. */
+    boolean mayPublish(String topic);
+
     /** Returns the settings of this node's publishers and subscriptions. */
     TopicSettings topicSettings();
 

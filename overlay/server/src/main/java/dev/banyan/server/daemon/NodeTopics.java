@@ -72,6 +72,11 @@ final class NodeTopics implements TopicBackend {
     }
 
     @Override
+    public boolean mayPublish(String topic) {
+        return topicSettings().permissions().publishers().permits(topic, nodeName);
+    }
+
+    @Override
     public TopicSettings topicSettings() {
         return settings.topic();
     }

@@ -40,6 +40,22 @@ public final class SignatureCheck {
                             "all members can sign; set " + SETTING
                                     + " = on and restart each node, so that no member can forge the state, responses or reports of another"));
         }
+        if (hasOthers && !status.absentNodes().isEmpty()) {
+            findings.add(new Finding(
+                    ADVICE,
+                    false,
+                    "banyan.topic.from, stores or purge-from lists nodes that are not members now: "
+                            + NameList.abbreviated(status.absentNodes(), NAMES_MAX)
+                            + "; check the spelling, unless they are offline"));
+        }
+        if (!status.restrictedElsewhere().isEmpty()) {
+            findings.add(
+                    new Finding(
+                            ADVICE,
+                            false,
+                            "other members restrict " + NameList.abbreviated(status.restrictedElsewhere(), NAMES_MAX)
+                                    + ", but this node accepts any publisher there; if it subscribes to or stores these topics, add them to banyan.topic.from"));
+        }
         String rejected = status.rejected().entrySet().stream()
                 .filter(kind -> kind.getValue() > 0)
                 .sorted(Map.Entry.comparingByKey())

@@ -17,7 +17,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 class SignatureCheckTest {
     private static NodeStatus.Signatures status(boolean required, long rejected, String... unsigned) {
         return new NodeStatus.Signatures(
-                required, new TreeMap<>(Map.of("state", rejected, "topic", 0L)), List.of(unsigned), List.of());
+                required,
+                new TreeMap<>(Map.of("state", rejected, "topic", 0L)),
+                List.of(unsigned),
+                List.of(),
+                List.of(),
+                List.of());
     }
 
     @Test
@@ -37,6 +42,18 @@ class SignatureCheckTest {
                 .satisfiesExactly(
                         text -> assertThat(text).contains("no signed state of old"),
                         text -> assertThat(text).contains("(state 2)"));
+    }
+
+    @Test
+    void reportsAMistypedNameAndAForgottenSetting() {
+        NodeStatus.Signatures status = new NodeStatus.Signatures(
+                true, new TreeMap<>(), List.of(), List.of(), List.of("biuld-1"), List.of("config.>"));
+
+        assertThat(SignatureCheck.run(status, true))
+                .extracting(Finding::text)
+                .satisfiesExactly(
+                        text -> assertThat(text).contains("not members now: biuld-1"),
+                        text -> assertThat(text).contains("other members restrict config.>"));
     }
 
     @ParameterizedTest

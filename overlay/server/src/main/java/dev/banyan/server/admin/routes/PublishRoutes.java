@@ -73,7 +73,7 @@ final class PublishRoutes extends AllDirectives {
 
     /** Publishes the body of a request, and responds with the receipt. */
     Route post(HttpRequest request, TopicAccess access, PublishTarget target, boolean batch) {
-        access.checkPublish(target.topic());
+        access.checkPublish(target.topic(), backend);
         int max = backend.messageBytesMax();
         long bytes = request.entity().getContentLengthOption().orElse(max);
         if (bytes > max) {
@@ -196,6 +196,7 @@ final class PublishRoutes extends AllDirectives {
 
     /** Publishes each binary message of a WebSocket until the end marker. */
     Route socket(PublishTarget target) {
+        TopicAccess.ADMIN.checkPublish(target.topic(), backend);
         Flow<byte[], Receipt, NotUsed> publisher =
                 backend.publish(target.topic(), target.options(), target.requirement());
         AtomicLong published = new AtomicLong();

@@ -147,7 +147,7 @@ final class SubscribeRoutes extends AllDirectives {
         return onSuccess(ended.thenCompose(free -> backend.savePosition(fullName)), saved -> done);
     }
 
-    private static ListenOptions options(TopicAccess access, QueryParameters query) {
+    private ListenOptions options(TopicAccess access, QueryParameters query) {
         ListenOptions options = query.parsed(
                         "from", StartPositions.FORMS, text -> StartPositions.parse(text, Instant.now()))
                 .orElseGet(ListenOptions::latest)
@@ -167,7 +167,7 @@ final class SubscribeRoutes extends AllDirectives {
         }
     }
 
-    private static ListenOptions withDeliveryLimit(ListenOptions options, TopicAccess access, QueryParameters query) {
+    private ListenOptions withDeliveryLimit(ListenOptions options, TopicAccess access, QueryParameters query) {
         Optional<Integer> attempts = query.positive(MAX_DELIVERIES);
         Optional<String> deadLetter = query.text(DEAD_LETTER);
         if (attempts.isEmpty() && deadLetter.isEmpty()) {
@@ -177,7 +177,7 @@ final class SubscribeRoutes extends AllDirectives {
             throw new BadRequestException(
                     "a delivery limit requires all of the parameters durable, max-deliveries and dead-letter");
         }
-        access.checkPublish(deadLetter.get());
+        access.checkPublish(deadLetter.get(), backend);
         return options.withDeliveryLimit(attempts.get(), deadLetter.get());
     }
 

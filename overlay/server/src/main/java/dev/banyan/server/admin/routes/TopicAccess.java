@@ -2,6 +2,7 @@ package dev.banyan.server.admin.routes;
 
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.live.core.TopicFilter;
+import dev.banyan.server.admin.TopicBackend;
 import dev.banyan.server.admin.TopicToken;
 import dev.banyan.server.admin.request.BadRequestException;
 import java.util.List;
@@ -53,9 +54,16 @@ final class TopicAccess {
         return token != null && token.origins().contains(origin);
     }
 
-    void checkPublish(String topic) {
+    /** Both the sender and the node need the permission. */
+    void checkPublish(String topic, TopicBackend node) {
         if (token != null && !token.mayPublish(topic)) {
             throw forbidden("publish", topic, token.publish());
+        }
+        if (!node.mayPublish(topic)) {
+            throw new RefusedException(
+                    StatusCodes.FORBIDDEN,
+                    "banyan.topic.from on this node does not list " + node.nodeName() + " for the topic "
+                            + BadRequestException.quoted(topic) + "; publish from a node that it lists");
         }
     }
 

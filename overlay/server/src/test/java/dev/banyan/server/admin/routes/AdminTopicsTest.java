@@ -72,6 +72,20 @@ class AdminTopicsTest {
     }
 
     @Test
+    void aNodeThatMayNotPublishOnATopicRefusesBeforeItBegins() throws Exception {
+        assertThat(List.of(
+                        node.post("/v1/topics/restricted/messages", "a"),
+                        node.post("/v1/topics/restricted/batch", "{\"messages\":[{\"value\":\"a\"}]}"),
+                        node.get("/v1/topics/restricted/publish"),
+                        node.get("/v1/topics/news/messages?durable=d&max-deliveries=2&dead-letter=restricted")))
+                .allSatisfy(answer -> {
+                    assertThat(answer.statusCode()).isEqualTo(403);
+                    assertThat(answer.body()).contains("banyan.topic.from on this node does not list a ");
+                });
+        assertThat(node.backend.calls).isEmpty();
+    }
+
+    @Test
     void aSubscriptionIsALinePerDelivery() throws Exception {
         node.backend.ready = CompletableFuture.completedFuture(Done.getInstance());
         node.backend.deliveries = Source.from(List.of(

@@ -211,7 +211,12 @@ final class FakeBackend implements AdminBackend, TransferBackend, TopicBackend {
             List.of("node-4"),
             new DurableStatus(new DurableStatus.Store("", 2, 4096, ""), Map.of("billing", 7L)),
             new NodeStatus.Signatures(
-                    false, new TreeMap<>(Map.of("state", 2L)), List.of("node-4"), List.of("orders.>")));
+                    false,
+                    new TreeMap<>(Map.of("state", 2L)),
+                    List.of("node-4"),
+                    List.of("orders.>"),
+                    List.of("build-1"),
+                    List.of("config.>")));
     static final ReloadReport RELOADED = new ReloadReport(
             List.of(new ReloadReport.Change("banyan.link.up-limit", "0", "40mbit")),
             List.of(new ReloadReport.Change("banyan.tree.fan-out", "4", "6")),
@@ -418,6 +423,11 @@ final class FakeBackend implements AdminBackend, TransferBackend, TopicBackend {
     @Override
     public Publisher<byte[]> publisher(String topic, PublisherOptions options, AckRequirement requirement) {
         throw new OverlayException("the group was left");
+    }
+
+    @Override
+    public boolean mayPublish(String topic) {
+        return !topic.equals("restricted");
     }
 
     @Override
