@@ -170,6 +170,7 @@ final class MemberFeatures {
                                         Optional.empty(),
                                         answer -> {}),
                         stored -> durableTopics.isStored(stored),
+                        state::cannotSign,
                         2 * topic.unfinishedLimitBytes(),
                         topic.lostLimit()));
     }
