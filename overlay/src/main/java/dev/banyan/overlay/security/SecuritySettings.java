@@ -37,7 +37,10 @@ public record SecuritySettings(
     /** Reads and checks the section {@code banyan.security}. */
     public static SecuritySettings from(Section section) {
         return new SecuritySettings(
-                credentials(section), library(section), section.flag("insecure"), section.flag("require-signatures"));
+                credentials(section),
+                library(section),
+                section.flag("insecure"),
+                section.flag("require-signatures", false));
     }
 
     private static Optional<Files> credentials(Section section) {

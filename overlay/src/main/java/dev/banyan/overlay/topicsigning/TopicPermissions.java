@@ -29,7 +29,7 @@ public record TopicPermissions(TopicRules publishers, TopicRules stores, TopicRu
                 TopicRules.from(topic, "from"),
                 TopicRules.from(topic, "stores"),
                 TopicRules.from(topic, "purge-from"),
-                topic.positiveDuration("max-clock-skew"));
+                topic.positiveDuration("max-clock-skew", Duration.ofMinutes(10)));
         for (TopicRules.Rule rule : permissions.purgers().rules()) {
             if (!permissions.stores().restrictsAll(rule.pattern().key())) {
                 throw topic.bad(
