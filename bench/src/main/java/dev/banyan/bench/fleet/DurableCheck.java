@@ -19,7 +19,7 @@ final class DurableCheck {
     private static final Duration TICK = Duration.ofMillis(200);
 
     /**
-     * What the node has received.
+     * The messages that the node has received.
      *
      * @param longestPauseMillis between two plain messages
      */

@@ -7,7 +7,7 @@ import dev.banyan.overlay.state.core.Value;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
-/** What a member responds to a query. The member signs all of it, so a relay cannot turn one type into another. */
+/** A member's response to a query. The member signs all of it, so a relay cannot turn one type into another. */
 record Outcome(Type type, Value content) {
     /** The names are part of the wire format. */
     enum Type {

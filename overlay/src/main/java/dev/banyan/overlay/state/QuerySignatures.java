@@ -72,7 +72,7 @@ public record QuerySignatures(MessageSignatures node, String group, String self)
         return new Envelope(Outcome.read(in), new Value(in.bytes()));
     }
 
-    /** What a member signs when it responds to the query with that {@link #digest}. */
+    /** Returns the statement that a member signs when it responds to the query with that {@link #digest}. */
     static byte[] statement(byte[] queryDigest, Outcome outcome) {
         return outcome.write(new FieldWriter().bytes(queryDigest)).toBytes();
     }

@@ -39,7 +39,7 @@ public interface EmulatedNetwork {
         return Optional.empty();
     }
 
-    /** What intercepts the frames that a node sends on its tree links. Asked once per link. */
+    /** Returns the interceptor for the frames that a node sends on its tree links. Called once per link. */
     default Optional<FrameTap> tap(String nodeName) {
         return Optional.empty();
     }

@@ -31,7 +31,7 @@ final class SealTable {
         return entry.with(last.equals(seal) ? REPEATED : seal.with(OMITTED));
     }
 
-    /** Reverses {@link #abbreviate}. What cannot be restored stays empty, and fails verification. */
+    /** Reverses {@link #abbreviate}. A field that cannot be restored stays empty, and fails verification. */
     Entry restore(Entry entry) {
         Seal seal = entry.seal().orElseThrow();
         int slot = slotOf(entry);

@@ -254,7 +254,7 @@ public final class StateCore {
     }
 
     /**
-     * The trusted CAs or the revocations have changed. What this node has rejected may be valid now.
+     * The trusted CAs or the revocations have changed. Entries that this node has rejected may be valid now.
      *
      * @param distrusted those of {@link #authors} that are no longer accepted; their versions must not block a successor
      */
