@@ -39,10 +39,10 @@
 
   <properties>
     <!-- The version of all artifacts. VersionCopiesTest copies it to the chart and the manual. -->
-    <revision>0.3.0</revision>
+    <revision>0.4.0-SNAPSHOT</revision>
     <!-- The latest release, with which the profile "released-api" compares the libraries. -->
-    <baseline.commit>d13fc4ef</baseline.commit>
-    <baseline.version>0.2.0</baseline.version>
+    <baseline.commit>65136ce6</baseline.commit>
+    <baseline.version>0.3.0</baseline.version>
     <baseline.directory>integrations</baseline.directory>
     <!-- The publisher's details, which .ci/build-release takes as options. -->
     <banyan.url />
@@ -51,7 +51,7 @@
     <banyan.maintainer.email />
     <!-- A release publishes only the modules that have a public API. -->
     <banyan.deploy.libraries-only>false</banyan.deploy.libraries-only>
-    <!-- A module's name on the module path. It is the one that Java derives from the jar's file name, which programs for 0.2.0 require. -->
+    <!-- A module's name on the module path. It is the one that Java derives from the jar's file name, and which programs require. -->
     <banyan.module>banyan.parent</banyan.module>
     <banyan.root>${maven.multiModuleProjectDirectory}</banyan.root>
     <maven.compiler.release>17</maven.compiler.release>
@@ -546,6 +546,7 @@
               <ignoreMissingOldVersion>false</ignoreMissingOldVersion>
               <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
               <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
+              <postAnalysisScript>${banyan.root}/overlay/src/test/api/documented-uses.groovy</postAnalysisScript>
             </parameter>
           </configuration>
           <executions>

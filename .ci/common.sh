@@ -47,12 +47,13 @@ install_test_tools() {
     fi
 }
 
-# Installs the tools and builds the releases. Sets $former to the Maven option that names their directory.
+# Installs the tools and builds the latest release. Sets $former to the Maven option that names the cache, and $release to the build.
 prepare() {
     install_build_tools
     install_test_tools &
     local installation=$!
     former=-Dbanyan.former=$(.ci/former-build)
+    release=${former#*=}/$(sed -n 's,.*<baseline.commit>\(.*\)</baseline.commit>.*,\1,p' pom.xml)
     wait "$installation"
 }
 

@@ -315,7 +315,7 @@
         </plugins>
       </build>
     </profile>
-    <!-- Compares the public API with the latest release (see the parent) and the 0.1.0 builds; -Dbanyan.former is the output of .ci/former-build. -->
+    <!-- Compares the public API with the latest release (see the parent); -Dbanyan.former is the output of .ci/former-build. -->
     <profile>
       <id>released-api</id>
       <activation>
@@ -338,53 +338,8 @@
                 </includes>
                 <!-- The packages below it are internal. -->
                 <includeExclusively>true</includeExclusively>
-                <postAnalysisScript>${project.basedir}/src/test/api/auto-closeable.groovy</postAnalysisScript>
               </parameter>
             </configuration>
-            <executions>
-              <execution>
-                <id>api-of-9fd39a4</id>
-                <goals>
-                  <goal>cmp</goal>
-                </goals>
-                <phase>verify</phase>
-                <configuration>
-                  <oldVersion>
-                    <file>
-                      <path>${banyan.former}/9fd39a4/lib/banyan-overlay-0.1.0.jar</path>
-                    </file>
-                  </oldVersion>
-                </configuration>
-              </execution>
-              <execution>
-                <id>api-of-00ab4d57</id>
-                <goals>
-                  <goal>cmp</goal>
-                </goals>
-                <phase>verify</phase>
-                <configuration>
-                  <oldVersion>
-                    <file>
-                      <path>${banyan.former}/00ab4d57/lib/banyan-overlay-0.1.0.jar</path>
-                    </file>
-                  </oldVersion>
-                </configuration>
-              </execution>
-              <execution>
-                <id>api-of-6bb74226</id>
-                <goals>
-                  <goal>cmp</goal>
-                </goals>
-                <phase>verify</phase>
-                <configuration>
-                  <oldVersion>
-                    <file>
-                      <path>${banyan.former}/6bb74226/lib/banyan-overlay-0.1.0.jar</path>
-                    </file>
-                  </oldVersion>
-                </configuration>
-              </execution>
-            </executions>
           </plugin>
         </plugins>
       </build>

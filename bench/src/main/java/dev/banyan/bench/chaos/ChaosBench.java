@@ -4,7 +4,6 @@ import dev.banyan.bench.chaos.cluster.AdminClient;
 import dev.banyan.bench.chaos.cluster.Build;
 import dev.banyan.bench.chaos.cluster.Cluster;
 import dev.banyan.bench.chaos.cluster.Testbed;
-import dev.banyan.bench.chaos.history.Feature;
 import dev.banyan.bench.live.BenchException;
 import dev.banyan.bench.live.PartFleet;
 import dev.banyan.bench.live.PartProcess;
@@ -56,8 +55,8 @@ public final class ChaosBench {
      * @throws BenchException if the run cannot be set up; violations are in the report
      */
     public Outcome run(String commandLine) {
-        Build tested = probe(places.build());
-        Build first = places.upgradeFrom().isPresent() ? probe(places.upgradeFrom()) : tested;
+        Build tested = build(places.build());
+        Build first = places.upgradeFrom().isPresent() ? build(places.upgradeFrom()) : tested;
         try (Facilities facilities = new Facilities(options.nodes() + 1, options.faults());
                 RunDirectory directory =
                         new RunDirectory(places.directory(), "chaos", places.keep(), facilities.namespaces());
@@ -67,7 +66,7 @@ public final class ChaosBench {
             facilities
                     .unavailable()
                     .forEach((kind, reason) -> watcher.note("the fault " + kind + " cannot run: " + reason));
-            Cluster.natObstacle(testbed, first).ifPresent(reason -> watcher.note("no site is behind NAT: " + reason));
+            Cluster.natObstacle(testbed).ifPresent(reason -> watcher.note("no site is behind NAT: " + reason));
             watcher.note("seed " + options.seed() + "; the logs are in " + directory.directory("logs")
                     + (places.keep() ? "" : " until the run ends"));
             PartProcess run = parts.startUntuned(
@@ -114,17 +113,11 @@ public final class ChaosBench {
         }
     }
 
-    private static Build probe(Optional<Path> directory) {
+    private static Build build(Optional<Path> directory) {
         try {
             Installation installation =
                     directory.isPresent() ? Installation.in(directory.get()) : Installation.present();
-            Build build = Build.probe(installation.banyan());
-            if (!build.features().contains(Feature.JOIN)) {
-                throw new BenchException(
-                        "the build in " + directory.map(Path::toString).orElse("this installation")
-                                + " has no 'banyan join', with which the nodes are set up; use a later build");
-            }
-            return build;
+            return new Build(installation.banyan()).prepared();
         } catch (IOException e) {
             throw new BenchException("cannot run the launcher: " + e, e);
         }

@@ -32,6 +32,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The phases of a run: set-up, faults under load, convergence, last operations, and the verdict. */
 final class ChaosRun {
@@ -102,10 +103,7 @@ final class ChaosRun {
         List<Node> steady = FaultPlan.steadyNodes(options.nodes(), options.steady()).stream()
                 .map(cluster.nodes()::get)
                 .toList();
-        // The manual asks for an unchanged selector while the group has nodes of 0.1.0.
-        workloads.start(
-                assignment.upgrade() != null && assignment.build().legacy() ? List.of(Cluster.ALL) : Cluster.STAGES,
-                steady);
+        workloads.start(steady);
     }
 
     private void injectFaults() {
@@ -148,9 +146,8 @@ final class ChaosRun {
     }
 
     private String unfinishedWork() {
-        String lacking = cluster.features().stream()
+        String lacking = Stream.of(Feature.values())
                 .filter(feature -> !recorder.hasProgressed(feature))
-                .sorted()
                 .map(Feature::toString)
                 .collect(Collectors.joining(", "));
         return lacking.isEmpty() ? "waiting for the running operations" : "waiting for a first success of " + lacking;
@@ -215,7 +212,7 @@ final class ChaosRun {
             restartExited();
             Pause.of(TICK);
             long start = recorder.now();
-            Verdict verdict = Checker.check(history(), cluster.features());
+            Verdict verdict = Checker.check(history(), EnumSet.allOf(Feature.class));
             if (!verdict.pending() || recorder.now() > deadline) {
                 return verdict;
             }
@@ -241,7 +238,7 @@ final class ChaosRun {
                 history.all(Operation.class).size(),
                 verdict.violations(),
                 verdict.promises(),
-                Figures.workloads(history, cluster.features()),
+                Figures.workloads(history),
                 Figures.faults(history, options.faults(), assignment.unavailable()),
                 assignment.upgrade() == null
                         ? null

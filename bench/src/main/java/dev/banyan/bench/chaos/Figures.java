@@ -27,9 +27,9 @@ final class Figures {
                 && !(event.fact() instanceof Operation.Published batch && batch.count() > 1);
     }
 
-    static List<ChaosReport.Workload> workloads(History history, Set<Feature> features) {
+    static List<ChaosReport.Workload> workloads(History history) {
         List<ChaosReport.Workload> workloads = new ArrayList<>();
-        for (Feature feature : features.stream().sorted().toList()) {
+        for (Feature feature : Feature.values()) {
             List<Event<Operation>> all =
                     history.all(Operation.class, event -> event.fact().feature() == feature);
             List<Long> millis = all.stream()

@@ -87,8 +87,7 @@ final class ChaosBenchCommand extends BenchmarkCommand<ChaosOptions, ChaosReport
     @Option(
             names = "--build",
             paramLabel = "DIR",
-            description = "Test the build in this checkout or unpacked archive, with the features that it has"
-                    + " (default: this build).")
+            description = "Test the build in this checkout or unpacked archive, 0.3.0 or later (default: this build).")
     private @Nullable Path build;
 
     @Option(

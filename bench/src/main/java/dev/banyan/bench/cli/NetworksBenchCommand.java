@@ -92,7 +92,7 @@ final class NetworksBenchCommand extends BenchmarkCommand<NetworksOptions, Netwo
     @Option(
             names = "--baseline",
             paramLabel = "DIR",
-            description = "Checkout or unpacked archive to compare with, 0.2.0 or later.")
+            description = "Checkout or unpacked archive to compare with, 0.3.0 or later.")
     private @Nullable Path baseline;
 
     @Option(

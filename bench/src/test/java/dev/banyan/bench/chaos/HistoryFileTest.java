@@ -14,7 +14,7 @@ class HistoryFileTest {
     void anEventIsInTheFileAsSoonAsItIsRecorded(@TempDir Path directory) throws IOException {
         Path file = directory.resolve("history.txt");
 
-        new Recorder(new HistoryFile(file)::append).add("node-1", new Incident.Upgraded(false));
+        new Recorder(new HistoryFile(file)::append).add("node-1", new Incident.Upgraded());
 
         assertThat(file).content().endsWith(" node-1 upgraded\n");
     }

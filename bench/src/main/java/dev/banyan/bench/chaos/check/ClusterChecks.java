@@ -98,15 +98,11 @@ final class ClusterChecks {
         }
     }
 
-    /** A slow link can prolong the repair after another outage. Releases up to 0.2.0 do not guarantee M4. */
+    /** A slow link can prolong the repair after another outage. */
     private void slowIsNotGone() {
         Outages others = new Outages(history, kind -> kind != FaultKind.SLOW_LINK);
-        long upgradedAt = history.last(Incident.Upgraded.class, upgrade -> true)
-                .map(Event::end)
-                .orElse(0L);
-        for (Event<Incident.Fault> slow : history.all(
-                Incident.Fault.class,
-                fault -> fault.fact().kind() == FaultKind.SLOW_LINK && fault.start() >= upgradedAt)) {
+        for (Event<Incident.Fault> slow :
+                history.all(Incident.Fault.class, fault -> fault.fact().kind() == FaultKind.SLOW_LINK)) {
             Optional<Event<ReportedGone>> unexplained = history.last(
                     ReportedGone.class,
                     gone -> gone.overlaps(slow.start(), slow.end() + REPORT_DELAY_MILLIS)

@@ -60,11 +60,7 @@ final class OrderChecks {
     }
 
     void run() {
-        // Stores of 0.2.0 keep no order.
-        long upgradedAt = history.last(Incident.Upgraded.class, any -> true)
-                .map(Event::end)
-                .orElse(0L);
-        history.all(Published.class, batch -> batch.fact().ack() == Ack.STORED && batch.start() >= upgradedAt).stream()
+        history.all(Published.class, batch -> batch.fact().ack() == Ack.STORED).stream()
                 .filter(batch -> !dependsOnClocks(batch))
                 .forEach(batch -> checked.put(batch.fact().batch(), batch));
         Subscriber.of(history).stream()

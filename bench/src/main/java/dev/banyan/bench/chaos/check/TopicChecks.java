@@ -40,9 +40,6 @@ final class TopicChecks {
     private final Set<String> identified;
     private final Outages outages;
 
-    /** Builds before 0.2.0 do not guarantee T2 and T3, and neither does a group that contains one. */
-    private final long upgradedAt;
-
     TopicChecks(History history, Findings findings) {
         this.history = history;
         this.findings = findings;
@@ -52,7 +49,6 @@ final class TopicChecks {
                         publishers.put(event.fact().batch(), event.fact().publisher()));
         identified = new HashSet<>(publishers.values());
         outages = new Outages(history);
-        upgradedAt = history.legacyUntil();
     }
 
     void run() {
@@ -65,16 +61,14 @@ final class TopicChecks {
                             .filter(subscriber -> subscriber.covers(topic))
                             .toList());
             for (int index = 0; index < batch.fact().acknowledged(); index++) {
-                if (batch.start() >= upgradedAt) {
-                    for (Subscriber subscriber : own) {
-                        if (subscriber.opened().fact().start() == Start.LATEST
-                                && subscriber.readyBefore(batch.start())
-                                && subscriber.closedAt() > batch.start()) {
-                            arrives(batch, index, subscriber, own);
-                        }
+                for (Subscriber subscriber : own) {
+                    if (subscriber.opened().fact().start() == Start.LATEST
+                            && subscriber.readyBefore(batch.start())
+                            && subscriber.closedAt() > batch.start()) {
+                        arrives(batch, index, subscriber, own);
                     }
                 }
-                if (batch.fact().ack() == Ack.ALL && batch.start() >= upgradedAt) {
+                if (batch.fact().ack() == Ack.ALL) {
                     counted(batch, index, own);
                 } else if (batch.fact().ack() == Ack.STORED) {
                     stored(batch, new Message(batch.fact().batch(), index), own);
@@ -98,7 +92,7 @@ final class TopicChecks {
                             + (message.batch() < 0 ? "corrupt" : same != null ? "a duplicate" : "out of order"),
                     same != null ? same : before != null ? before : event,
                     event);
-            if (before != null && ascending && before.start() >= upgradedAt) {
+            if (before != null && ascending) {
                 findings.always(
                         Promise.T2,
                         LongStream.range(before.fact().number() + 1, message.number())

@@ -1,6 +1,5 @@
 package dev.banyan.bench.chaos.cluster;
 
-import dev.banyan.bench.chaos.history.Feature;
 import dev.banyan.bench.chaos.history.Operation.Published;
 import dev.banyan.bench.chaos.history.Recorder;
 import dev.banyan.bench.live.BenchException;
@@ -16,7 +15,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -61,7 +59,6 @@ public final class Cluster {
     private final boolean smallTables;
     private final Path directory;
     private final Node.Environment environment;
-    private final Set<Feature> features;
     private final HookScript hooks;
     private final List<Node> nodes = new ArrayList<>();
     private final List<Node> branch;
@@ -79,7 +76,6 @@ public final class Cluster {
         this.testbed = testbed;
         this.build = build;
         this.directory = directory;
-        features = build.features();
         environment = new Node.Environment(
                 Files.createDirectories(directory.resolve("logs")),
                 Files.createDirectories(directory.resolve("scratch")),
@@ -94,15 +90,12 @@ public final class Cluster {
         for (int i = 0; i < testbed.hosts().size() - 1; i++) {
             nodes.add(machine("node-" + (i + 1), testbed.hosts().get(i), testbed.disks()));
         }
-        int behindNat = natObstacle(testbed, build).isPresent() ? 0 : nodes.size() < THREE_BEHIND_NAT_FROM ? 2 : 3;
+        int behindNat = natObstacle(testbed).isPresent() ? 0 : nodes.size() < THREE_BEHIND_NAT_FROM ? 2 : 3;
         branch = List.copyOf(nodes.subList(nodes.size() - behindNat, nodes.size()));
     }
 
-    /** Returns why a run that starts with this build has no site behind NAT; empty if it has one. */
-    public static Optional<String> natObstacle(Testbed testbed, Build build) {
-        if (!build.detectsNat()) {
-            return Optional.of("the nodes start with a build that does not detect NAT");
-        }
+    /** Returns why a run has no site behind NAT; empty if it has one. */
+    public static Optional<String> natObstacle(Testbed testbed) {
         return testbed.isolated()
                 ? Optional.empty()
                 : Optional.of("the nodes run on loopback; it requires root and a network, disk or clock fault");
@@ -146,11 +139,6 @@ public final class Cluster {
                 .filter(node -> selector.equals(ALL) || selector.equals(stage(node)))
                 .map(Node::name)
                 .toList();
-    }
-
-    /** Returns the features of the build with which the run began. */
-    public Set<Feature> features() {
-        return features;
     }
 
     /** Returns a directory that no fault affects. */
@@ -261,19 +249,16 @@ public final class Cluster {
                 "banyan.admin.port = " + node.host().adminPort(),
                 includeOfSignatures(),
                 "banyan.origin.limit = " + CACHE_BYTES,
+                "banyan.bulk.patch = always",
+                "banyan.bulk.retain-sent = " + CACHE_BYTES,
+                "banyan.mirror.port = " + node.host().mirrorPort(),
                 "banyan.receive.hook-from = "
                         + Wire.tree(writers().stream().map(Node::name).toList())));
-        lines.addAll(hooks.settings(node, build.legacy()));
+        lines.addAll(hooks.settings(node));
         if (smallTables) {
             lines.addAll(SMALL_TABLES);
         }
-        if (features.contains(Feature.PATCH)) {
-            lines.addAll(List.of("banyan.bulk.patch = always", "banyan.bulk.retain-sent = " + CACHE_BYTES));
-        }
-        if (features.contains(Feature.IMAGE)) {
-            lines.add("banyan.mirror.port = " + node.host().mirrorPort());
-        }
-        if (features.contains(Feature.DURABLE_TOPIC) && writers().contains(node)) {
+        if (writers().contains(node)) {
             lines.add("banyan.topic.durable = " + Wire.tree(List.of(DURABLE_TOPIC, Published.LEDGER_PATTERN)));
         }
         return String.join("\n", lines) + "\n";

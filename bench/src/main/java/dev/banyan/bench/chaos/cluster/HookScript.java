@@ -27,10 +27,9 @@ record HookScript(Path file, Path stepLog) {
         Files.writeString(file, TEXT);
     }
 
-    /** Returns the configuration lines of a node. Without {@code after-healthy}, a legacy build logs no steps. */
-    List<String> settings(Node node, boolean legacy) {
-        String steps = legacy ? "/dev/null" : stepLog.toString();
-        return (legacy ? Stream.of("hook", "health-check") : Stream.of("hook", "health-check", "after-healthy"))
+    /** Returns the configuration lines of a node. */
+    List<String> settings(Node node) {
+        return Stream.of("hook", "health-check", "after-healthy")
                 .map(program -> "banyan.receive." + program + " = "
                         + Wire.tree(List.of(
                                 "/bin/sh",
@@ -38,7 +37,7 @@ record HookScript(Path file, Path stepLog) {
                                 program,
                                 node.name(),
                                 node.hookLog().toString(),
-                                steps)))
+                                stepLog.toString())))
                 .toList();
     }
 }

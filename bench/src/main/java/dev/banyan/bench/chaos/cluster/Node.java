@@ -222,7 +222,7 @@ public final class Node {
     /** Restarts the node gracefully with another build. */
     public void upgrade(Build next) {
         long start = environment.recorder().now();
-        Incident.Upgraded upgraded = new Incident.Upgraded(build.legacy());
+        Incident.Upgraded upgraded = new Incident.Upgraded();
         stop();
         build = next;
         start();

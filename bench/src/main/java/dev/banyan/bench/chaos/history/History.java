@@ -74,13 +74,6 @@ public final class History {
         return events.isEmpty() ? 0 : events.get(events.size() - 1).end();
     }
 
-    /** Returns when the last build before 0.2.0 was replaced; 0 if the run had none. */
-    public long legacyUntil() {
-        return last(Incident.Upgraded.class, event -> event.fact().legacy())
-                .map(Event::end)
-                .orElse(0L);
-    }
-
     /** Returns whether a node's process ended in an interval. */
     public boolean stopped(String node, long from, long to) {
         return last(Incident.Stopped.class, stop -> stop.node().equals(node) && stop.overlaps(from, to))

@@ -33,12 +33,8 @@ public sealed interface Incident extends Fact {
         }
     }
 
-    /**
-     * The replacement of a node's build, from its stop until it serves requests again.
-     *
-     * @param legacy whether the replaced build precedes 0.2.0, and so does not guarantee T2 and T3
-     */
-    record Upgraded(boolean legacy) implements Incident {
+    /** The replacement of a node's build, from its stop until it serves requests again. */
+    record Upgraded() implements Incident {
         @Override
         public String text() {
             return "upgraded";

@@ -28,7 +28,6 @@ final class Deployer implements Workload {
     private static final List<String> HEALTH_GATE = List.of("--min-healthy", "1s", "--health-timeout", "2s");
 
     private final Clients clients;
-    private final List<String> selectors;
     private final Sources sources;
     private int version;
     private int selector;
@@ -40,10 +39,8 @@ final class Deployer implements Workload {
     /** Whether the last deployment was broken. Its automatic rollback precludes a manual one. */
     private boolean withdrawn;
 
-    /** @param selectors those from which each deployment chooses one */
-    Deployer(Clients clients, List<String> selectors) {
+    Deployer(Clients clients) {
         this.clients = clients;
-        this.selectors = selectors;
         sources = new Sources(clients.cluster().scratch());
         clients.files().watch(SHOP);
     }
@@ -74,7 +71,7 @@ final class Deployer implements Workload {
             }
             deploy(
                     deployer.get(),
-                    selectors.get(selector % selectors.size()),
+                    Cluster.STAGES.get(selector % Cluster.STAGES.size()),
                     clients.random().nextInt(2),
                     clients.oneOf(BATCH_PERCENTS));
         }

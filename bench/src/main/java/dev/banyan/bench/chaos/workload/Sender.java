@@ -105,8 +105,7 @@ final class Sender implements Workload {
                         .map(member -> member.path("member").asText())
                         .toList()
                 : List.of();
-        boolean patched = report.path("savings").path("patchBytes").asLong() > 0
-                && clients.cluster().features().contains(Feature.PATCH);
+        boolean patched = report.path("savings").path("patchBytes").asLong() > 0;
         clients.recorder()
                 .add(
                         start,

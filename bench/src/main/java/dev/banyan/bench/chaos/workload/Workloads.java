@@ -66,18 +66,17 @@ public final class Workloads {
     }
 
     /**
-     * Starts the clients of all features that the cluster has.
+     * Starts the clients of all features.
      *
-     * @param selectors those with which versions are deployed
      * @param sampled the nodes whose resources are recorded
      */
-    public void start(List<String> selectors, List<Node> sampled) throws IOException {
+    public void start(List<Node> sampled) throws IOException {
         AtomicLong batches = new AtomicLong();
         List<Ack> plain = List.of(Ack.SENT, Ack.ALL);
         workloads.addAll(List.of(
                 new Administrator(clients()),
                 new Sender(clients()),
-                new Deployer(clients(), selectors),
+                new Deployer(clients()),
                 new Downloader(clients()),
                 new StateClient(clients()),
                 new QueryClient(clients()),
@@ -86,17 +85,13 @@ public final class Workloads {
             workloads.add(new Publisher(
                     clients(), new Publisher.Style(Feature.TOPIC, Cluster.PLAIN_TOPIC, plain, countMax), batches));
         }
-        if (cluster.features().contains(Feature.IMAGE)) {
-            workloads.add(new ImagePusher(clients()));
+        workloads.add(new ImagePusher(clients()));
+        for (int countMax : List.of(SHORT_BATCH_MAX, LONG_BATCH_MAX / 4)) {
+            Publisher.Style style =
+                    new Publisher.Style(Feature.DURABLE_TOPIC, Cluster.DURABLE_TOPIC, List.of(Ack.STORED), countMax);
+            workloads.add(new Publisher(clients(), style, batches));
         }
-        if (cluster.features().contains(Feature.DURABLE_TOPIC)) {
-            for (int countMax : List.of(SHORT_BATCH_MAX, LONG_BATCH_MAX / 4)) {
-                Publisher.Style style = new Publisher.Style(
-                        Feature.DURABLE_TOPIC, Cluster.DURABLE_TOPIC, List.of(Ack.STORED), countMax);
-                workloads.add(new Publisher(clients(), style, batches));
-            }
-            startLedger(batches);
-        }
+        startLedger(batches);
         follow();
         workloads.forEach(this::repeat);
     }
@@ -125,10 +120,7 @@ public final class Workloads {
                 workload.step();
             } while (period.continuesAfter(Duration.ofMillis(pause / 2 + jitter.nextLong(pause))));
             long deadline = recorder.now() + OVERTIME.toMillis();
-            while (recorder.now() < deadline
-                    && !workload.features().stream()
-                            .filter(cluster.features()::contains)
-                            .allMatch(recorder::hasProgressed)) {
+            while (recorder.now() < deadline && !workload.features().stream().allMatch(recorder::hasProgressed)) {
                 Pause.of(POLL);
                 workload.step();
             }
@@ -145,11 +137,9 @@ public final class Workloads {
                 whileServing(node, () -> subscriptions.follow(node, Cluster.PLAIN_TOPIC, Start.LATEST));
             }
         }
-        if (cluster.features().contains(Feature.DURABLE_TOPIC)) {
-            // One of them stores the topic, and the other does not.
-            for (Node node : nodes.subList(nodes.size() - 2, nodes.size())) {
-                whileServing(node, () -> subscriptions.follow(node, Cluster.DURABLE_TOPIC, Start.NAME));
-            }
+        // One of them stores the topic, and the other does not.
+        for (Node node : nodes.subList(nodes.size() - 2, nodes.size())) {
+            whileServing(node, () -> subscriptions.follow(node, Cluster.DURABLE_TOPIC, Start.NAME));
         }
     }
 
@@ -189,7 +179,7 @@ public final class Workloads {
 
     /** Records what the nodes have now. */
     public void observe() throws IOException {
-        if (cluster.features().contains(Feature.DURABLE_TOPIC) && replay.isDone()) {
+        if (replay.isDone()) {
             Node reader = cluster.nodes().get(2);
             replay =
                     Parallel.start("replay", () -> subscriptions.follow(reader, Cluster.DURABLE_TOPIC, Start.EARLIEST));

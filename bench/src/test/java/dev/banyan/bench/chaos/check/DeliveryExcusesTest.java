@@ -60,15 +60,6 @@ class DeliveryExcusesTest extends ConstructedHistory {
     }
 
     @Test
-    void aSlowMemberMayBeGoneBeforeTheLastUpgrade() {
-        fault(FaultKind.SLOW_LINK, "b", 20);
-        add("a", new Observation.ReportedGone("b"));
-        add("c", new Incident.Upgraded(false));
-
-        assertThat(violated()).isEmpty();
-    }
-
-    @Test
     void anEarlierOutageExplainsNoGap() {
         fault(FaultKind.PARTITION, "b", 75);
         now += 60_000;
@@ -110,13 +101,12 @@ class DeliveryExcusesTest extends ConstructedHistory {
         assertThat(violated()).isEqualTo(excuses ? List.of() : List.of(Promise.F5));
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void onlyALegacyBuildMayLoseAMessageBeforeTheLastUpgrade(boolean legacy) {
+    @Test
+    void aLaterUpgradeExcusesNoLostMessage() {
         subscribe(1, Start.LATEST);
         publish(1, Ack.ALL, 1);
-        add("c", new Incident.Upgraded(legacy));
+        add("c", new Incident.Upgraded());
 
-        assertThat(violated()).isEqualTo(legacy ? List.of() : List.of(Promise.T2, Promise.T3));
+        assertThat(violated()).isEqualTo(List.of(Promise.T2, Promise.T3));
     }
 }

@@ -146,14 +146,4 @@ class OrderChecksTest extends ConstructedHistory {
 
         assertThat(tally().violations()).isEqualTo(1);
     }
-
-    @Test
-    void whatWasStoredBeforeAnUpgradeHasNoOrder() {
-        store(1, 2);
-        add("a", new Incident.Upgraded(false));
-        now += 60_000;
-        replay(2, 1);
-
-        assertThat(tally().checks()).isZero();
-    }
 }

@@ -22,8 +22,6 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /** The life of an installation on three real kubelets. Each test continues from the state that the previous one has left. */
 @Tag("kubernetes")
@@ -208,12 +206,11 @@ class KubernetesTest {
         assertThat(pullNewImage()).isLessThan(1.1);
     }
 
-    @ParameterizedTest
-    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "V0_1_0_SECOND")
+    @Test
     @Order(9)
-    void anUpgradeOfTheReleasedChartKeepsTheClusterAndLeavesTheHostsAlone(Release release) throws IOException {
+    void anUpgradeOfTheReleasedChartKeepsTheClusterAndLeavesTheHostsAlone() throws IOException {
         removeEverything();
-        installRelease(release);
+        installRelease();
         awaitOneCluster(2);
         String identities =
                 "cat /var/lib/banyan/state/identity/certificate.pem; kubectl -n banyan exec banyan-core-0 -c banyan -- ls /var/lib/banyan/state/issuer/tokens";
@@ -247,30 +244,22 @@ class KubernetesTest {
         assertThat(cluster.logs()).doesNotContain("another partition");
     }
 
-    /** Each release has its own tag, because the kubelets cache images. */
-    private static void installRelease(Release release) throws IOException {
+    /** The release has its own tag, because the kubelets cache images. */
+    private static void installRelease() throws IOException {
         cluster.share(
                 "git archive --prefix %1$s/ %1$s conf/kubernetes/chart | tar x -C \"$SHARE\"; cp -rL '%2$s' \"$SHARE/%1$s\""
-                        .formatted(release.commit, release.lib()));
+                        .formatted(Release.COMMIT, Release.lib()));
         control.run("""
                 podman build --network host --pull=never -t %1$s/banyan:%3$s -f - /share/%3$s <<END && podman push -q %1$s/banyan:%3$s
                 FROM %1$s/banyan:%2$s
                 RUN rm -r /opt/banyan-%2$s/lib /opt/banyan-%2$s/build
                 COPY lib /opt/banyan-%2$s/lib
                 END
-                """.formatted(REGISTRY, BuildVersion.get(), release.commit));
+                """.formatted(REGISTRY, BuildVersion.get(), Release.COMMIT));
         String install =
                 "helm install banyan /share/%1$s/conf/kubernetes/chart -n banyan --create-namespace --set core.replicas=2,image.tag=%1$s,image.repository=%2$s/banyan"
-                        .formatted(release.commit, REGISTRY);
-        if (release == Release.V0_1_0_THIRD) {
-            // This chart's notes tell the operator to create the join tokens.
-            control.run(install + " >notes");
-            control.awaitSuccess("kubectl -n banyan get pod banyan-core-0");
-            control.run("grep '^  ' notes | bash -e");
-            cluster.delete("pods --field-selector metadata.name!=banyan-core-0 --now");
-        } else {
-            control.run(install + " --wait");
-        }
+                        .formatted(Release.COMMIT, REGISTRY);
+        control.run(install + " --wait");
     }
 
     /** The code block of the guide that contains a text. */

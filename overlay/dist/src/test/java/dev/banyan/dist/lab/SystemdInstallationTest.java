@@ -13,8 +13,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /** Installations and upgrades on new machines. Needs the packages of {@code .ci/former-build --packages}. */
 @Tag("systemd")
@@ -27,11 +25,10 @@ class SystemdInstallationTest {
     @TempDir
     Path directory;
 
-    @ParameterizedTest
-    @EnumSource
-    void anUpgradeFromAReleaseAsksNothing(Release release) throws IOException {
+    @Test
+    void anUpgradeFromAReleaseAsksNothing() throws IOException {
         try (Lab lab = new Lab(directory)) {
-            Files.copy(release.debianPackage(), lab.share.resolve("former.deb"));
+            Files.copy(Release.debianPackage(), lab.share.resolve("former.deb"));
             Machine machine = lab.boot("first", "systemd");
             machine.run("set -e; dpkg -i /share/former.deb; " + EDIT + "; systemctl enable --now banyan");
             machine.awaitSuccess(HEALTH);
@@ -39,11 +36,10 @@ class SystemdInstallationTest {
         }
     }
 
-    @ParameterizedTest
-    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "V0_1_0_SECOND")
-    void theGuidesUpgradeAndDowngradeKeepIdentitiesFilesAndDeployments(Release release) throws IOException {
+    @Test
+    void theGuidesUpgradeAndDowngradeKeepIdentitiesFilesAndDeployments() throws IOException {
         try (Lab lab = new Lab(directory)) {
-            Files.copy(release.debianPackage(), lab.share.resolve("banyan_" + release.version + "_all.deb"));
+            Files.copy(Release.debianPackage(), lab.share.resolve("banyan_" + Release.VERSION + "_all.deb"));
             Machine first = lab.boot("first", "systemd");
             Machine second = lab.boot("second", "systemd");
             String install = "set -e; dpkg -i /share/*.deb; %s; systemctl enable --now banyan";
@@ -62,7 +58,7 @@ class SystemdInstallationTest {
             // Stdin is empty, so a question would fail the installation.
             String upgrade = "set -e; cd /packages; " + GuideText.block("upgrade", "apt install ./");
             first.run(upgrade);
-            first.awaitSuccess("banyan members | grep 'second.* " + release.version + "'");
+            first.awaitSuccess("banyan members | grep 'second.* " + Release.VERSION + "'");
             second.run(upgrade);
 
             assertThat(second.run("banyan version")).startsWith("banyan " + BuildVersion.get());
@@ -72,9 +68,7 @@ class SystemdInstallationTest {
             assertThat(second.run(deployed)).isEqualTo("1");
 
             for (Machine machine : List.of(second, first)) {
-                machine.run("set -e; cd /share; "
-                        + GuideText.block("upgrade", "--allow-downgrades")
-                                .replace(Release.LATEST.version, release.version));
+                machine.run("set -e; cd /share; " + GuideText.block("upgrade", "--allow-downgrades"));
                 machine.awaitSuccess(HEALTH);
             }
             first.awaitSuccess("banyan members | grep second");

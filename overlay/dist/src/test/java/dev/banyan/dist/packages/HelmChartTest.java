@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
-import dev.banyan.dist.processes.Release;
 import dev.banyan.overlay.Repository;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +18,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** Needs root, helm, kubectl, kube-apiserver and etcd. */
 @Tag("long")
 class HelmChartTest {
+    /** Installations that began with this chart have pull secrets that later charts, up to 0.3.0, inherit. */
+    private static final String FIRST_CHART_COMMIT = "6bb74226";
+
     private static final Path CHART = Repository.ROOT.resolve("conf/kubernetes/chart");
     private static final String LEVEL = "pod-security.kubernetes.io/enforce";
     private static final String ZONE = "topology.kubernetes.io/zone";
@@ -123,7 +125,7 @@ class HelmChartTest {
             String upgrade = "helm upgrade banyan " + CHART + " --reuse-values";
             kubernetes
                     .shell("git -c 'safe.directory=*' -C %s archive %s conf/kubernetes/chart | tar x"
-                                    .formatted(Repository.ROOT, Release.V0_1_0_THIRD.commit)
+                                    .formatted(Repository.ROOT, FIRST_CHART_COMMIT)
                             + " && helm install banyan conf/kubernetes/chart --create-namespace --set image.repository=banyan && "
                             + patch.formatted("banyan", "company"))
                     .output();

@@ -37,8 +37,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Rolling restarts of three seeds as Kubernetes performs them: each returns with a new IP address, DNS lags behind, and the next one is stopped
@@ -97,14 +95,13 @@ class CoreRestartTest {
         roll(1, false);
     }
 
-    @ParameterizedTest
-    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "V0_1_0_SECOND")
+    @Test
     @EnabledIfSystemProperty(
             named = "banyan.former",
             matches = ".+",
             disabledReason = "needs the builds of .ci/former-build")
-    void anUpgradeFromAReleaseKeepsOneCluster(Release release) throws Exception {
-        start(release.classPath(), Optional.empty());
+    void anUpgradeFromAReleaseKeepsOneCluster() throws Exception {
+        start(Release.classPath(), Optional.empty());
         roll(1, true);
     }
 
@@ -125,10 +122,7 @@ class CoreRestartTest {
             nodes.forEach(node -> awaitOk(node, "/health"));
         }
         addresses.keySet().forEach(node -> node.awaitTreeOf(5));
-        // Seeds of the latest release can found several clusters when they start together.
-        if (build.equals(CommandProcess.THIS_BUILD)) {
-            cores.forEach(node -> assertThat(node.output()).doesNotContain(SPLIT));
-        }
+        cores.forEach(node -> assertThat(node.output()).doesNotContain(SPLIT));
         await().ignoreExceptions().until(() -> cores.stream().allMatch(node -> node.members() == 3));
     }
 

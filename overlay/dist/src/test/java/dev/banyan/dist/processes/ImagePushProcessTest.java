@@ -15,7 +15,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Pushed images with real processes and runtimes, and no registry. n2 pushes, and n3 and n4 have a mirror. */
@@ -204,25 +203,6 @@ class ImagePushProcessTest {
             await().untilAsserted(() ->
                     assertThat(fleet.node("n4").received("app.txt")).hasContent("1"));
             assertThat(at(pusher, "deployments", "app.txt").succeeds().err()).doesNotContain(note);
-        }
-    }
-
-    @Test
-    @Tag("extended")
-    @EnabledIfSystemProperty(
-            named = "banyan.former",
-            matches = ".+",
-            disabledReason = "needs the builds of .ci/former-build")
-    void aRootOfAReleaseWithoutImagesIsNoTargetButRelaysThePush() throws Exception {
-        String image = smallImage();
-        try (ProcessFleet fleet = fleet()) {
-            fleet.node("n1").install(Release.V0_1_0_THIRD.classPath());
-            startThree(fleet);
-            at(fleet.node("n2"), "image", "push", image).fails("n1 (it runs an earlier release");
-            assertThat(at(fleet.node("n2"), "image", "push", image, "--where", "role=web")
-                            .succeeds()
-                            .out())
-                    .contains("1 ready: n3");
         }
     }
 }

@@ -43,14 +43,14 @@ class MixedClusterTest {
     @BeforeAll
     static void startNodes() throws IOException {
         fleet = ProcessFleet.withEdges(directory, 2, SETTINGS);
-        fleet.node("n2").install(Release.LATEST.classPath());
+        fleet.node("n2").install(Release.classPath());
         List<Integer> ports = ProcessFleet.freePorts(2);
         fleet.node("n1").configure("mirror.port = " + ports.get(0));
         fleet.node("n2").configure("mirror.port = " + ports.get(1));
         fleet.startAll();
         for (NodeProcess node : fleet.all()) {
             await().untilAsserted(() -> assertThat(node.get("/v1/members").findValuesAsText("version"))
-                    .containsExactly(BuildVersion.get(), Release.LATEST.version));
+                    .containsExactly(BuildVersion.get(), Release.VERSION));
         }
     }
 

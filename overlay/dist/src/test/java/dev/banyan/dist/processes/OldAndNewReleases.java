@@ -24,18 +24,14 @@ final class OldAndNewReleases {
     /** Is among the first to get this build. */
     private final NodeProcess first;
 
-    /** The directory in which the former build keeps the versions of "app". */
-    private final String versions;
-
     private String unfinished = "";
     private String formerId = "";
 
-    OldAndNewReleases(ProcessFleet fleet, Path directory, NodeProcess last, NodeProcess first, String versions) {
+    OldAndNewReleases(ProcessFleet fleet, Path directory, NodeProcess last, NodeProcess first) {
         this.fleet = fleet;
         this.directory = directory;
         this.last = last;
         this.first = first;
-        this.versions = versions;
     }
 
     /** A hook that logs the version of a directory beside it. For the directory "gated" it waits until the gate exists or the test is over. */
@@ -76,7 +72,7 @@ final class OldAndNewReleases {
             ProcessFleet.awaitFile(node, node.received("large/data"), large.resolve("data"));
             await("the hook that was interrupted").until(() -> Files.exists(node.received("gated.log")));
             assertThat(node.received("app.log")).as("hooks that had ended").hasContent("1\n2");
-            assertThat(Files.readSymbolicLink(node.received("app"))).isEqualTo(Path.of(versions, "2/files"));
+            assertThat(Files.readSymbolicLink(node.received("app"))).isEqualTo(Path.of("app.versions/2/files"));
         }
     }
 
@@ -141,16 +137,11 @@ final class OldAndNewReleases {
         return ids;
     }
 
-    /** While a node of a release with deployments runs. */
+    /** While a node of the former build runs. */
     void deployToBothBuilds() throws IOException {
         assertThat(finished(deploy("mixed", "1")).path("succeeded").asBoolean()).isTrue();
         fleet.without(first)
                 .forEach(node -> assertThat(node.received("mixed/version")).hasContent("1"));
-    }
-
-    /** While a node of a release without deployments runs. */
-    void assertThatADeploymentIsRefused() throws IOException {
-        assertThat(deploy("refused", "1").body()).contains("earlier release");
     }
 
     /** A deployment adopts a directory of the former build, returns to it after a failure, and leaves it to rollbacks when it is removed. */
@@ -177,7 +168,7 @@ final class OldAndNewReleases {
                     .equals("REMOVED"));
         }
         rollBack(last, "{}", "5", fleet.all());
-        assertThat(first.received(versions + "/1/files/version")).hasContent("1");
+        assertThat(first.received("app.versions/1/files/version")).hasContent("1");
     }
 
     private HttpResponse<String> deploy(String name, String version) throws IOException {

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Patches while processes are killed, in a group whose root runs a release without patches. See {@link Release} for the builds. */
+/** Patches while processes are killed, in a group whose root runs the latest {@link Release}. */
 @Tag("long")
 @EnabledIfSystemProperty(
         named = "banyan.former",
@@ -38,10 +38,10 @@ class PatchProcessTest {
     @Test
     @Tag("extended")
     void everyMemberEndsWithTheRightBytesAndNoLeftovers() throws Exception {
-        // The limit makes patches worthwhile on loopback, with a setting that the release knows.
+        // The limit makes patches worthwhile on loopback.
         try (ProcessFleet fleet =
                 ProcessFleet.withEdges(directory, 4, "link.threads = 1, bulk.source-limit = 300mbit")) {
-            fleet.node("n1").install(Release.V0_1_0_THIRD.classPath());
+            fleet.node("n1").install(Release.classPath());
             NodeProcess maker = fleet.node("n2");
             NodeProcess restorer = fleet.node("n3");
             NodeProcess healthy = fleet.node("n4");

@@ -7,7 +7,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.banyan.overlay.FreePorts;
 import dev.banyan.overlay.digest.Sha256;
-import dev.banyan.server.CommandProcess;
 import dev.banyan.server.cli.identity.TokenCluster;
 import dev.banyan.server.image.TestArchive;
 import dev.banyan.server.registry.RegistryClient;
@@ -15,7 +14,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -27,7 +25,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -274,43 +271,5 @@ class RegistryClientsTest {
                     .is(201);
         }
         assertPatched("shop/multi:v2");
-    }
-
-    @Test
-    @EnabledIfSystemProperty(
-            named = "banyan.former",
-            matches = ".+",
-            disabledReason = "needs the builds of .ci/former-build")
-    void aMemberOfTheLastReleaseServesDigestsAndFallbackTags() throws IOException {
-        int mirror = FreePorts.next();
-        nodes.join(nodes.token("--name", "old"), "old").succeeds();
-        Path config = Files.writeString(
-                nodes.directory("old").resolve("node.conf"),
-                "\nbanyan { labels.role = old, mirror.port = " + mirror + " }",
-                StandardOpenOption.APPEND);
-        Process node = CommandProcess.from(Release.V0_2_0.classPath(), "node", "--config", config.toString())
-                .redirectErrorStream(true)
-                .redirectOutput(root.resolve("old.log").toFile())
-                .start();
-        try {
-            awaitMember("old");
-            RegistryClient client = RegistryClient.ofToken(grant("legacy", "role=old"));
-            RegistryClient old = RegistryClient.ofMirror(mirror);
-            byte[] image = client.image("shop/old", "for 0.2.0");
-            byte[] sbom = client.artifact("shop/old", image, "application/spdx+json", "");
-            String fallback = Sha256.of(image).replace(':', '-');
-
-            client.put("shop/old", image).is(201);
-            assertThat(old.get("shop/old/manifests/" + Sha256.of(image)).body()).isEqualTo(image);
-            assertThat(client.put("shop/old", sbom).is(201).header("OCI-Subject"))
-                    .isEmpty();
-            client.put("shop/old", fallback, RegistryClient.index("", sbom)).is(201);
-            old.get("shop/old/referrers/" + Sha256.of(image)).is(404);
-            assertThat(old.get("shop/old/manifests/" + fallback).body()).isEqualTo(RegistryClient.index("", sbom));
-            assertThat(client.referrers("shop/old", image, "")).containsExactly(Sha256.of(sbom));
-        } finally {
-            node.destroy();
-            await().until(() -> !node.isAlive());
-        }
     }
 }

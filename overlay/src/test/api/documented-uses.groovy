@@ -1,0 +1,30 @@
+// Limits japicmp's findings to programs that follow the manual of the release. Such a program uses the types and members
+// that the manual names. Of the interfaces, it implements only callbacks and those that the manual implements.
+import japicmp.model.AbstractModifier
+import japicmp.model.JApiClassType
+
+// The archives have the form COMMIT/DIRECTORY/NAME.jar, and .ci/former-build writes the manual to COMMIT/manual.txt.
+def manual = new File(oldArchives.first().file.get().parentFile.parentFile, 'manual.txt').getText('UTF-8')
+def words = manual.findAll(/\w+/).toSet()
+def withdraw = { element -> element.compatibilityChanges.clear() }
+
+jApiClasses.each { type ->
+    def name = type.fullyQualifiedName.split(/[.$]/).last()
+    def constructed = (manual =~ /\b(new|implements) (\w+\.)*$name\b/).find()
+    def abstractCount = type.methods.count { it.abstractModifier.oldModifier.orElse(null) == AbstractModifier.ABSTRACT }
+    def callback = abstractCount == 1 || name.endsWith('Listener')
+
+    if (type.classType.oldTypeOptional.orElse(null) == JApiClassType.ClassType.INTERFACE && !constructed && !callback) {
+        ([type] + type.methods).each { element ->
+            element.compatibilityChanges.removeIf { it.type.name() ==~ /METHOD_.*(ABSTRACT|ADDED|DEFAULT).*/ }
+        }
+    }
+    if (!(name in words)) {
+        withdraw(type)
+    }
+    if (!constructed) {
+        type.constructors.each(withdraw)
+    }
+    (type.methods.findAll { it.oldMethod.present } + type.fields).findAll { !(it.name in words) }.each(withdraw)
+}
+return jApiClasses
