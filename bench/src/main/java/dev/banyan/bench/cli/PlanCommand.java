@@ -1,11 +1,9 @@
 package dev.banyan.bench.cli;
 
-import com.typesafe.config.ConfigFactory;
 import dev.banyan.bench.plan.ForestMetrics;
 import dev.banyan.bench.plan.ForestScenario;
 import dev.banyan.bench.simulate.SourceChoice;
 import dev.banyan.server.cli.Console;
-import dev.banyan.tree.config.Section;
 import dev.banyan.tree.forest.ForestSettings;
 import dev.banyan.tree.latency.LatencyMatrix;
 import dev.banyan.tree.latency.Topology;
@@ -42,7 +40,6 @@ import picocli.CommandLine.TypeConversionException;
 final class PlanCommand implements Runnable {
     private static final int DEFAULT_MEMBERS = 100;
     private static final double SECOND_NANOS = 1e9;
-    private static final String SETTINGS = "banyan.tree.forest";
 
     private final Console console;
 
@@ -136,8 +133,8 @@ final class PlanCommand implements Runnable {
     }
 
     private ForestScenario scenario() {
-        ForestSettings defaults = ForestSettings.from(Section.at(ConfigFactory.defaultReference(), SETTINGS));
-        ForestSettings settings = stripes == null ? defaults : defaults.withStripes(stripes);
+        ForestSettings settings =
+                stripes == null ? ForestSettings.DEFAULTS : ForestSettings.DEFAULTS.withStripes(stripes);
         Topology topology = topology();
         int sourceMember = source == null
                 ? SourceChoice.median(topology::rttNanos, topology.size())

@@ -41,8 +41,8 @@ final class MeshInvariants {
     }
 
     private void checkLinks(MeshView view) {
-        if (view.neighbours().size() > settings.maxDegree()) {
-            found.add(view.self() + " has more than " + settings.maxDegree() + " links");
+        if (view.neighbours().size() > NaradaSettings.MAX_DEGREE) {
+            found.add(view.self() + " has more than " + NaradaSettings.MAX_DEGREE + " links");
         }
         for (NodeId neighbour : view.neighbours()) {
             MeshView other = views.get(neighbour);

@@ -15,15 +15,10 @@ import java.util.TreeSet;
  * so only what is wrong for longer counts: see {@link #remember}.
  */
 final class NiceInvariants {
-    private final NiceSettings settings;
     private final TreeMap<NodeId, List<ClusterRoster>> clusters = new TreeMap<>();
     private final TreeMap<Integer, TreeMap<NodeId, ClusterRoster>> led = new TreeMap<>();
     private final TreeSet<String> found = new TreeSet<>();
     private final PersistentViolations lasting = new PersistentViolations();
-
-    NiceInvariants(NiceSettings settings) {
-        this.settings = settings;
-    }
 
     /**
      * Looks at all living members.
@@ -73,11 +68,11 @@ final class NiceInvariants {
         int size = roster.members().size();
         int top = led.lastKey();
         String cluster = "the cluster of " + leader + " in layer " + layer;
-        if (size > 3 * settings.k() - 1) {
-            found.add(cluster + " has more than " + (3 * settings.k() - 1) + " members");
+        if (size > 3 * NiceSettings.K - 1) {
+            found.add(cluster + " has more than " + (3 * NiceSettings.K - 1) + " members");
         }
-        if (layer < top && size < settings.k()) {
-            found.add(cluster + " has fewer than " + settings.k() + " members");
+        if (layer < top && size < NiceSettings.K) {
+            found.add(cluster + " has fewer than " + NiceSettings.K + " members");
         }
         if (!clusters.keySet().containsAll(roster.members())) {
             found.add(cluster + " contains dead members");

@@ -220,7 +220,7 @@ public final class TreeScenario {
     private Supplier<Optional<String>> structure() {
         return switch (plan.protocol()) {
             case NICE -> {
-                NiceInvariants clusters = new NiceInvariants(settings.nice());
+                NiceInvariants clusters = new NiceInvariants();
                 yield () -> first("NICE's clusters do not converge: ", clusters.remember(rosters()));
             }
             case NARADA -> {

@@ -58,10 +58,10 @@ class MeshInvariantsTest {
 
     @Test
     void nobodyHasMoreLinksThanItMay() {
-        assertThat(invariants.remember(star(settings.maxDegree()))).isEmpty();
+        assertThat(invariants.remember(star(NaradaSettings.MAX_DEGREE))).isEmpty();
         MeshInvariants fresh = new MeshInvariants(settings);
-        assertThat(fresh.remember(star(settings.maxDegree() + 1)))
-                .containsExactly("n0#1 has more than " + settings.maxDegree() + " links");
+        assertThat(fresh.remember(star(NaradaSettings.MAX_DEGREE + 1)))
+                .containsExactly("n0#1 has more than " + NaradaSettings.MAX_DEGREE + " links");
     }
 
     @Test

@@ -2,11 +2,8 @@ package dev.banyan.bench.simulate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.typesafe.config.ConfigFactory;
 import dev.banyan.sim.SimNames;
-import dev.banyan.tree.config.Section;
 import dev.banyan.tree.nice.ClusterRoster;
-import dev.banyan.tree.nice.NiceSettings;
 import dev.banyan.tree.protocol.NodeId;
 import java.util.List;
 import java.util.TreeMap;
@@ -14,8 +11,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class NiceInvariantsTest {
-    private final NiceInvariants invariants =
-            new NiceInvariants(NiceSettings.from(Section.at(ConfigFactory.defaultReference(), "banyan.tree.nice")));
+    private final NiceInvariants invariants = new NiceInvariants();
     private final TreeMap<NodeId, List<ClusterRoster>> clusters = new TreeMap<>();
 
     private static NodeId node(int index) {

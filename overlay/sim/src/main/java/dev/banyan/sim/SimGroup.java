@@ -515,6 +515,6 @@ public final class SimGroup {
         return a.beaconTimeout().toNanos()
                 + a.orphanGrace().toNanos()
                 + 2 * a.requestTimeout().toNanos()
-                + a.reservationTime().toNanos();
+                + AttachSettings.RESERVATION_TIME.toNanos();
     }
 }

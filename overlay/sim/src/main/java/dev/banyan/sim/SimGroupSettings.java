@@ -51,8 +51,12 @@ public record SimGroupSettings(
      * full key.
      */
     public static SimGroupSettings from(Section banyan, int fanOut) {
+        return from(banyan, fanOut, SimSettings.DEFAULTS);
+    }
+
+    /** As {@link #from(Section, int)}, on the given network. */
+    public static SimGroupSettings from(Section banyan, int fanOut, SimSettings network) {
         Section tree = banyan.section("tree");
-        SimSettings network = SimSettings.from(tree.section("sim"));
         Section bulk = banyan.section("bulk");
         Section live = banyan.section("live");
         AttachSettings attach = AttachSettings.from(tree.section("attach"));

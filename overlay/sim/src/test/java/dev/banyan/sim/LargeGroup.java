@@ -28,6 +28,7 @@ import dev.banyan.tree.attach.Position;
 import dev.banyan.tree.attach.Urgency;
 import dev.banyan.tree.config.Section;
 import dev.banyan.tree.latency.Coordinate;
+import dev.banyan.tree.latency.Vivaldi;
 import dev.banyan.tree.protocol.Input;
 import dev.banyan.tree.protocol.Member;
 import dev.banyan.tree.protocol.NodeId;
@@ -248,7 +249,7 @@ final class LargeGroup implements GroupActions, TransferActions, StateActions {
     }
 
     private static Coordinate origin() {
-        return Coordinate.origin(SETTINGS.attach().coordinate().dimensions(), 1e-5, 1.5);
+        return Coordinate.origin(Vivaldi.DIMENSIONS, 1e-5, 1.5);
     }
 
     private Position position() {

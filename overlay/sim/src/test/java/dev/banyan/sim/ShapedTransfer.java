@@ -6,6 +6,7 @@ import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.overlay.bulk.transfer.TransferStats;
 import dev.banyan.overlay.transfers.SendSettings;
 import dev.banyan.tree.config.Section;
+import dev.banyan.tree.sim.SimSettings;
 import dev.banyan.tree.sim.Simulation;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,11 +37,12 @@ final class ShapedTransfer {
     ShapedTransfer(NetworkShape shape, long seed, String overrides, int dialableCount) {
         this.shape = shape;
         // Send buffers are as short as those of real slow links. Loss limits the window of TCP (Mathis et al. 1997).
-        String window =
-                shape.loss() == 0 ? "" : ", window = " + (long) (1.22 * SEGMENT_BYTES / Math.sqrt(shape.loss()));
-        config = ConfigFactory.parseString("banyan.tree.sim { low-water = 8 KiB" + window + " }\n" + overrides)
-                .withFallback(ConfigFactory.load());
-        SimGroupSettings settings = SimGroupSettings.from(Section.at(config, "banyan"), FAN_OUT);
+        SimSettings.LinkBuffers usual = SimSettings.DEFAULTS.linkBuffers();
+        long window = shape.loss() == 0 ? usual.windowBytes() : (long) (1.22 * SEGMENT_BYTES / Math.sqrt(shape.loss()));
+        SimSettings network = SimSettings.DEFAULTS.withLinkBuffers(
+                new SimSettings.LinkBuffers(usual.sendBytes(), 8 << 10, window, usual.expressBytes()));
+        config = ConfigFactory.parseString(overrides).withFallback(ConfigFactory.load());
+        SimGroupSettings settings = SimGroupSettings.from(Section.at(config, "banyan"), FAN_OUT, network);
         group = new SimGroup(
                 seed,
                 settings,

@@ -9,9 +9,8 @@ import java.time.Duration;
  * verifies each chunk against its digest.
  *
  * @param hotBytes the size of the node's memory cache for recently verified chunks; 0 to 64 GiB
- * @param snapshotInterval the minimum time between two reports of a transfer's statistics; positive
- * @param inboxBytes the maximum received bytes per link that may wait for the transfer's event loop; 1 MiB to just
- *     below 2 GiB
+ * @param snapshotInterval the minimum time between two reports of a transfer's statistics
+ * @param inboxBytes the maximum received bytes per link that may wait for the transfer's event loop
  * @param sourceLimitBitsPerSecond the maximum combined send rate of all transfers that originate at this node; 0 for no
  *     limit
  * @param crossSiteLimitBitsPerSecond the maximum rate of file data between the node's site (its location, such as a
@@ -19,10 +18,9 @@ import java.time.Duration;
  * @param resumeKeep how long a partial copy is kept for resumption after a restart or by a later transfer of the file;
  *     0 to keep none
  * @param checkAtOnceBytes chunks up to this size are verified on the event loop that receives them, see {@link
- *     #checksAtOnce}; 0 to 4 MiB
- * @param writeTogetherBytes the size of the batches in which chunks that were verified on the event loop are written; 0
- *     to 64 MiB
- * @param writeWithin the maximum time that a chunk waits for its batch to fill; 0 or more
+ *     #checksAtOnce}
+ * @param writeTogetherBytes the size of the batches in which chunks that were verified on the event loop are written
+ * @param writeWithin the maximum time that a chunk waits for its batch to fill
  * @param receiveOwners whether this node applies the file owners that the sender of a directory specifies
  * @param patch when a file is sent as a patch against an older version, or compressed
  */
@@ -39,26 +37,32 @@ public record BulkSettings(
         boolean receiveOwners,
         PatchMode patch) {
     /**
-     * A file is small if its size is below this multiple of {@link #checkAtOnceBytes}. With the default setting, the
-     * limit is 80 MiB.
+     * A file is small if its size is below this multiple of {@link #checkAtOnceBytes}. The limit is 80 MiB.
      */
     private static final long SMALL_FILE_CHUNKS = 1280;
 
     private static final int SMALL_FILE_CHUNK_FACTOR = 4;
 
+    private static final Duration SNAPSHOT_INTERVAL = Duration.ofMillis(100);
+    private static final int INBOX_BYTES = 64 << 20;
+    private static final long WRITE_TOGETHER_BYTES = 1 << 20;
+    private static final Duration WRITE_WITHIN = Duration.ofMillis(100);
+
+    /** Hashing 64 KiB takes 0.04 ms, which is less than the hand-off to another thread and back. */
+    private static final int CHECK_AT_ONCE_BYTES = 64 << 10;
+
     /** Reads the section {@code banyan.bulk}. */
     public static BulkSettings from(Section section) {
         return new BulkSettings(
                 section.bytesBetween(0, 64L << 30, "hot-bytes"),
-                section.positiveDuration("snapshot-interval", Duration.ofMillis(100)),
-                (int) section.bytesBetween(1 << 20, Integer.MAX_VALUE, "inbox-bytes", 64 << 20),
+                SNAPSHOT_INTERVAL,
+                INBOX_BYTES,
                 section.bitRate(0, BitRate.HIGHEST, "source-limit"),
                 section.bitRate(0, BitRate.HIGHEST, "cross-site-limit"),
                 section.duration("resume-keep"),
-                // Hashing 64 KiB takes 0.04 ms, which is less than the hand-off to another thread and back.
-                (int) section.bytesBetween(0, 4 << 20, "check-at-once", 64 << 10),
-                section.bytesBetween(0, 64 << 20, "write-together", 1 << 20),
-                section.duration("write-within", Duration.ofMillis(100)),
+                CHECK_AT_ONCE_BYTES,
+                WRITE_TOGETHER_BYTES,
+                WRITE_WITHIN,
                 section.flag("receive-owners"),
                 PatchMode.from(section));
     }
@@ -66,7 +70,7 @@ public record BulkSettings(
     /**
      * Whether the chunks of a file are verified on the event loop, instead of on the pool of disk threads. That applies
      * to chunks of up to {@link #checkAtOnceBytes}. For a {@linkplain #SMALL_FILE_CHUNKS small file}, the limit is four
-     * times as high. By default it then includes the 256 KiB chunks that senders use for a small group on a LAN. The
+     * times as high. It then includes the 256 KiB chunks that senders use for a small group on a LAN. The
      * pool's parallelism would gain little for a small file, and the hand-offs between threads cost a newly started
      * node a tenth of its CPU time.
      */

@@ -61,6 +61,10 @@ public record GroupSettings(
     /** Maximum size of an announcement without inline content. */
     private static final int ANNOUNCEMENT_BYTES_MAX = 4096;
 
+    private static final int JOURNAL_SIZE = 500;
+    private static final int SLOW_NAMES = 100;
+    private static final int SURVEY_LIMIT = 5000;
+
     /** Reads {@code banyan}. */
     public static GroupSettings from(Section banyan) {
         Section tree = banyan.section("tree");
@@ -93,12 +97,12 @@ public record GroupSettings(
                 live.duration("leave-timeout"),
                 bulk.optionalPath("receive-directory"),
                 banyan.intBetween(1, 1_000_000, "event-buffer"),
-                banyan.intBetween(1, 1_000_000, "journal-size", 500),
-                banyan.intBetween(0, 100_000, "slow-names", 100),
+                JOURNAL_SIZE,
+                SLOW_NAMES,
                 // One and a half times the interval in which Pekko gossips of new actors. Longer avoids a needless
                 // tree of one that must merge.
                 membership.duration("settle", Duration.ofSeconds(3)),
-                membership.intBetween(1, 100_000, "survey-limit", 5000),
+                SURVEY_LIMIT,
                 membership.positiveDuration("survey-timeout", Duration.ofSeconds(2)),
                 // Some seconds of a busy node.
                 membership.intBetween(100, 10_000_000, "rebuild-mail", 100_000),

@@ -67,6 +67,24 @@ public record LinkSettings(
     private static final int MIB = 1 << 20;
     private static final int EDGE_HANDSHAKES = 40;
 
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
+    private static final long EMULATION_BUFFER_BYTES = 64 * MIB;
+
+    /** Each peer takes about 200 bytes. */
+    private static final int COUNTED_PEERS = 4096;
+
+    /** The largest chunk, 4 MiB, and its header. */
+    private static final int CHUNK_FRAME_LIMIT = 4100 * KIB;
+
+    /** A frame of 1 MiB and its header. */
+    private static final int STREAM_FRAME_LIMIT = 1028 * KIB;
+
+    /** This many unsent bytes, far above {@code unsentLimit}, mean that the peer is not reading. */
+    private static final int UNSENT_HARD_LIMIT = MIB;
+
+    /** A longer burst makes up for late timers; a shorter one smooths the traffic. */
+    private static final Duration UP_BURST = Duration.ofMillis(50);
+
     /** The socket implementation. */
     public enum Transport {
         /** Uses epoll if Netty's epoll transport can be loaded, and otherwise NIO. */
@@ -86,50 +104,36 @@ public record LinkSettings(
      * Reads and checks the section {@code banyan.link}.
      *
      * @param edge whether this is an edge node (a node that is not a full cluster member). Joining nodes never use an
-     *     edge node as their first contact, so an edge node allows fewer pending handshakes by default.
+     *     edge node as their first contact, so an edge node allows fewer pending handshakes.
      */
     public static LinkSettings from(Section section, boolean edge) {
-        LinkSettings settings = new LinkSettings(
+        return new LinkSettings(
                 ListenSettings.from(section),
                 section.intBetween(1, 256, "threads"),
                 section.flag("shared", false),
                 transport(section),
                 congestionControl(section),
                 section.positiveDuration("handshake-timeout", Duration.ofSeconds(5)),
-                section.positiveDuration("close-timeout", Duration.ofSeconds(2)),
+                CLOSE_TIMEOUT,
                 section.intBetween(1, 1_000_000, "max-connections"),
-                section.intBetween(
-                        1, 1_000_000, "max-pending-handshakes", edge ? EDGE_HANDSHAKES : PendingConnections.LIMIT),
-                // Each peer takes about 200 bytes.
-                section.intBetween(1, 1_000_000, "counted-peers", 4096),
+                edge ? EDGE_HANDSHAKES : PendingConnections.LIMIT,
+                COUNTED_PEERS,
                 (int) section.bytesBetween(4096, 4 * MIB, "control-frame-limit", 64 * KIB),
-                // The largest chunk, 4 MiB, and its header.
-                (int) section.bytesBetween(16_384, 64 * MIB, "chunk-frame-limit", 4100 * KIB),
-                // The default fits the largest value of banyan.live.data-frame that any node can configure, plus the
-                // frame's header.
-                (int) section.bytesBetween(4096, 64 * MIB, "stream-frame-limit", 1028 * KIB),
+                CHUNK_FRAME_LIMIT,
+                STREAM_FRAME_LIMIT,
                 // Small, so that control frames never queue behind much data.
-                (int) section.bytesBetween(4096, 64 * MIB, "unsent-limit", 128 * KIB),
-                // This many unsent bytes, far above unsent-limit, mean that the peer is not reading.
-                (int) section.bytesBetween(8192, 256 * MIB, "unsent-hard-limit", MIB),
+                (int) section.bytesBetween(4096, UNSENT_HARD_LIMIT - 1, "unsent-limit", 128 * KIB),
+                UNSENT_HARD_LIMIT,
                 // The queue must keep the network busy while the process waits for a CPU, which was measured to take up
                 // to 0.1 s on two processors. A longer queue wastes more data when the peer switches to downloading
                 // from another node.
                 section.duration("ahead", Duration.ofMillis(150)),
                 section.bitRate(0, BitRate.HIGHEST, "up-limit"),
-                // A longer burst makes up for late timers; a shorter one smooths the traffic.
-                section.positiveDuration("up-burst", Duration.ofMillis(50)),
+                UP_BURST,
                 section.bitRate(0, BitRate.HIGHEST, "down-limit"),
-                section.bytesBetween(MIB, 1L << 40, "emulation-buffer", 64 * MIB),
+                EMULATION_BUFFER_BYTES,
                 LivenessSettings.from(section.section("liveness")),
                 ProxySettings.from(section));
-        if (settings.unsentHardLimit() <= settings.unsentLimit()) {
-            throw section.bad(
-                    "unsent-hard-limit",
-                    "must be larger than unsent-limit, " + settings.unsentLimit() + " bytes; was "
-                            + settings.unsentHardLimit());
-        }
-        return settings;
     }
 
     /** Whether links use epoll on this machine. Linux-specific socket options are available only with epoll. */

@@ -22,6 +22,9 @@ public record LivenessSettings(
         int suspectRoundTrips,
         long deadAfterNanos,
         int rttWindow) {
+    private static final int SUSPECT_ROUND_TRIPS = 4;
+    private static final int RTT_WINDOW = 8;
+
     public LivenessSettings {
         if (pingAfterNanos <= 0 || pingEveryNanos < pingAfterNanos) {
             throw new IllegalArgumentException("ping-after must be positive and at most ping-every, were "
@@ -33,7 +36,7 @@ public record LivenessSettings(
                             + suspectAfterNanos + " and " + deadAfterNanos + " ns");
         }
         if (suspectRoundTrips < 1 || rttWindow < 1) {
-            throw new IllegalArgumentException("suspect-round-trips and rtt-window must be positive, were "
+            throw new IllegalArgumentException("suspectRoundTrips and rttWindow must be positive, were "
                     + suspectRoundTrips + " and " + rttWindow);
         }
     }
@@ -66,8 +69,8 @@ public record LivenessSettings(
                 pingAfter.toNanos(),
                 pingEvery.toNanos(),
                 suspectAfter.toNanos(),
-                section.intBetween(1, 1000, "suspect-round-trips", 4),
+                SUSPECT_ROUND_TRIPS,
                 deadAfter.toNanos(),
-                section.intBetween(1, 1000, "rtt-window", 8));
+                RTT_WINDOW);
     }
 }

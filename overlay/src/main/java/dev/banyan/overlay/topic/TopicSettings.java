@@ -11,7 +11,7 @@ import java.time.Duration;
  * Settings of a node's topics; {@code banyan.topic}, and what follows from {@code banyan.live}.
  *
  * @param publishBufferBytes most encoded bytes of a publisher that wait for the log; 4 KiB..1 GiB
- * @param batchBytes most bytes of small messages that go to the log at a time; 1 KiB..1 MiB
+ * @param batchBytes most bytes of small messages that go to the log at a time
  * @param gather how long messages are gathered once they come faster than singly; 0..100 ms, 0: only while others are on their way
  * @param receiptTimeout how long a receipt is waited for unless the publisher says otherwise; positive
  * @param subscriberBufferBytes what a subscription takes ahead of its demand; 4 KiB..1 GiB
@@ -51,26 +51,23 @@ public record TopicSettings(
     /** So often at least a subscription takes more that reads as slowly as it may before it counts as one that stands still. */
     private static final int GRANTS_PER_GRACE = 2;
 
+    private static final int UNFINISHED_LIMIT_BYTES = 64 * MIB;
+
+    /** Larger batches wake the event loop less often. */
+    private static final int BATCH_BYTES = 64 * KIB;
+
     /** Reads {@code banyan.topic}; errors name the full key. */
     public static TopicSettings from(Section topic, LiveSettings live) {
         int message = (int) Math.min(live.windowBytes() / MESSAGES_PER_WINDOW, MessageFormat.BODY_BYTES_MAX);
-        long unfinished = topic.bytesBetween(64 * KIB, 16L * GIB, "unfinished-limit", Math.max(64 * MIB, message));
-        if (unfinished < message) {
-            throw topic.bad(
-                    "unfinished-limit",
-                    "must be at least the maximum message size, a quarter of banyan.live.window (" + live.windowBytes()
-                            + " bytes), was " + unfinished);
-        }
         return new TopicSettings(
                 (int) topic.bytesBetween(4 * KIB, GIB, "publish-buffer"),
-                // Larger: fewer wake-ups of the event loop.
-                (int) topic.bytesBetween(KIB, MIB, "batch", 64 * KIB),
+                BATCH_BYTES,
                 topic.durationBetween(Duration.ZERO, GATHER_MAX, "gather"),
                 topic.positiveDuration("receipt-timeout", Duration.ofSeconds(30)),
                 (int) topic.bytesBetween(4 * KIB, GIB, "subscriber-buffer"),
                 Math.max(1, live.slowProgressBytes() / GRANTS_PER_GRACE),
                 live.slowGrace().toNanos() / (2 * GRANTS_PER_GRACE),
-                unfinished,
+                Math.max(UNFINISHED_LIMIT_BYTES, message),
                 message,
                 live.receiptLimit(),
                 live.tombstoneLimit(),

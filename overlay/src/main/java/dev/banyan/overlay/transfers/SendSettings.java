@@ -11,12 +11,10 @@ import dev.banyan.tree.config.Section;
  * @param spool where piped input is buffered
  * @param chunkBytesMax maximum chunk size; a power of two
  * @param stripes maximum number of stripes
- * @param stripedBytesMin the smallest file that is sent in more than one stripe
  * @param fanOut maximum number of children in the group's tree
  * @param retainedBytesMax disk space for the sent versions from which patches are made
  */
-public record SendSettings(
-        SpoolSettings spool, int chunkBytesMax, int stripes, long stripedBytesMin, int fanOut, long retainedBytesMax) {
+public record SendSettings(SpoolSettings spool, int chunkBytesMax, int stripes, int fanOut, long retainedBytesMax) {
     /** Target number of chunks of a delta transfer, unless that would make them smaller than the minimum. */
     private static final int DELTA_CHUNKS_MAX = 16_384;
 
@@ -28,20 +26,19 @@ public record SendSettings(
 
     private static final int LAN_RECIPIENTS_MAX = 20;
 
+    /** A chunk of this size occupies a link of 100 Mbit/s for 84 ms. */
+    private static final int CHUNK_BYTES_MAX = 1 << 20;
+
+    /** The smallest file that has several stripes. Smaller files follow the group's tree, which needs no plan. */
+    private static final long STRIPED_BYTES_MIN = 1024 * 1024;
+
     /** Reads {@code banyan.bulk}. */
     public static SendSettings from(Section bulk, int fanOut) {
-        // A chunk of the default size occupies a link of 100 Mbit/s for 84 ms.
-        int chunkBytesMax = (int) bulk.bytesBetween(16 * 1024, 4 * 1024 * 1024, "max-chunk", 1024 * 1024);
-        if (Integer.bitCount(chunkBytesMax) != 1) {
-            throw bulk.bad("max-chunk", "must be a power of two, was " + chunkBytesMax);
-        }
         return new SendSettings(
                 SpoolSettings.from(bulk.section("spool")),
-                chunkBytesMax,
+                CHUNK_BYTES_MAX,
                 // With more stripes a lost member interrupts a smaller share, and each chunk takes more hops.
                 bulk.intBetween(1, StripeSet.COUNT_MAX, "stripes", 4),
-                // Smaller files follow the group's tree, which needs no plan.
-                bulk.bytesBetween(0, TransferHeader.FILE_BYTES_MAX, "striped-from", 1024 * 1024),
                 fanOut,
                 bulk.bytesBetween(0, TransferHeader.FILE_BYTES_MAX, "retain-sent", 4L << 30));
     }
@@ -51,7 +48,7 @@ public record SendSettings(
      * without recipients, so that members that join later download it from each other instead of from the source.
      */
     int stripesFor(long fileBytes, int recipients) {
-        return fileBytes < stripedBytesMin ? 1 : StripePlanner.stripesFor(Math.max(2, recipients), stripes);
+        return fileBytes < STRIPED_BYTES_MIN ? 1 : StripePlanner.stripesFor(Math.max(2, recipients), stripes);
     }
 
     /** The stripes of a transfer to selected members, which follows a plan however small it is. */
@@ -76,9 +73,7 @@ public record SendSettings(
     int preferredChunkBytesOnLan(long fileBytes, int stripes, int recipients) {
         boolean isShallow = stripes > 1 && recipients <= LAN_RECIPIENTS_MAX;
         int usual = preferredChunkBytes(fileBytes, stripes);
-        return isShallow && fileBytes / LAN_CHUNK_BYTES >= LAN_CHUNKS_MIN
-                ? Math.max(usual, Math.min(chunkBytesMax, LAN_CHUNK_BYTES))
-                : usual;
+        return isShallow && fileBytes / LAN_CHUNK_BYTES >= LAN_CHUNKS_MIN ? Math.max(usual, LAN_CHUNK_BYTES) : usual;
     }
 
     /**

@@ -40,10 +40,10 @@ class BulkSettingsTest {
 
     @Test
     void errorsNameTheKey() {
-        var wrong = ConfigFactory.parseString("banyan.bulk.inbox-bytes = 5").withFallback(ConfigFactory.load());
+        var wrong = ConfigFactory.parseString("banyan.bulk.hot-bytes = -1").withFallback(ConfigFactory.load());
         assertThatThrownBy(() -> BulkSettings.from(Section.at(wrong, "banyan.bulk")))
                 .isInstanceOf(ConfigException.class)
-                .hasMessageContaining("banyan.bulk.inbox-bytes");
+                .hasMessageContaining("banyan.bulk.hot-bytes");
     }
 
     @Test

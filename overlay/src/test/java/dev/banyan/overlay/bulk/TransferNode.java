@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import dev.banyan.overlay.Records;
 import dev.banyan.overlay.bulk.coordinator.InlineContent;
 import dev.banyan.overlay.bulk.disk.DirectoryStore;
 import dev.banyan.overlay.bulk.disk.DiskPool;
@@ -44,6 +45,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
@@ -59,7 +61,7 @@ final class TransferNode implements TransferListener {
     /** Little memory, and much patience: what is late on a busy machine is neither given up nor asked for again. */
     static final Config CONFIG = ConfigFactory.parseString("""
             banyan {
-              bulk { window = 1 MiB, hot-bytes = 1 MiB, upstream-idle = 1m, request-timeout = 1m }
+              bulk { window = 1 MiB, hot-bytes = 1 MiB, upstream-idle = 1m }
               link.liveness { suspect-after = 1m, dead-after = 2m }
             }
             """).withFallback(ConfigFactory.load());
@@ -91,7 +93,7 @@ final class TransferNode implements TransferListener {
         Section bulk = Section.at(config, "banyan.bulk");
         this.hot = new HotBudget(BulkSettings.from(bulk).hotBytes());
         this.cleaner = new PartialCopyCleaner(BulkSettings.from(bulk).resumeKeep(), InstantSource.system());
-        this.disk = new DiskPool(DiskPoolSettings.from(bulk.section("disk")), name);
+        this.disk = new DiskPool(DiskPoolSettings.from(bulk.section("disk"), false), name);
         this.links = LinkService.start(new LinkService.Wiring(
                 LinkSettings.from(Section.at(config, "banyan.link")),
                 new Identity("c", id),
@@ -278,7 +280,8 @@ final class TransferNode implements TransferListener {
     }
 
     private TransferSettings coreSettings() {
-        return TransferSettings.from(Section.at(config, "banyan.bulk"));
+        return Records.with(
+                TransferSettings.from(Section.at(config, "banyan.bulk")), "requestTimeout", Duration.ofMinutes(1));
     }
 
     private TransferRunner.Wiring wiring(FileOpener opener) {

@@ -33,7 +33,7 @@ class BulkSocketTest {
 
     @Test
     void oneChunkFillsASlowLink() throws Exception {
-        try (var a = new TestLinks.Node("a", "up-limit = 10kbit, close-timeout = 10ms");
+        try (var a = new TestLinks.Node("a", "up-limit = 10kbit, closeTimeout = 10ms");
                 var b = new TestLinks.Node("b", "")) {
             Link link = open(a, b);
             link.send(FrameTypes.BULK_CHUNK_FIRST, CHUNK);
@@ -44,8 +44,8 @@ class BulkSocketTest {
 
     @Test
     void aPeerThatDoesNotReadIsNoLimitOfThePath() {
-        try (var a = new TestLinks.Node("a", "close-timeout = 10ms");
-                var b = new TestLinks.Node("b", "down-limit = 100kbit, close-timeout = 10ms")) {
+        try (var a = new TestLinks.Node("a", "closeTimeout = 10ms");
+                var b = new TestLinks.Node("b", "down-limit = 100kbit, closeTimeout = 10ms")) {
             Link link = open(a, b);
             await().during(Duration.ofMillis(200))
                     .until(() -> link.loop()

@@ -126,8 +126,8 @@ class EmulatedDelayTest {
 
     @Test
     void stopsReadingWhenTheDelayHoldsBackTooMuchAndStillDeliversAll() {
-        try (Node a = new Node("a", "unsent-hard-limit = 64 MiB", FAR, "test");
-                Node b = new Node("b", "emulation-buffer = 1 MiB", FAR, "test")) {
+        try (Node a = new Node("a", "unsentHardLimit = 64 MiB", FAR, "test");
+                Node b = new Node("b", "emulationBufferBytes = 1 MiB", FAR, "test")) {
             Recorder dialled = open(a, b);
             for (int i = 0; i < 200; i++) {
                 dialled.link().send(16, Unpooled.wrappedBuffer(new byte[60_000]));

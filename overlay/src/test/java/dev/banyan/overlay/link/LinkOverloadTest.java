@@ -44,7 +44,7 @@ class LinkOverloadTest {
     @Test
     void aPeerGetsThroughAlthoughMoreHandshakesFromItsAddressStallThanThereAreSlots() throws Exception {
         List<RawPeer> connections = new ArrayList<>();
-        try (Node node = new Node("b", "max-pending-handshakes = " + SLOTS + "\nhandshake-timeout = 5m")) {
+        try (Node node = new Node("b", "maxPendingHandshakes = " + SLOTS + "\nhandshake-timeout = 5m")) {
             int version = WireVersions.OWN.newest();
             byte[] hello = RawPeer.frame(
                     FrameTypes.HELLO,

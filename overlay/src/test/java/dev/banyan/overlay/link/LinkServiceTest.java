@@ -340,7 +340,7 @@ class LinkServiceTest {
     void closesALinkWhosePeerDoesNotRead() throws Exception {
         try (Node a = new Node(
                         "a",
-                        "unsent-hard-limit = 512 KiB\nstream-frame-limit = 64 KiB\nliveness.dead-after = 60s\n"
+                        "unsentHardLimit = 512 KiB\nstreamFrameLimit = 64 KiB\nliveness.dead-after = 60s\n"
                                 + "liveness.suspect-after = 50s");
                 RawPeer deaf = RawPeer.listening()) {
             Recorder dialled = new Recorder();
@@ -384,7 +384,7 @@ class LinkServiceTest {
     @Test
     void closesASilentConnectionForAPeerAndRefusesMoreConnectionsThanItsBound() throws Exception {
         try (Node a = new Node("a", "");
-                Node b = new Node("b", "max-connections = 3\nmax-pending-handshakes = 1\nhandshake-timeout = 5m")) {
+                Node b = new Node("b", "max-connections = 3\nmaxPendingHandshakes = 1\nhandshake-timeout = 5m")) {
             open(a, b, TREE);
             try (RawPeer pending = RawPeer.dialling(b.service.boundAddress())) {
                 await().until(() -> b.service.counters().connectionsAccepted() == 2);

@@ -22,8 +22,8 @@ class LinkSettingsTest {
         assertThatThrownBy(() -> TestLinks.settings("port = 70000"))
                 .hasMessageContaining("banyan.link.port")
                 .hasMessageContaining("70000");
-        assertThatThrownBy(() -> TestLinks.settings("unsent-hard-limit = 100 KiB"))
-                .hasMessageContaining("banyan.link.unsent-hard-limit");
+        assertThatThrownBy(() -> TestLinks.settings("unsent-limit = 1 MiB"))
+                .hasMessageContaining("banyan.link.unsent-limit");
         assertThatThrownBy(() -> TestLinks.settings("liveness.dead-after = 500ms"))
                 .hasMessageContaining("banyan.link.liveness.dead-after");
         assertThatThrownBy(() -> TestLinks.settings("transport = quic")).hasMessageContaining("auto, nio or epoll");

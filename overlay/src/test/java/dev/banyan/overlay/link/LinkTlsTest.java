@@ -110,7 +110,7 @@ class LinkTlsTest {
     void aPeerThatIsStillSendingLearnsThatItsCaWasRemovedInsteadOfAssumingACrash() throws Exception {
         NodeTls tls = authority.tls("a", "auto");
         Section next = TestAuthority.section(new TestAuthority(directory, "next").issue("a"));
-        try (Node a = new Node("a", "close-timeout = 1h", tls);
+        try (Node a = new Node("a", "closeTimeout = 1h", tls);
                 Node b = new Node("b", "", authority.tls("b", "auto"))) {
             Recorder dialled = a.dial(b, TREE);
             await().until(() -> dialled.link != null && b.accepted.link != null);
@@ -220,7 +220,7 @@ class LinkTlsTest {
     void aNodeThatAbortsWaitsForNoPeerThatDoesNotRead(String library) throws Exception {
         try (Node b = new Node("b", "", authority.tls("b", library))) {
             // Whatever waits for the peer waits for longer than this test.
-            Node a = new Node("a", "unsent-hard-limit = 64 MiB, close-timeout = 1h", authority.tls("a", library));
+            Node a = new Node("a", "unsentHardLimit = 64 MiB, closeTimeout = 1h", authority.tls("a", library));
             Recorder dialled = a.dial(b, TREE);
             await().until(() -> dialled.link != null && b.accepted.link != null);
             CountDownLatch release = new CountDownLatch(1);
@@ -256,7 +256,7 @@ class LinkTlsTest {
 
     @Test
     void aConnectionThatNeverShakesHandsIsLeftInTime() throws Exception {
-        try (Node a = new Node("a", "handshake-timeout = 300ms, close-timeout = 500ms", authority.tls("a", "auto"));
+        try (Node a = new Node("a", "handshake-timeout = 300ms, closeTimeout = 500ms", authority.tls("a", "auto"));
                 Socket silent = new Socket()) {
             silent.connect(a.service.boundAddress());
             await().until(() -> ends(a, LinkReason.HANDSHAKE_TIMEOUT) == 1);

@@ -100,7 +100,7 @@ class PeerCountersTest {
 
     @Test
     void holdsAPeerOnlyUntilItsSocketIsClosed() {
-        try (Node a = new Node("a", "counted-peers = 1");
+        try (Node a = new Node("a", "countedPeers = 1");
                 Node b = new Node("b", "");
                 Node c = new Node("c", "")) {
             Recorder toB = open(a, b, TREE);

@@ -139,7 +139,7 @@ class ProxyTunnelTest {
     @Test
     void aNodeStopsWithoutWaitingForTheProxy() throws IOException {
         try (MockProxy proxy = MockProxy.responding("");
-                Node a = new Node("a", via(proxy.address()) + "close-timeout = 1h")) {
+                Node a = new Node("a", via(proxy.address()) + "closeTimeout = 1h")) {
             Recorder dialled = dial(a, "hub.invalid:443");
             await().until(() -> !proxy.requests().isEmpty());
 

@@ -2,7 +2,9 @@ package dev.banyan.overlay.link;
 
 import static org.awaitility.Awaitility.await;
 
+import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import dev.banyan.overlay.Records;
 import dev.banyan.overlay.link.emulation.EmulatedNetwork;
 import dev.banyan.overlay.link.frame.Frame;
 import dev.banyan.overlay.link.frame.LinkKind;
@@ -26,15 +28,36 @@ public final class TestLinks {
     /** Settings with which nobody pings, for tests that count bytes. */
     static final String NO_PINGS = "liveness { ping-after = 5m, ping-every = 5m, suspect-after = 6m, dead-after = 7m }";
 
+    /** The components of {@link LinkSettings} that tests vary although they are no settings. */
+    private static final List<String> CONSTANTS = List.of(
+            "closeTimeout",
+            "maxPendingHandshakes",
+            "countedPeers",
+            "streamFrameLimit",
+            "unsentHardLimit",
+            "emulationBufferBytes");
+
     private TestLinks() {}
 
-    /** The defaults with changes on top, written as HOCON relative to {@code banyan.link}. */
+    /**
+     * The defaults with changes on top, written as HOCON relative to {@code banyan.link}. A change may also name one of
+     * the {@link #CONSTANTS}.
+     */
     public static LinkSettings settings(String changes) {
-        return LinkSettings.from(Section.at(
-                ConfigFactory.parseString("banyan.link {\n" + changes + "\n}")
-                        .withFallback(ConfigFactory.defaultReference())
-                        .resolve(),
-                "banyan.link"));
+        Config config = ConfigFactory.parseString("banyan.link {\n" + changes + "\n}")
+                .withFallback(ConfigFactory.defaultReference())
+                .resolve();
+        Config link = config.getConfig("banyan.link");
+        LinkSettings settings = LinkSettings.from(Section.at(config, "banyan.link"));
+        for (String name : CONSTANTS) {
+            if (link.hasPath(name)) {
+                Object value = name.equals("closeTimeout")
+                        ? link.getDuration(name)
+                        : link.getBytes(name).intValue();
+                settings = Records.with(settings, name, value);
+            }
+        }
+        return settings;
     }
 
     static NodeId id(String name) {

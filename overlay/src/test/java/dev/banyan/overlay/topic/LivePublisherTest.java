@@ -9,6 +9,7 @@ import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.Publisher;
 import dev.banyan.overlay.PublisherOptions;
 import dev.banyan.overlay.Receipt;
+import dev.banyan.overlay.Records;
 import dev.banyan.overlay.TopicCodec;
 import dev.banyan.overlay.live.core.Departed;
 import dev.banyan.tree.protocol.NodeId;
@@ -32,13 +33,19 @@ class LivePublisherTest {
 
     private final ManualRuntime runtime = new ManualRuntime();
     private final FakeStreams streams = new FakeStreams(1, 100);
+    private int batchBytes = ManualRuntime.settings().batchBytes();
 
     private Publisher<byte[]> publisher(PublisherOptions options, String... settings) {
         return publisher(TopicCodec.bytes(), options, settings);
     }
 
     private <T> Publisher<T> publisher(TopicCodec<T> codec, PublisherOptions options, String... settings) {
-        return new Topics("g", streams, ManualRuntime.settings(settings), runtime.runtime(), OnlyMember.A)
+        return new Topics(
+                        "g",
+                        streams,
+                        Records.with(ManualRuntime.settings(settings), "batchBytes", batchBytes),
+                        runtime.runtime(),
+                        OnlyMember.A)
                 .topic("news", codec)
                 .publisher(options);
     }
@@ -126,7 +133,8 @@ class LivePublisherTest {
 
     @Test
     void aBatchThatIsFullIsNotGatheredAnyLonger() {
-        Publisher<byte[]> publisher = dense("banyan.topic.batch = 1 KiB");
+        batchBytes = 1024;
+        Publisher<byte[]> publisher = dense();
         publishTo(publisher, 5, 200);
         assertThat(stream().writes).containsExactly(4 * (HEAD + 200));
     }
@@ -168,7 +176,8 @@ class LivePublisherTest {
 
     @Test
     void aFullBatchLeavesAtOnce() {
-        Publisher<byte[]> publisher = publisher(PublisherOptions.defaults(), "banyan.topic.batch = 1 KiB");
+        batchBytes = 1024;
+        Publisher<byte[]> publisher = publisher(PublisherOptions.defaults());
         publishTo(publisher, 11, 200);
         int four = 4 * (HEAD + 200);
         assertThat(stream().writes).containsExactly(HEAD + 200, four, four);
@@ -176,7 +185,8 @@ class LivePublisherTest {
 
     @Test
     void messagesNeverShareABatchWithPartOfAnother() {
-        Publisher<byte[]> publisher = publisher(PublisherOptions.defaults(), "banyan.topic.batch = 1 KiB");
+        batchBytes = 1024;
+        Publisher<byte[]> publisher = publisher(PublisherOptions.defaults());
         for (int size : new int[] {1, 600, 600, 5_000, 1}) {
             publisher.tryPublish(bytes(size));
         }

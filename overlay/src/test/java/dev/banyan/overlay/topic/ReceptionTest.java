@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.banyan.overlay.Delivery;
 import dev.banyan.overlay.Headers;
 import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.Records;
 import dev.banyan.overlay.TopicCodec;
 import dev.banyan.overlay.live.MessageFormat;
 import dev.banyan.overlay.live.core.EndCause;
@@ -238,7 +239,7 @@ class ReceptionTest {
     void aMessageThatFindsNoRoomIsAGap() {
         Reception<byte[]> small = new Reception<>(
                 TopicCodec.bytes(),
-                ManualRuntime.settings("banyan.live.window = 64 KiB", "banyan.topic.unfinished-limit = 64 KiB"),
+                Records.with(ManualRuntime.settings("banyan.live.window = 64 KiB"), "unfinishedLimitBytes", 64 << 10),
                 OnlyMember.A,
                 failure -> false);
         byte[] message = Frames.message(Headers.NONE, new byte[100_000]);

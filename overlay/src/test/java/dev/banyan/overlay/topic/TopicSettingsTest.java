@@ -17,22 +17,8 @@ class TopicSettingsTest {
                 .isEqualTo(16 << 10);
     }
 
-    @Test
-    void aSubscriptionMustHaveRoomForTheLongestMessage() {
-        assertThatThrownBy(() -> ManualRuntime.settings("banyan.topic.unfinished-limit = 4194303"))
-                .isInstanceOf(ConfigException.class)
-                .hasMessageContainingAll("banyan.topic.unfinished-limit", "banyan.live.window", "4194303");
-    }
-
     @ParameterizedTest
-    @CsvSource({
-        "publish-buffer, 1 KiB",
-        "batch, 2 MiB",
-        "gather, 101ms",
-        "receipt-timeout, 0s",
-        "subscriber-buffer, 2 GiB",
-        "unfinished-limit, 17 GiB"
-    })
+    @CsvSource({"publish-buffer, 1 KiB", "gather, 101ms", "receipt-timeout, 0s", "subscriber-buffer, 2 GiB"})
     void aValueOutOfItsRangeIsNamed(String key, String value) {
         assertThatThrownBy(() -> ManualRuntime.settings("banyan.topic." + key + " = " + value))
                 .isInstanceOf(ConfigException.class)

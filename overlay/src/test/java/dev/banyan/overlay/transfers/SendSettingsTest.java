@@ -4,37 +4,29 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
 import dev.banyan.tree.config.Section;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class SendSettingsTest {
     private static final long MIB = 1 << 20;
 
-    private static SendSettings settings(String overrides) {
-        return SendSettings.from(
-                Section.at(ConfigFactory.parseString(overrides).withFallback(ConfigFactory.load()), "banyan.bulk"), 4);
+    private static SendSettings settings() {
+        return SendSettings.from(Section.at(ConfigFactory.load(), "banyan.bulk"), 4);
     }
 
     @ParameterizedTest
     @CsvSource({"40, 2, 2, 256", "64, 4, 8, 256", "64, 4, 20, 256", "320, 4, 8, 512", "1024, 4, 8, 1024"})
     void aSmallGroupOnALanGetsChunksOfAtLeast256KiB(long fileMib, int stripes, int recipients, int chunkKib) {
-        assertThat(settings("").preferredChunkBytesOnLan(fileMib * MIB, stripes, recipients))
+        assertThat(settings().preferredChunkBytesOnLan(fileMib * MIB, stripes, recipients))
                 .isEqualTo(chunkKib * 1024);
     }
 
     @ParameterizedTest
     @CsvSource({"39, 4, 8", "64, 4, 21", "40, 1, 8"})
     void aSmallFileOrADeepTreeKeepsTheUsualChunks(long fileMib, int stripes, int recipients) {
-        SendSettings settings = settings("");
+        SendSettings settings = settings();
 
         assertThat(settings.preferredChunkBytesOnLan(fileMib * MIB, stripes, recipients))
                 .isEqualTo(settings.preferredChunkBytes(fileMib * MIB, stripes));
-    }
-
-    @Test
-    void theMaximumChunkSizeAlsoHoldsOnALan() {
-        assertThat(settings("banyan.bulk.max-chunk = 32 KiB").preferredChunkBytesOnLan(64 * MIB, 4, 8))
-                .isEqualTo(32 * 1024);
     }
 }

@@ -51,7 +51,7 @@ final class AttachParts {
         roster = new SubtreeMembers(context, place);
         margin = new MoveMargin(settings);
         cost = new ParentCost(settings, context::site);
-        vivaldi = new Vivaldi(settings.coordinate(), random);
+        vivaldi = new Vivaldi(random);
         table = new CandidateTable(context, margin, vivaldi);
         prospects = new Prospects(context, table, cost, vivaldi);
         probes = new Probes(context, table, vivaldi);

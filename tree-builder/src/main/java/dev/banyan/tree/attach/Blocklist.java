@@ -24,7 +24,7 @@ final class Blocklist {
 
     void add(NodeId node, long nanos) {
         untilNanos.remove(node);
-        if (untilNanos.size() >= BLOCKED_PER_CANDIDATE * context.settings.candidateLimit()) {
+        if (untilNanos.size() >= BLOCKED_PER_CANDIDATE * AttachSettings.CANDIDATE_LIMIT) {
             untilNanos.remove(untilNanos.keySet().iterator().next());
         }
         untilNanos.put(node, context.now() + nanos);

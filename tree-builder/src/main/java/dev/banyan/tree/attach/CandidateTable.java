@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The round-trip times and positions of candidate parents. A {@link Position} states a peer's root, its delay from that
- * root and its room for children. The table exceeds the setting {@code candidate-limit} by at most a third, and evicts
- * the least recently updated entries first.
+ * root and its room for children. The table exceeds {@link AttachSettings#CANDIDATE_LIMIT} by at most a third, and
+ * evicts the least recently updated entries first.
  *
  * <p>Two kinds of entries are evicted last: the candidates that the tree builder (the protocol that finds nearby
  * members) offered most recently, and the peers that the current search for a parent has measured. A search proceeds in
@@ -160,9 +160,8 @@ final class CandidateTable {
             margin.measuredAgain(k.rttNanos, rttNanos);
         }
         // Queueing can only increase a round-trip time, so keep the minimum. A larger value replaces the minimum only
-        // when the minimum is older than twice the setting improve-interval.
-        boolean stale = context.now() - k.rttAtNanos
-                > 2 * context.settings.improveInterval().toNanos();
+        // when the minimum is older than twice AttachSettings.IMPROVE_INTERVAL.
+        boolean stale = context.now() - k.rttAtNanos > 2 * AttachSettings.IMPROVE_INTERVAL.toNanos();
         if (!k.isMeasured() || stale || rttNanos <= k.rttNanos) {
             k.rttNanos = rttNanos;
             k.rttAtNanos = context.now();
@@ -181,7 +180,7 @@ final class CandidateTable {
 
     /** Evicts entries down to the limit. Eviction is batched, because one search adds dozens of peers. */
     private void shrink() {
-        int limit = context.settings.candidateLimit();
+        int limit = AttachSettings.CANDIDATE_LIMIT;
         if (known.size() <= limit + limit / 3) {
             return;
         }

@@ -130,7 +130,7 @@ final class Children {
 
     Children(AttachContext context) {
         this.context = context;
-        this.unknownPlace = Coordinate.unknown(context.settings.coordinate());
+        this.unknownPlace = Coordinate.unknown();
     }
 
     Collection<Child> all() {
@@ -247,7 +247,7 @@ final class Children {
                 request.rttNanos(),
                 request.movesUnderSender(),
                 slotOf(request),
-                context.now() + context.patient(context.settings.reservationTime()));
+                context.now() + context.patient(AttachSettings.RESERVATION_TIME));
         reservations.put(request.child().id(), reservation);
         return reservation;
     }

@@ -48,7 +48,7 @@ final class Handover {
         if (known != null || parts.improvement.isBeingMoved(child) || parts.search.isMoving()) {
             return false;
         }
-        long ends = context.now() + context.settings.handoverTime().toNanos();
+        long ends = context.now() + AttachSettings.HANDOVER_TIME.toNanos();
         pending = new Pending(child.id(), requester, request, ends);
         request.offers()
                 .ifPresentOrElse(

@@ -7,6 +7,7 @@ import dev.banyan.tree.latency.FalseAlarms;
 import dev.banyan.tree.protocol.Member;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.site.MemberTree;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +23,14 @@ import org.jspecify.annotations.Nullable;
  * volume.
  */
 final class Improvement {
+    /**
+     * The maximum time between two looks. In simulations with members in 242 cities and fan-out 2, control traffic is
+     * 1,210 bytes per member and second with 40 s, and 1,040 with 120 s. The mean delays differ by at most 2 %. The
+     * interval is deliberately not reset when a member's delay grows: whole subtrees would search at once, and the mean
+     * delay would be 11 % longer.
+     */
+    private static final Duration IMPROVE_INTERVAL_MAX = Duration.ofSeconds(60);
+
     private static final int MAX_SHIFT = 10;
 
     /**
@@ -166,11 +175,9 @@ final class Improvement {
     }
 
     long intervalNanos() {
-        long interval = Backoff.doubled(
-                context.settings.improveInterval().toNanos(), Math.max(0, Math.min(fruitless, MAX_SHIFT)));
-        long most = Math.max(
-                context.settings.improveInterval().toNanos(),
-                context.settings.improveIntervalMax().toNanos());
+        long interval =
+                Backoff.doubled(AttachSettings.IMPROVE_INTERVAL.toNanos(), Math.max(0, Math.min(fruitless, MAX_SHIFT)));
+        long most = IMPROVE_INTERVAL_MAX.toNanos();
         return Math.min(interval, most);
     }
 
@@ -225,8 +232,7 @@ final class Improvement {
     private boolean isWorthALookWhileIdle(long boundNanos) {
         return boundNanos > 0
                 && context.recoveredNanos < context.now() - REMEASURE_NANOS
-                && (intervalNanos() < context.settings.improveIntervalMax().toNanos()
-                        || Long.bitCount(++idleLooks) == 1);
+                && (intervalNanos() < IMPROVE_INTERVAL_MAX.toNanos() || Long.bitCount(++idleLooks) == 1);
     }
 
     /**
@@ -266,8 +272,7 @@ final class Improvement {
 
     boolean isBeingMoved(Child child) {
         return child.askedToMoveAtNanos != Long.MIN_VALUE
-                && context.now() - child.askedToMoveAtNanos
-                        < 2 * context.settings.improveInterval().toNanos();
+                && context.now() - child.askedToMoveAtNanos < 2 * AttachSettings.IMPROVE_INTERVAL.toNanos();
     }
 
     void askToVacate(Child child, NodeId promisedParent) {

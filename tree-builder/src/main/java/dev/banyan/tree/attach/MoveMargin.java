@@ -6,6 +6,11 @@ package dev.banyan.tree.attach;
  * measurements, so that a noisy network does not make the tree flap.
  */
 final class MoveMargin {
+    /**
+     * The minimum delay that a voluntary move must save, as a multiple of the variation between repeated measurements.
+     */
+    private static final double IMPROVE_NOISE = 2.0;
+
     private static final int SMOOTHING = 8;
 
     private final AttachSettings settings;
@@ -23,7 +28,7 @@ final class MoveMargin {
     /** Returns the minimum saving for a node with the given delay from the root. */
     long nanos(long delayNanos) {
         long part = (long) (settings.improveMargin() * delayNanos);
-        long noise = (long) (settings.improveNoise() * spreadNanos / 2);
+        long noise = (long) (IMPROVE_NOISE * spreadNanos / 2);
         return Math.max(settings.improveMinimum().toNanos(), Math.max(part, noise));
     }
 }

@@ -89,7 +89,7 @@ final class OutboundChoice {
         if (open.isEmpty()) {
             // All peers are full, so ask one of them for its children. A round may ask only a limited number of full
             // peers. The choice is random, so that the next round explores a different part of the tree.
-            return full.isEmpty() || redirected.size() >= context.settings.lookLimit()
+            return full.isEmpty() || redirected.size() >= AttachSettings.LOOK_LIMIT
                     ? Optional.empty()
                     : Optional.of(new Choice(full.get(context.random.nextInt(full.size()))));
         }

@@ -24,6 +24,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class ParentChoice {
     /**
+     * The maximum number of full peers that a joining node asks for their children after it has found a free slot. In
+     * simulations with members in 242 cities and fan-outs 4 and 2, the 99th percentile of the join time is 3.6 to 5.3 s
+     * with a limit of 6, and 2.4 to 4.2 s with 3. With 3, however, orphans choose positions that suffer more from the
+     * next failure: with 128 members under churn, a message reaches 92.6 % of its receivers instead of 93.8 %.
+     */
+    private static final int EXPLORE_LIMIT = 5;
+
+    /**
      * An attach request to send to {@code node}.
      *
      * @param displaces the child of {@code node} to displace; empty to request a free slot
@@ -158,7 +166,7 @@ final class ParentChoice {
             }
         }
         boolean move = goal.urgency() == Urgency.MOVE;
-        int limit = move ? context.settings.lookLimit() : context.settings.exploreLimit();
+        int limit = move ? AttachSettings.LOOK_LIMIT : EXPLORE_LIMIT;
         boolean better =
                 goal.urgency() != Urgency.ORPHAN && !context.starved && fullCost < openCost && redirects.size() < limit;
         boolean explore = full != null && (open == null ? !move || redirects.size() < limit : better);

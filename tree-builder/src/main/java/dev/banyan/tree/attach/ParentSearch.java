@@ -36,6 +36,16 @@ import org.jspecify.annotations.Nullable;
  * up. The <i>cost</i> of a parent is roughly the delay from the root that this node would have below that parent.
  */
 final class ParentSearch {
+    /** The initial delay before an unsuccessful search is retried. */
+    private static final Duration RETRY_DELAY = Duration.ofMillis(200);
+
+    /**
+     * The number of look intervals for which looks skip a full peer whose children were no better as parents. With a
+     * larger value, looks spend their redirects on full peers that they have not asked recently, but take longer to
+     * notice changes below the skipped peers.
+     */
+    private static final double LOOK_REVISIT = 2.0;
+
     /**
      * The purpose and limits of a search.
      *
@@ -131,9 +141,9 @@ final class ParentSearch {
     /**
      * The number of redirects in one round after which a search tries only one child of each full peer, because probing
      * all children would eventually visit the whole tree. A node that is short of CPU time tries only one child from
-     * the first redirect on. From the {@code look-limit}-th such redirect on, no child is tried. These restrictions do
-     * not apply to a voluntary search, to a node that accepts no connections, or to a node behind NAT whose network
-     * differs from that of the full peer.
+     * the first redirect on. From the {@link AttachSettings#LOOK_LIMIT}-th such redirect on, no child is tried. These
+     * restrictions do not apply to a voluntary search, to a node that accepts no connections, or to a node behind NAT
+     * whose network differs from that of the full peer.
      */
     private static final int BROAD_REDIRECTS_MAX = 32;
     /**
@@ -409,7 +419,7 @@ final class ParentSearch {
         targetReason = what.reason();
         phase = Phase.DIALLING;
         deadlineNanos = context.now()
-                + context.patient(context.settings.reservationTime())
+                + context.patient(AttachSettings.RESERVATION_TIME)
                 + context.settings.requestTimeout().toNanos();
         context.add(new Effect.OpenLink(from, accepted.dataAddress(), accepted.reservation()));
         return Optional.empty();
@@ -423,18 +433,18 @@ final class ParentSearch {
         heard(what, redirected.position());
         answered.add(from);
         List<ChildHint> hints = redirected.children().stream()
-                .limit(context.settings.candidateLimit())
+                .limit(AttachSettings.CANDIDATE_LIMIT)
                 .toList();
         redirects.put(from, hints);
         if (goal.urgency() == Urgency.MOVE) {
-            table.fruitless(from, (long) (context.settings.lookRevisit() * surroundings.lookNanos()));
+            table.fruitless(from, (long) (LOOK_REVISIT * surroundings.lookNanos()));
         }
         int descended = redirects.size() - (context.starved ? 0 : BROAD_REDIRECTS_MAX);
         boolean descends = descended > 0
                 && context.id().isDialable()
                 && !context.isBehindNatFor(redirected.position().site())
                 && goal.urgency() != Urgency.MOVE;
-        if (descends && !goal.onlyAdvised() && descended < context.settings.lookLimit()) {
+        if (descends && !goal.onlyAdvised() && descended < AttachSettings.LOOK_LIMIT) {
             choice.descend(hints, this::isUsable).ifPresent(preferred::add);
         }
         for (ChildHint hint : descends ? List.<ChildHint>of() : hints) {
@@ -471,8 +481,7 @@ final class ParentSearch {
                 && isAnswer(from, refused.sequence())
                 && displaced != null
                 && isSilent(displaced)
-                && context.now() - what.sentNanos()
-                        >= context.settings.handoverTime().toNanos();
+                && context.now() - what.sentNanos() >= AttachSettings.HANDOVER_TIME.toNanos();
     }
 
     void onRefused(NodeId from, AttachMessage.AttachRefused refused) {
@@ -483,7 +492,7 @@ final class ParentSearch {
         table.fruitless(from, 0);
         boolean soon = refused.refusal() == AttachMessage.Refusal.NOT_ATTACHED
                 || refused.refusal() == AttachMessage.Refusal.MOVING;
-        long block = soon ? context.settings.retryDelay().toNanos() : blockNanos();
+        long block = soon ? RETRY_DELAY.toNanos() : blockNanos();
         blocked.add(from, block);
         resume();
     }
@@ -713,7 +722,7 @@ final class ParentSearch {
 
     private void sendProbes() {
         Iterator<NodeId> nodes = toProbe.iterator();
-        int free = context.settings.probeWidth() - probes.awaited();
+        int free = AttachSettings.PROBE_WIDTH - probes.awaited();
         while (nodes.hasNext() && free > 0) {
             NodeId node = nodes.next();
             nodes.remove();
@@ -740,12 +749,11 @@ final class ParentSearch {
         target = node;
         displaced = displaces.orElse(null);
         phase = Phase.REQUESTED;
-        long handover =
-                displaces.isEmpty() ? 0 : context.settings.handoverTime().toNanos();
+        long handover = displaces.isEmpty() ? 0 : AttachSettings.HANDOVER_TIME.toNanos();
         // Allow more time when redialling the former parent. Its links to its other children may have closed too, in
         // which case it must handle the handshakes of all its children at once.
         Duration timeout = dataAddress.isPresent() && surroundings.isReconnecting(node)
-                ? context.settings.reservationTime()
+                ? AttachSettings.RESERVATION_TIME
                 : context.settings.requestTimeout();
         deadlineNanos = context.now() + Math.max(context.patient(timeout), 4 * rtt) + handover;
         long sequence = requests.add(node, context.now(), rtt, reason);
@@ -775,8 +783,7 @@ final class ParentSearch {
         phase = Phase.WAITING;
         deadlineNanos = context.now()
                 + context.jittered(Backoff.doubled(
-                        context.patient(context.settings.retryDelay()),
-                        Math.min(round, MAX_ROUND_SHIFT + (context.starved ? 1 : 0))));
+                        context.patient(RETRY_DELAY), Math.min(round, MAX_ROUND_SHIFT + (context.starved ? 1 : 0))));
         round++;
         int fullMembers = redirects.size();
         redirects.clear();

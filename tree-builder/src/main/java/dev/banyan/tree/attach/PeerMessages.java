@@ -16,6 +16,12 @@ import java.util.Optional;
  * parent and admits its children. Messages that violate the protocol are ignored.
  */
 final class PeerMessages implements AttachMessage.Visitor {
+    /**
+     * The maximum length of the path from the root; a longer path is treated as a cycle. Far above the expected depth
+     * of log(N).
+     */
+    private static final int PATH_LIMIT = 128;
+
     private static final int ASSIGNMENTS_MAX = 1024;
 
     private final AttachParts parts;
@@ -158,7 +164,7 @@ final class PeerMessages implements AttachMessage.Visitor {
         if (!parts.place.hasParent(from)) {
             return;
         }
-        if (message.path().contains(context.id()) || message.path().size() > context.settings.pathLimit()) {
+        if (message.path().contains(context.id()) || message.path().size() > PATH_LIMIT) {
             NodeId parent = from;
             context.add(new Effect.CloseLink(parent, "cycle"));
             parts.place.loseParent();

@@ -39,7 +39,7 @@ final class Probes {
         }
         unanswered.put(++sequence, new Probe(node, context.now()));
         awaited.add(sequence);
-        if (unanswered.size() > UNANSWERED_PER_WIDTH * context.settings.probeWidth()) {
+        if (unanswered.size() > UNANSWERED_PER_WIDTH * AttachSettings.PROBE_WIDTH) {
             unanswered.remove(unanswered.keySet().iterator().next());
         }
         deadlineNanos = Math.max(deadlineNanos, context.now() + context.patient(context.settings.probeTimeout()));

@@ -18,6 +18,17 @@ import org.jspecify.annotations.Nullable;
  * parent.
  */
 final class Prospects {
+    /** The number of peers that a look probes first because their known positions promise an improvement. */
+    private static final int LOOK_WIDTH = 8;
+
+    /**
+     * The number of peers that a look probes because their positions are outdated and may have improved. Without probes
+     * of peers whose positions are outdated, a member discovers changes elsewhere only through random probes. In
+     * simulations with members in 242 cities and fan-out 4, the maximum delay is 1.08 times that of the Compact Tree
+     * algorithm if a look probes 6 outdated and 6 random peers, and 1.16 times with 3 of each.
+     */
+    private static final int LOOK_STALE = 6;
+
     private record Prospect(NodeId node, long order) {}
 
     private final AttachContext context;
@@ -66,8 +77,8 @@ final class Prospects {
             }
         }
         List<NodeId> nodes = new ArrayList<>();
-        addFirst(fresh, context.settings.lookWidth(), nodes);
-        addFirst(stale, context.settings.lookStale(), nodes);
+        addFirst(fresh, LOOK_WIDTH, nodes);
+        addFirst(stale, LOOK_STALE, nodes);
         return nodes;
     }
 

@@ -3,16 +3,23 @@ package dev.banyan.tree.attach;
 import dev.banyan.tree.latency.Coordinate;
 import dev.banyan.tree.latency.Vivaldi;
 import dev.banyan.tree.protocol.NodeId;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports changes in this node's subtree to the parent. Reports are at least {@code report-interval} apart, except that
- * the first report after {@link #beginAnew} is due at once.
+ * Reports changes in this node's subtree to the parent. Reports are at least {@link #REPORT_INTERVAL} apart, except
+ * that the first report after {@link #beginAnew} is due at once.
  */
 final class Reports {
+    /** The minimum time between two reports of subtree changes to the parent. */
+    static final Duration REPORT_INTERVAL = Duration.ofMillis(50);
+
+    /** The maximum number of membership records in one report. Limits a report to about 16 KiB. */
+    private static final int MEMBER_RECORD_LIMIT = 128;
+
     private static final int NEVER_TOLD = -1;
 
     private final AttachContext context;
@@ -55,7 +62,7 @@ final class Reports {
         toldCoordinate = vivaldi.coordinate();
         toldSize = roster.size();
         coordinateDue = false;
-        nextReportNanos = context.now() + context.settings.reportInterval().toNanos();
+        nextReportNanos = context.now() + REPORT_INTERVAL.toNanos();
         List<MembershipRecord> news = new ArrayList<>();
         if (place.isRenewed()) {
             place.told();
@@ -64,7 +71,7 @@ final class Reports {
             roster.reportAllAnew();
             news.add(new MembershipRecord(context.self, place.attachNumber(), Optional.of(parent), false, false));
         }
-        news.addAll(roster.takeNews(context.settings.memberRecordLimit() - news.size()));
+        news.addAll(roster.takeNews(MEMBER_RECORD_LIMIT - news.size()));
         context.sendOnLink(
                 parent,
                 new AttachMessage.Report(

@@ -3,6 +3,7 @@ package dev.banyan.tree.attach;
 import dev.banyan.tree.attach.Children.Child;
 import dev.banyan.tree.protocol.Member;
 import dev.banyan.tree.protocol.NodeId;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -14,6 +15,12 @@ import org.jspecify.annotations.Nullable;
  * <i>contacts</i> (the known members of the group) for other roots, so that separate trees merge quickly.
  */
 final class RootDuty {
+    /**
+     * The time between two polls in which the root asks members outside its tree for their root. Limits how long two
+     * separate trees of one group can exist before their roots discover each other.
+     */
+    private static final Duration ROOT_POLL_INTERVAL = Duration.ofSeconds(2);
+
     private final AttachContext context;
     private final Place place;
     private final Children children;
@@ -80,8 +87,7 @@ final class RootDuty {
             passOnHeartbeat(new AttachMessage.RootHeartbeat(++number, 0, 0), place.idleIntervalNanos());
         }
         if (context.now() >= nextPollNanos) {
-            nextPollNanos = context.now()
-                    + context.jittered(context.settings.rootPollInterval().toNanos());
+            nextPollNanos = context.now() + context.jittered(ROOT_POLL_INTERVAL.toNanos());
             poll();
         }
     }

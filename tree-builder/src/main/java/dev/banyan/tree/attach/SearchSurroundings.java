@@ -14,6 +14,9 @@ import java.util.Set;
  * oldest first.
  */
 final class SearchSurroundings implements ParentSearch.Surroundings {
+    /** The number of random group members that a look probes. */
+    private static final int LOOK_CONTACTS = 6;
+
     /** The number of random contacts that {@link #outboundProspects} returns for comparison with the parent. */
     private static final int OUTBOUND_PROSPECTS = 2;
 
@@ -42,7 +45,7 @@ final class SearchSurroundings implements ParentSearch.Surroundings {
         if (context.starved) {
             return fewSources();
         }
-        int width = context.settings.probeWidth();
+        int width = AttachSettings.PROBE_WIDTH;
         LinkedHashSet<NodeId> sources = new LinkedHashSet<>();
         parts.improvement.promised().ifPresent(sources::add);
         sources.addAll(parts.table.nearest(Math.max(1, width - 2)));
@@ -119,7 +122,7 @@ final class SearchSurroundings implements ParentSearch.Surroundings {
         prospects.addAll(parts.prospects.within(
                 boundNanos, subtreeSize(), 2 * lookNanos(), parts.place.root(), node -> !isExcluded(node)));
         List<NodeId> contacts = parts.rootDuty.contacts();
-        for (int i = 0; i < context.settings.lookContacts() && !contacts.isEmpty(); i++) {
+        for (int i = 0; i < LOOK_CONTACTS && !contacts.isEmpty(); i++) {
             prospects.add(contacts.get(context.random.nextInt(contacts.size())));
         }
         List<NodeId> path = parts.place.pathToParent();
@@ -139,7 +142,7 @@ final class SearchSurroundings implements ParentSearch.Surroundings {
      */
     private void addContacts(Set<NodeId> sources) {
         List<NodeId> contacts = parts.rootDuty.contacts();
-        int wanted = Math.min(contacts.size(), context.settings.probeWidth() / 2);
+        int wanted = Math.min(contacts.size(), AttachSettings.PROBE_WIDTH / 2);
         contacts.stream().filter(c -> !parts.search.hasAsked(c)).limit(wanted).forEach(sources::add);
         oldestResponsive().ifPresent(sources::add);
         for (int i = 0; i < wanted; i++) {

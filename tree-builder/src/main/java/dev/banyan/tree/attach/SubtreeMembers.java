@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * events when members attach or detach, and tracks the member that ranks highest in the root election.
  */
 final class SubtreeMembers extends SubtreeRoster<MembershipRecord> {
+    /** The maximum number of descendants that a node tracks. Each tracked descendant takes about 200 bytes. */
+    private static final int ROSTER_LIMIT = 200_000;
+
     /**
      * A disconnected member is evicted after a grace period. That period grows by this factor while this node is short
      * of CPU time, because membership records then travel up the tree more slowly.
@@ -31,7 +34,7 @@ final class SubtreeMembers extends SubtreeRoster<MembershipRecord> {
     private long revision;
 
     SubtreeMembers(AttachContext context, Place place) {
-        super(context.id(), context.settings.rosterLimit(), context.settings.orphanGrace());
+        super(context.id(), ROSTER_LIMIT, context.settings.orphanGrace());
         this.context = context;
         this.place = place;
     }

@@ -96,9 +96,11 @@ public final class KnownKeys {
         boolean isOutside = !key.startsWith(root + ".");
         Optional<String> meant =
                 isOutside && freeForm.contains(below(root, key)) ? Optional.of(below(root, key)) : nearest(key);
-        String reason = isOutside ? "must be inside the " + root + " section" : "unknown setting";
         String hint = meant.map(likely -> "; did you mean " + likely + "?").orElse("");
-        return Refusal.of(value.origin(), key, reason + hint);
+        String reason = isOutside
+                ? "must be inside the " + root + " section" + hint
+                : "unknown setting" + (hint.isEmpty() ? "; remove it" : hint + " If not, remove it");
+        return Refusal.of(value.origin(), key, reason);
     }
 
     /**

@@ -26,8 +26,7 @@ import org.jspecify.annotations.Nullable;
  * line.
  *
  * <p>Common settings have their default in reference.conf. All others are <i>advanced settings</i>, whose default is
- * passed in by the code that reads them. Most advanced settings are internal tuning constants, and are documented only
- * in the Javadoc of the record that holds them.
+ * passed in by the code that reads them.
  */
 public final class Section {
     /** The remedy for a Windows path that HOCON has misread. */

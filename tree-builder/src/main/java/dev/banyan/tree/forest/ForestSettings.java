@@ -1,10 +1,8 @@
 package dev.banyan.tree.forest;
 
-import dev.banyan.tree.config.Section;
-
 /**
- * Settings of the {@link Forest} planner, from {@code banyan.tree.forest}; {@link #from} explains the defaults. A
- * forest consists of several trees (<em>stripes</em>), each of which carries a part of the data.
+ * Settings of the {@link Forest} planner. A forest consists of several trees (<em>stripes</em>), each of which carries
+ * a part of the data.
  *
  * @param stripes the number of trees in a forest; 1..{@value #STRIPES_MAX}
  * @param improvementRounds the maximum number of optimisation passes over a tree, each of which tries to move every
@@ -24,6 +22,12 @@ public record ForestSettings(int stripes, int improvementRounds, double changeSh
 
     private static final int ROUNDS_MAX = 1000;
 
+    /**
+     * The defaults. The time per round is quadratic in the number of members. A larger change share keeps delays
+     * shorter as members join and leave, but more members change their parents.
+     */
+    public static final ForestSettings DEFAULTS = new ForestSettings(STRIPES, 20, 0.02);
+
     public ForestSettings {
         if (stripes < 1 || stripes > STRIPES_MAX) {
             throw new IllegalArgumentException("stripes must be 1.." + STRIPES_MAX + ", was " + stripes);
@@ -35,16 +39,6 @@ public record ForestSettings(int stripes, int improvementRounds, double changeSh
         if (!(changeShare >= 0 && changeShare <= 1)) {
             throw new IllegalArgumentException("changeShare must be 0..1, was " + changeShare);
         }
-    }
-
-    /** Reads and checks the section {@code banyan.tree.forest}. */
-    public static ForestSettings from(Section s) {
-        return new ForestSettings(
-                s.intBetween(1, STRIPES_MAX, "stripes", STRIPES),
-                // The time per round is quadratic in the number of members.
-                s.intBetween(0, ROUNDS_MAX, "improvement-rounds", 20),
-                // A larger share keeps delays shorter as members join and leave, but more members change their parents.
-                s.doubleBetween(0, 1, "change-share", 0.02));
     }
 
     /** Returns a copy with a different number of stripes. */

@@ -40,8 +40,8 @@ public record Coordinate(List<Float> seconds, float heightSeconds, float adjustm
     }
 
     /** Returns the coordinate of a node whose position is unknown: the origin, with the maximum error. */
-    public static Coordinate unknown(CoordinateSettings settings) {
-        return origin(settings.dimensions(), settings.heightMin().toNanos() / SECOND_NANOS, settings.errorMax());
+    public static Coordinate unknown() {
+        return origin(Vivaldi.DIMENSIONS, Vivaldi.HEIGHT_MIN.toNanos() / SECOND_NANOS, Vivaldi.ERROR_MAX);
     }
 
     /**

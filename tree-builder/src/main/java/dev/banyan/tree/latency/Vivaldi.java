@@ -14,18 +14,57 @@ import java.util.random.RandomGenerator;
  * error of its own coordinate. The step is larger if this node's error is high and the peer's is low. As in HashiCorp
  * Serf, a median filter smooths the samples, an adjustment term corrects the remaining error, and a pull towards the
  * origin (gravity) prevents drift. The result separates near peers from distant peers, but cannot reliably rank two
- * near peers.
+ * near peers. The constants are Serf's, except for {@link #DIMENSIONS}.
  *
  * <p>Not thread-safe. Deterministic except for the supplied generator, which only chooses a direction when two nodes
  * are at the same point.
  */
 public final class Vivaldi {
+    /**
+     * The number of dimensions, excluding the height; must be the same at all members. Four dimensions were as accurate
+     * as Serf's eight on two sets of real round-trip times, with 33 and 242 locations. Each dimension adds five bytes
+     * to every probe response.
+     */
+    public static final int DIMENSIONS = 4;
+
+    /** The initial and maximum value of a member's estimate of its relative prediction error. */
+    static final double ERROR_MAX = 1.5;
+
+    /** The weight of a sample in that error estimate. */
+    private static final double ERROR_GAIN = 0.25;
+
+    /** The maximum fraction of a sample's prediction error by which the coordinate moves. */
+    private static final double PLACE_GAIN = 0.25;
+
+    /**
+     * The number of samples whose prediction errors are averaged to correct later predictions ({@link
+     * Coordinate#adjustmentSeconds}).
+     */
+    private static final int ADJUSTMENT_WINDOW = 20;
+
+    /** The minimum of {@link Coordinate#heightSeconds}. */
+    static final Duration HEIGHT_MIN = Duration.ofNanos(10_000);
+
+    /** The number of recent samples per peer whose median is used as the round-trip time. */
+    private static final int FILTER_SIZE = 3;
+
+    /**
+     * Scales the pull towards the origin that prevents drift: each sample moves a coordinate that is d seconds from the
+     * origin by (d / GRAVITY_RHO)² seconds.
+     */
+    private static final double GRAVITY_RHO = 150.0;
+
+    /** The limit above which round-trip times and coordinate values are rejected. */
+    private static final Duration RTT_MAX = Duration.ofSeconds(10);
+
+    /** The maximum number of peers whose recent samples are kept. */
+    private static final int PEER_LIMIT = 64;
+
     /** The threshold below which a time or distance is treated as zero, in seconds. */
     private static final double ZERO_SECONDS = 1e-6;
 
     private static final double SECOND_NANOS = 1e9;
 
-    private final CoordinateSettings settings;
     private final RandomGenerator random;
     private final Coordinate origin;
     private final double[] place;
@@ -47,13 +86,12 @@ public final class Vivaldi {
      *
      * @param random chooses the direction in which nodes at the same point move apart
      */
-    public Vivaldi(CoordinateSettings settings, RandomGenerator random) {
-        this.settings = settings;
+    public Vivaldi(RandomGenerator random) {
         this.random = random;
-        origin = Coordinate.origin(settings.dimensions(), seconds(settings.heightMin()), settings.errorMax());
-        place = new double[settings.dimensions()];
-        lacks = new double[settings.adjustmentWindow()];
-        errors = new double[settings.adjustmentWindow()];
+        origin = Coordinate.origin(DIMENSIONS, seconds(HEIGHT_MIN), ERROR_MAX);
+        place = new double[DIMENSIONS];
+        lacks = new double[ADJUSTMENT_WINDOW];
+        errors = new double[ADJUSTMENT_WINDOW];
         coordinate = origin;
         reset();
     }
@@ -65,8 +103,8 @@ public final class Vivaldi {
     private void reset() {
         Arrays.fill(place, 0);
         Arrays.fill(lacks, 0);
-        height = seconds(settings.heightMin());
-        error = settings.errorMax();
+        height = seconds(HEIGHT_MIN);
+        error = ERROR_MAX;
         adjustment = 0;
         sampleCount = 0;
         coordinate = origin;
@@ -105,23 +143,23 @@ public final class Vivaldi {
     }
 
     /**
-     * Whether a peer's coordinate is plausible: it has the configured number of dimensions, and all values are finite
-     * and within the configured limits.
+     * Whether a peer's coordinate is plausible: it has the expected number of dimensions, and all values are finite
+     * and within their limits.
      */
     public boolean isBelievable(Coordinate theirs) {
-        double most = seconds(settings.rttMax());
-        return theirs.seconds().size() == settings.dimensions()
+        double most = seconds(RTT_MAX);
+        return theirs.seconds().size() == DIMENSIONS
                 && theirs.point().isWithin(most)
                 && theirs.heightSeconds() >= 0
                 && theirs.heightSeconds() <= most
                 && Math.abs(theirs.adjustmentSeconds()) <= most
                 && theirs.error() >= 0
-                && theirs.error() <= settings.errorMax();
+                && theirs.error() <= ERROR_MAX;
     }
 
     /** Updates the coordinate with a sample. An implausible sample is counted and otherwise ignored. */
     public void measured(NodeId peer, Coordinate theirs, long rttNanos) {
-        if (rttNanos <= 0 || rttNanos > settings.rttMax().toNanos() || !isBelievable(theirs)) {
+        if (rttNanos <= 0 || rttNanos > RTT_MAX.toNanos() || !isBelievable(theirs)) {
             rejectedCount++;
             return;
         }
@@ -136,9 +174,9 @@ public final class Vivaldi {
     private double filtered(NodeId peer, double rttSeconds) {
         Samples samples = samplesByPeer.get(peer);
         if (samples == null) {
-            samples = new Samples(settings.filterSize());
+            samples = new Samples(FILTER_SIZE);
             samplesByPeer.put(peer, samples);
-            if (samplesByPeer.size() > settings.peerLimit()) {
+            if (samplesByPeer.size() > PEER_LIMIT) {
                 Iterator<NodeId> longestSilent = samplesByPeer.keySet().iterator();
                 longestSilent.next();
                 longestSilent.remove();
@@ -153,9 +191,9 @@ public final class Vivaldi {
         double wrong = Math.abs(predicted - rtt) / rtt;
         errors[sampleCount % errors.length] = wrong;
         double weight = error / Math.max(ZERO_SECONDS, error + theirs.error());
-        double gain = settings.errorGain() * weight;
-        error = Math.min(settings.errorMax(), gain * wrong + error * (1 - gain));
-        push(settings.placeGain() * weight * (rtt - predicted), theirs);
+        double gain = ERROR_GAIN * weight;
+        error = Math.min(ERROR_MAX, gain * wrong + error * (1 - gain));
+        push(PLACE_GAIN * weight * (rtt - predicted), theirs);
     }
 
     private void correct(Coordinate theirs, double rtt) {
@@ -170,7 +208,7 @@ public final class Vivaldi {
 
     /** Applies gravity, which keeps the coordinates of the group from drifting away from the origin. */
     private void fall() {
-        double part = placed().rttSeconds(origin) / settings.gravityRho();
+        double part = placed().rttSeconds(origin) / GRAVITY_RHO;
         push(-part * part, origin);
     }
 
@@ -192,8 +230,7 @@ public final class Vivaldi {
             place[i] += force * away[i] / divisor;
         }
         if (apart) {
-            height = Math.max(
-                    seconds(settings.heightMin()), height + (height + from.heightSeconds()) * force / distance);
+            height = Math.max(seconds(HEIGHT_MIN), height + (height + from.heightSeconds()) * force / distance);
         }
     }
 

@@ -1,7 +1,6 @@
 package dev.banyan.tree.member;
 
 import dev.banyan.tree.config.Section;
-import dev.banyan.tree.latency.CoordinateSettings;
 import dev.banyan.tree.narada.Narada;
 import dev.banyan.tree.narada.NaradaSettings;
 import dev.banyan.tree.nice.Nice;
@@ -32,9 +31,7 @@ public record BuilderSettings(
                                 "protocol", "must be one of " + BuilderProtocol.names() + ", was '" + name + "'")),
                 NiceSettings.from(tree.section("nice")),
                 NaradaSettings.from(tree.section("narada")),
-                PlannedSettings.from(
-                        tree.section("planned"),
-                        CoordinateSettings.from(tree.section("attach").section("coordinate"))));
+                PlannedSettings.from(tree.section("planned")));
     }
 
     /**

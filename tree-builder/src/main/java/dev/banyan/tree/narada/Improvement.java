@@ -12,6 +12,12 @@ import org.jspecify.annotations.Nullable;
  * reduces the route's cost.
  */
 final class Improvement {
+    /** The number of members probed in each round. */
+    private static final int PROBES_PER_ROUND = 2;
+
+    /** A link is dropped if the number of routes that use it is below this value times the number of members. */
+    private static final double DROP_THRESHOLD = 0.02;
+
     private final MeshState state;
     private final Mesh mesh;
     private final Routing routing;
@@ -47,8 +53,8 @@ final class Improvement {
 
     /**
      * Evaluates the route costs in a probe reply from {@code member}, and requests a link to that member if the link's
-     * utility is high enough. The utility counts as infinite if the member is among the {@code
-     * banyan.tree.narada.near-links} members with the shortest round-trip times from this node. The reply is ignored if
+     * utility is high enough. The utility counts as infinite if the member is among the
+     * {@code MeshState.NEAR_LINKS} members with the shortest round-trip times from this node. The reply is ignored if
      * its sender is already a neighbour or is not a live member.
      */
     void onCosts(Known member, MeshMessage.ProbeReply reply) {
@@ -57,14 +63,14 @@ final class Improvement {
             return;
         }
         member.degree = reply.degree();
-        double threshold = state.settings.addThreshold() * state.members.livingCount();
+        double threshold = NaradaSettings.ADD_THRESHOLD * state.members.livingCount();
         member.utility = state.isNear(member) ? MeshState.PRICELESS : utility(member, told, reply.costs());
-        if (state.degree() >= state.settings.maxDegree()) {
+        if (state.degree() >= NaradaSettings.MAX_DEGREE) {
             // This node has the maximum number of links, so the new link would replace another. The new link's utility
             // must exceed that of the replaced link by more than the threshold.
             member.utility -= threshold;
             Neighbour least =
-                    routing.leastMissed(state.now - state.settings.trialRefreshes() * state.settings.refreshNanos());
+                    routing.leastMissed(state.now - NaradaSettings.TRIAL_REFRESHES * state.settings.refreshNanos());
             if (least != null && member.utility > routing.loss(least)) {
                 mesh.request(member, MeshMessage.Purpose.IMPROVE);
             }
@@ -75,11 +81,12 @@ final class Improvement {
 
     /**
      * Returns the factor by which the utility threshold for a new link is multiplied. The factor rises from 1 to 2 as
-     * {@code degree}, this node's number of links, rises from the setting {@code min-degree} to {@code max-degree}.
+     * {@code degree}, this node's number of links, rises from {@link NaradaSettings#MIN_DEGREE} to {@link
+     * NaradaSettings#MAX_DEGREE}.
      */
     private double dearness(int degree) {
-        int least = state.settings.minDegree();
-        int span = Math.max(1, state.settings.maxDegree() - least);
+        int least = NaradaSettings.MIN_DEGREE;
+        int span = Math.max(1, NaradaSettings.MAX_DEGREE - least);
         return 1 + Math.max(0, degree - least) / (double) span;
     }
 
@@ -134,7 +141,7 @@ final class Improvement {
                 pool.add(member);
             }
         }
-        for (int i = 0; i < state.settings.probesPerRound() && !pool.isEmpty(); i++) {
+        for (int i = 0; i < PROBES_PER_ROUND && !pool.isEmpty(); i++) {
             Known chosen = nearUnmeasured(pool);
             if (chosen == null) {
                 chosen = pool.get(state.random.nextInt(pool.size()));
@@ -154,12 +161,12 @@ final class Improvement {
     }
 
     private void dropLeast() {
-        if (state.degree() <= state.settings.minDegree()) {
+        if (state.degree() <= NaradaSettings.MIN_DEGREE) {
             return;
         }
-        long trial = state.settings.trialRefreshes() * state.settings.refreshNanos();
-        Neighbour least = routing.leastUseful(state.settings.minDegree(), state.now - trial);
-        double threshold = state.settings.dropThreshold() * state.members.livingCount();
+        long trial = NaradaSettings.TRIAL_REFRESHES * state.settings.refreshNanos();
+        Neighbour least = routing.leastUseful(NaradaSettings.MIN_DEGREE, state.now - trial);
+        double threshold = DROP_THRESHOLD * state.members.livingCount();
         if (least != null && routing.consensusCost(least) < threshold) {
             mesh.drop(least);
         }

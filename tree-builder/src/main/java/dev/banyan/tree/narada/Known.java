@@ -83,9 +83,10 @@ final class Known {
     int requestsUnanswered;
     /**
      * The utility of a link to the member, as last computed by {@link Improvement}: the sum, over all destinations, of
-     * the fraction by which that link would reduce the route's cost. It is infinite if the member is among the {@code
-     * near-links} nearest members. If the local member has its maximum number of links, the new link must replace
-     * another one, and the minimum gain required for such a replacement has been subtracted from this value.
+     * the fraction by which that link would reduce the route's cost. It is infinite if the member is among the
+     * {@code MeshState.NEAR_LINKS} nearest members. If the local member has its maximum number of links, the new link
+     * must replace another one, and the minimum gain required for such a replacement has been subtracted from this
+     * value.
      */
     double utility;
     /**

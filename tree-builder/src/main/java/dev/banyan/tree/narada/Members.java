@@ -3,6 +3,7 @@ package dev.banyan.tree.narada;
 import dev.banyan.tree.protocol.Effect;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeEvent;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -15,6 +16,12 @@ import org.jspecify.annotations.Nullable;
  * than twice that many entries.
  */
 final class Members {
+    /**
+     * The retention time of the tombstone of a member that died or left. A tombstone must be kept for longer than an
+     * outdated update about its member needs to cross the mesh.
+     */
+    private static final Duration GONE_MEMORY = Duration.ofMinutes(2);
+
     private final MeshState state;
     private final TreeMap<NodeId, Known> known = new TreeMap<>();
     private final Known self;
@@ -27,7 +34,7 @@ final class Members {
 
     Members(MeshState state) {
         this.state = state;
-        self = new Known(state.self, state.settings.rttSamples());
+        self = new Known(state.self, NaradaSettings.RTT_SAMPLES);
         self.cost = 0;
         admit(self);
     }
@@ -56,8 +63,8 @@ final class Members {
     }
 
     /**
-     * Returns the live members, and those that left less than {@code leave-linger} ago, in ascending order of their
-     * IDs. The caller must not modify the array.
+     * Returns the live members, and those that left less than {@link NaradaSettings#LEAVE_LINGER} ago, in ascending
+     * order of their IDs. The caller must not modify the array.
      */
     Known[] listed() {
         if (listStale) {
@@ -79,7 +86,7 @@ final class Members {
     Known meet(NodeId id) {
         Known member = known.get(id);
         if (member == null) {
-            member = new Known(id, state.settings.rttSamples());
+            member = new Known(id, NaradaSettings.RTT_SAMPLES);
             if (isFull()) {
                 state.counters.beyondLimit++;
                 tellLimit(id, state.settings.memberLimit());
@@ -150,7 +157,7 @@ final class Members {
             state.updateSoon();
         } else if (member == null) {
             if (known.size() < 2 * state.settings.memberLimit()) {
-                member = new Known(news.member(), state.settings.rttSamples());
+                member = new Known(news.member(), NaradaSettings.RTT_SAMPLES);
                 known.put(member.id, member);
                 bury(member, news.sequence(), news.left());
             }
@@ -167,11 +174,11 @@ final class Members {
     }
 
     /**
-     * Removes the tombstones that are older than {@code gone-memory}, except those of members that are still mesh
+     * Removes the tombstones that are older than {@link #GONE_MEMORY}, except those of members that are still mesh
      * neighbours.
      */
     void forgetGone() {
-        long memory = state.settings.goneMemory().toNanos();
+        long memory = GONE_MEMORY.toNanos();
         known.values()
                 .removeIf(member -> member.isGone()
                         && state.now - member.goneNanos > memory
@@ -179,12 +186,12 @@ final class Members {
     }
 
     /**
-     * Whether the member left less than {@code leave-linger} ago. During that time it stays in {@link #listed}, and
-     * routes in the mesh may pass through it.
+     * Whether the member left less than {@link NaradaSettings#LEAVE_LINGER} ago. During that time it stays in {@link
+     * #listed}, and routes in the mesh may pass through it.
      */
     boolean isLingering(Known member) {
         return member.standing == Known.Standing.LEFT
-                && state.now - member.goneNanos < state.settings.leaveLinger().toNanos();
+                && state.now - member.goneNanos < NaradaSettings.LEAVE_LINGER.toNanos();
     }
 
     /** Invalidates the cached list, which is rebuilt on its next use. */

@@ -13,7 +13,10 @@ import java.util.TreeMap;
 final class Mesh {
     private final MeshState state;
     private final Routing routing;
-    /** The members that have not yet answered a link request from this member; at most {@code max-degree}. */
+    /**
+     * The members that have not yet answered a link request from this member; at most {@link
+     * NaradaSettings#MAX_DEGREE}.
+     */
     private final TreeMap<NodeId, Known> asked = new TreeMap<>();
 
     private long growAtNanos = MeshState.NEVER;
@@ -60,7 +63,7 @@ final class Mesh {
      * it is outstanding, or if too many requests are outstanding.
      */
     void request(Known member, MeshMessage.Purpose purpose) {
-        if (asked.size() < state.settings.maxDegree()
+        if (asked.size() < NaradaSettings.MAX_DEGREE
                 && !isAsking(member)
                 && state.neighbour(member) == null
                 && !member.id.equals(state.self)) {
@@ -126,7 +129,7 @@ final class Mesh {
         state.routesDue = true;
         state.offersDue = true;
         state.updateSoon();
-        if (state.degree() < state.settings.minDegree()) {
+        if (state.degree() < NaradaSettings.MIN_DEGREE) {
             growNow();
         }
     }
@@ -141,7 +144,7 @@ final class Mesh {
         member.requestsUnanswered++;
         if (member.requestPurpose != MeshMessage.Purpose.REPAIR) {
             asked.remove(member.id);
-        } else if (member.requestsUnanswered < state.settings.redundantProbes()) {
+        } else if (member.requestsUnanswered < NaradaSettings.REDUNDANT_PROBES) {
             ask(member, member.requestPurpose);
         } else {
             asked.remove(member.id);
@@ -153,7 +156,7 @@ final class Mesh {
     }
 
     private void grow() {
-        int missing = state.settings.minDegree() - state.degree();
+        int missing = NaradaSettings.MIN_DEGREE - state.degree();
         if (missing <= 0 || state.leaving) {
             growAtNanos = MeshState.NEVER;
             return;
@@ -164,7 +167,7 @@ final class Mesh {
         if (asked.size() < missing && !pool.isEmpty()) {
             NodeId chosen = pool.get(state.random.nextInt(pool.size()));
             Known member = state.members.find(chosen);
-            request(member == null ? new Known(chosen, state.settings.rttSamples()) : member, MeshMessage.Purpose.GROW);
+            request(member == null ? new Known(chosen, NaradaSettings.RTT_SAMPLES) : member, MeshMessage.Purpose.GROW);
         }
         long wait = pool.isEmpty()
                 ? state.settings.refreshNanos()
@@ -207,11 +210,11 @@ final class Mesh {
         if (state.neighbour(member) == null) {
             double worth = state.isNear(member)
                     ? MeshState.PRICELESS
-                    : state.settings.addThreshold() * state.members.livingCount();
-            if (state.degree() >= state.settings.maxDegree() && !makeRoom(purpose, worth)) {
+                    : NaradaSettings.ADD_THRESHOLD * state.members.livingCount();
+            if (state.degree() >= NaradaSettings.MAX_DEGREE && !makeRoom(purpose, worth)) {
                 if (!member.rtt.isKnown()) {
                     // Measure the round-trip time to the requester. If the requester turns out to be one of the nearest
-                    // members (the setting near-links specifies how many), its next request is more likely to be
+                    // members (MeshState.NEAR_LINKS specifies how many), its next request is more likely to be
                     // accepted, because a link to it then counts as more useful than any link that may be dropped.
                     state.probe(member, false);
                 }
@@ -229,7 +232,7 @@ final class Mesh {
         if (state.neighbour(member) != null) {
             return;
         }
-        boolean room = state.degree() < state.settings.maxDegree()
+        boolean room = state.degree() < NaradaSettings.MAX_DEGREE
                 || (requested.requestPurpose != MeshMessage.Purpose.GROW
                         && makeRoom(requested.requestPurpose, requested.utility));
         if (!member.isLiving() || !room) {
@@ -242,7 +245,7 @@ final class Mesh {
         }
         add(member);
         state.members.limitLifted();
-        if (state.degree() < state.settings.minDegree()) {
+        if (state.degree() < NaradaSettings.MIN_DEGREE) {
             growNow();
         }
     }
@@ -258,9 +261,9 @@ final class Mesh {
     }
 
     /**
-     * Tries to drop a link for which an alternative route exists, and returns whether it did. Links to the {@code
-     * near-links} nearest members are never dropped. A link to a neighbour that has at most the minimum degree is
-     * dropped only for a REPAIR request, which reconnects a partitioned mesh.
+     * Tries to drop a link for which an alternative route exists, and returns whether it did. Links to the
+     * {@code MeshState.NEAR_LINKS} nearest members are never dropped. A link to a neighbour that has at most the
+     * minimum degree is dropped only for a REPAIR request, which reconnects a partitioned mesh.
      *
      * <p>An IMPROVE request asks for a new link that shortens routes. For such a request, an existing link is dropped
      * only if its {@linkplain Routing#loss utility}, a measure of how much it shortens routes, is less than {@code
@@ -272,8 +275,7 @@ final class Mesh {
         boolean improvement = purpose == MeshMessage.Purpose.IMPROVE;
         Neighbour least = improvement
                 ? routing.leastMissed(settledBefore())
-                : routing.leastUseful(
-                        purpose == MeshMessage.Purpose.REPAIR ? 0 : state.settings.minDegree(), state.now);
+                : routing.leastUseful(purpose == MeshMessage.Purpose.REPAIR ? 0 : NaradaSettings.MIN_DEGREE, state.now);
         if (least == null || (improvement && routing.loss(least) >= worth)) {
             return false;
         }
@@ -286,6 +288,6 @@ final class Mesh {
      * not dropped in favour of a more useful one.
      */
     private long settledBefore() {
-        return state.now - state.settings.trialRefreshes() * state.settings.refreshNanos();
+        return state.now - NaradaSettings.TRIAL_REFRESHES * state.settings.refreshNanos();
     }
 }

@@ -52,7 +52,7 @@ final class MeshFailureDetector {
         if (member.isLiving()) {
             state.counters.deaths++;
             state.members.died(member);
-            if (state.degree() < state.settings.minDegree()) {
+            if (state.degree() < NaradaSettings.MIN_DEGREE) {
                 mesh.growNow();
             }
         }
@@ -65,7 +65,7 @@ final class MeshFailureDetector {
         } else {
             member.probesUnanswered++;
         }
-        if (member.probesUnanswered < state.settings.redundantProbes()) {
+        if (member.probesUnanswered < NaradaSettings.REDUNDANT_PROBES) {
             state.probe(member, false);
         } else {
             onDead(member);
@@ -80,6 +80,6 @@ final class MeshFailureDetector {
     }
 
     private long lingeredNanos(Neighbour neighbour) {
-        return neighbour.member.goneNanos + state.settings.leaveLinger().toNanos();
+        return neighbour.member.goneNanos + NaradaSettings.LEAVE_LINGER.toNanos();
     }
 }

@@ -59,7 +59,7 @@ public sealed interface MeshMessage extends TreeMessage {
      * @param sequence the largest {@linkplain Refresh#sequence sequence number} of the destination that the sender
      *     knows
      * @param delayMicros the one-way delay along the route; 0 if there is no route
-     * @param cost the sum of the link costs (see {@code banyan.tree.narada.cost-exponent}), or {@link #NO_ROUTE}
+     * @param cost the sum of the link costs (see {@code NaradaSettings.COST_EXPONENT}), or {@link #NO_ROUTE}
      * @param hops the members between the sender and the destination, as indices into the sender's member list, next
      *     hop first
      */

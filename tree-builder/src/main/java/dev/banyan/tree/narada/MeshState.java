@@ -4,6 +4,7 @@ import dev.banyan.tree.protocol.Effect;
 import dev.banyan.tree.protocol.Effects;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeProtocol;
+import java.time.Duration;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
@@ -14,10 +15,21 @@ import org.jspecify.annotations.Nullable;
  * current time, and the effects that have not been returned to the caller yet.
  *
  * <p>In the Narada protocol, each member keeps links to a few other members, its <em>neighbours</em>, and exchanges
- * routing updates with them. These links form the <em>mesh</em>. Names such as {@code near-links} refer to {@link
- * NaradaSettings}.
+ * routing updates with them. These links form the <em>mesh</em>.
  */
 final class MeshState {
+    /** The time for which changes are batched before they are sent ahead of the periodic refresh. */
+    private static final Duration UPDATE_DELAY = Duration.ofMillis(500);
+
+    /**
+     * A member seeks links to this many of its nearest members, even if the links shorten no routes. Links to the
+     * nearest members connect the members at one location to each other. Without them, all links of those members would
+     * cross the location's access link. In the simulation described at {@link NaradaSettings#MAX_DEGREE}, a value of 0
+     * put 11 copies of a packet on the busiest physical link, with 4,150 bytes/s of control traffic per member. A value
+     * of 2 gave 11 copies and 5,190 bytes/s, and 3 gave 9 copies and 5,670 bytes/s.
+     */
+    private static final int NEAR_LINKS = 3;
+
     static final long NEVER = TreeProtocol.NEVER;
     /** Longer round-trip times are discarded as implausible. */
     private static final long MAX_RTT_NANOS = 60_000_000_000L;
@@ -32,8 +44,8 @@ final class MeshState {
     final RandomGenerator random;
     final Members members;
     /**
-     * The mesh links by peer. At most {@code max-degree} links lead to members that are staying in the group, and at
-     * most another {@code max-degree} to members that are leaving it.
+     * The mesh links by peer. At most {@link NaradaSettings#MAX_DEGREE} links lead to members that are staying in the
+     * group, and at most another {@link NaradaSettings#MAX_DEGREE} to members that are leaving it.
      */
     final TreeMap<NodeId, Neighbour> neighbours = new TreeMap<>();
 
@@ -100,13 +112,13 @@ final class MeshState {
         return degree;
     }
 
-    /** Whether the candidate is among the {@code near-links} nearest live members, by known round-trip times. */
+    /** Whether the candidate is among the {@link #NEAR_LINKS} nearest live members, by known round-trip times. */
     boolean isNear(Known candidate) {
         long rttNanos = candidate.roundTripNanos();
         if (rttNanos == 0) {
             return false;
         }
-        int room = settings.nearLinks();
+        int room = NEAR_LINKS;
         for (Known other : members.listed()) {
             // This is called for many candidates in a row, so stop as soon as enough nearer members are found.
             if (room == 0) {
@@ -126,7 +138,7 @@ final class MeshState {
      */
     void updateSoon() {
         if (updateAtNanos == NEVER) {
-            updateAtNanos = now + settings.updateDelay().toNanos();
+            updateAtNanos = now + UPDATE_DELAY.toNanos();
         }
     }
 

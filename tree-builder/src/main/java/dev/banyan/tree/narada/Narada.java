@@ -83,7 +83,9 @@ public final class Narada implements TreeProtocol {
         return MeshView.of(state);
     }
 
-    /** Returns the number of mesh links, excluding those to leaving members; at most {@code max-degree}. */
+    /**
+     * Returns the number of mesh links, excluding those to leaving members; at most {@link NaradaSettings#MAX_DEGREE}.
+     */
     public int degree() {
         return state.degree();
     }
@@ -123,7 +125,7 @@ public final class Narada implements TreeProtocol {
             nextRefreshNanos = state.now + (long) (state.random.nextDouble() * state.settings.refreshNanos());
             improvement.start();
         }
-        if (state.degree() < state.settings.minDegree()) {
+        if (state.degree() < NaradaSettings.MIN_DEGREE) {
             mesh.growNow();
         }
         timers();
@@ -190,7 +192,7 @@ public final class Narada implements TreeProtocol {
         }
         recomputeIfDue();
         state.leaving = true;
-        leftAtNanos = state.now + state.settings.leaveLinger().toNanos();
+        leftAtNanos = state.now + NaradaSettings.LEAVE_LINGER.toNanos();
         refreshes.send();
     }
 

@@ -14,6 +14,9 @@ import java.util.List;
  * A new list is emitted only if the set of candidates changes, or a round-trip time changes by more than a tenth.
  */
 final class Offers {
+    /** The maximum number of peers that Narada proposes as this node's parent in the multicast tree. */
+    private static final int CANDIDATE_LIMIT = 24;
+
     private static final int WORTH_TELLING_PART = 10;
 
     private final MeshState state;
@@ -56,7 +59,7 @@ final class Offers {
         gathered.sort(NEAREST_FIRST);
         others.sort(NEAREST_FIRST);
         gathered.addAll(others);
-        int limit = state.settings.candidateLimit();
+        int limit = CANDIDATE_LIMIT;
         return gathered.size() > limit ? new ArrayList<>(gathered.subList(0, limit)) : gathered;
     }
 

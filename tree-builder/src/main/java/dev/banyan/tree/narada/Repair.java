@@ -94,7 +94,7 @@ final class Repair {
             NodeId chosen = strangers.get(state.random.nextInt(strangers.size()));
             Known member = state.members.find(chosen);
             mesh.request(
-                    member == null ? new Known(chosen, state.settings.rttSamples()) : member,
+                    member == null ? new Known(chosen, NaradaSettings.RTT_SAMPLES) : member,
                     MeshMessage.Purpose.REPAIR);
         }
     }

@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Computes the cheapest route through the Narada mesh to every member, from the routes (path vectors) that the
  * neighbours have advertised. A path that leads back through this member is rejected, which prevents loops. A path
- * through a member that has failed or left is rejected too, unless that member left less than {@code leave-linger} ago.
+ * through a member that has failed or left is rejected too, unless that member left less than {@link
+ * NaradaSettings#LEAVE_LINGER} ago.
  */
 final class Routing {
     private final MeshState state;
@@ -220,7 +221,7 @@ final class Routing {
         Neighbour least = null;
         double leastLoss = Double.MAX_VALUE;
         for (Neighbour neighbour : state.neighbours.values()) {
-            if (mayGo(neighbour, state.settings.minDegree(), settledBeforeNanos)) {
+            if (mayGo(neighbour, NaradaSettings.MIN_DEGREE, settledBeforeNanos)) {
                 double loss = loss(neighbour);
                 if (loss < leastLoss) {
                     least = neighbour;

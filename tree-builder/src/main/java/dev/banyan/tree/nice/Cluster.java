@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  * This member's view of one of its clusters in NICE, a protocol that arranges the members in layers of clusters. The
  * leaders of one layer's clusters form the clusters of the next layer. The view holds the members in ascending order of
  * their IDs, the round-trip times (<em>distances</em>) that they reported, and the time of each member's last
- * heartbeat. Memory use is quadratic in the number of members, which the setting {@code
- * banyan.tree.nice.max-cluster-size} bounds.
+ * heartbeat. Memory use is quadratic in the number of members, which
+ * {@link NiceSettings#MAX_CLUSTER_SIZE} bounds.
  */
 final class Cluster {
     /** The substitute for an unknown distance, larger than any real distance. */

@@ -11,8 +11,8 @@ import java.util.Optional;
  *
  * <p>Heartbeats also carry the sender's round-trip times to its peers (<em>distances</em>), and the leader's heartbeats
  * carry the authoritative member list. Lists and distances are sent when they have changed, and in the periodic
- * <em>full</em> heartbeats ({@code full-beat-every}); other heartbeats carry only a digest of the list. The
- * <em>super-cluster</em> of a cluster is its leader's cluster in the next higher layer.
+ * <em>full</em> heartbeats ({@link NiceSettings#FULL_BEAT_EVERY}); other heartbeats carry only a digest of the list.
+ * The <em>super-cluster</em> of a cluster is its leader's cluster in the next higher layer.
  *
  * <p>Deviation from the NICE paper (Banerjee et al. 2002): if a non-leader's heartbeat carries no distances, it goes
  * only to the leader. The leader always sends to all members. A non-leader needs its peers' state only when the leader
@@ -38,7 +38,7 @@ final class HeartBeats {
     /** Sends one round of heartbeats in all layers. */
     void beat() {
         beats++;
-        boolean full = beats % state.settings.fullBeatEvery() == 0;
+        boolean full = beats % NiceSettings.FULL_BEAT_EVERY == 0;
         for (Cluster cluster : state.layers) {
             cluster.quietBeats++;
             beat(cluster, full);

@@ -301,6 +301,6 @@ final class Join {
     }
 
     private int maxHops() {
-        return state.settings.maxLayers() + 4;
+        return NiceSettings.MAX_LAYERS + 4;
     }
 }

@@ -16,6 +16,9 @@ import java.util.random.RandomGenerator;
  * perform).
  */
 final class NiceState {
+    /** The number of recent samples whose minimum is the round-trip time. */
+    private static final int RTT_SAMPLES = 8;
+
     static final long NEVER = TreeProtocol.NEVER;
     /**
      * The number of heartbeat send times that are kept to compute a round-trip time when a peer echoes a sequence
@@ -58,7 +61,7 @@ final class NiceState {
         this.self = self;
         this.settings = settings;
         this.random = random;
-        this.peers = new PeerTable(settings.rttSamples());
+        this.peers = new PeerTable(RTT_SAMPLES);
     }
 
     /** The counters behind {@link NiceStats}. */

@@ -9,12 +9,15 @@ import java.util.List;
  * Offers candidate parents to the component that chooses this node's parent in the tree. The NICE protocol arranges
  * members in layers of small clusters, and each cluster's leader also belongs to a cluster in the next layer. The
  * candidates are the other members of this node's clusters, and the members of the cluster above its highest one. Only
- * live members with a known round-trip time are offered, nearest first and at most {@code candidateLimit} of them.
+ * live members with a known round-trip time are offered, nearest first and at most {@link #CANDIDATE_LIMIT} of them.
  *
  * <p>A new list is emitted only if the set of candidates changes, or a round-trip time has changed by more than a tenth
  * since the last list. An empty list is never emitted.
  */
 final class Offers {
+    /** The maximum number of peers offered as candidate parents. */
+    static final int CANDIDATE_LIMIT = 24;
+
     private static final int WORTH_TELLING_PART = 10;
 
     private final NiceState state;
@@ -30,9 +33,9 @@ final class Offers {
     void emitIfChanged() {
         state.offersDue = false;
         gather();
-        if (gathered.size() > state.settings.candidateLimit()) {
+        if (gathered.size() > CANDIDATE_LIMIT) {
             gathered.sort(Offers::nearestFirst);
-            gathered.subList(state.settings.candidateLimit(), gathered.size()).clear();
+            gathered.subList(CANDIDATE_LIMIT, gathered.size()).clear();
         }
         // There are no candidates while this node has left one cluster and not yet joined another. Keep the previous
         // list in that case.

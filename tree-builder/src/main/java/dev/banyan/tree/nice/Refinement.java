@@ -15,6 +15,15 @@ import java.util.List;
  * small, because that cluster would then have to merge with another.
  */
 final class Refinement {
+    /** The fraction by which another cluster or leader must be nearer to be preferred, as in OverSim. */
+    private static final double MOVE_HYSTERESIS = 0.3;
+
+    /** The number of super-cluster members probed per heartbeat. The paper probes all members of the super-cluster. */
+    private static final int PROBES_PER_BEAT = 1;
+
+    /** Once all super-cluster members have been probed twice, probes are sent only on every n-th heartbeat. */
+    private static final int KNOWN_PROBE_EVERY = 4;
+
     private static final int QUIET_BEATS = 2;
     private static final int REMEMBER_BEATS = 8;
     /** The number of probes per alternative after which the round-trip times count as known and probing slows down. */
@@ -55,7 +64,7 @@ final class Refinement {
         Cluster cluster = state.layers.get(state.top());
         Peer[] alternatives = cluster.abovePeers();
         probe(alternatives);
-        boolean settled = cluster.quietBeats >= QUIET_BEATS && cluster.size() > state.settings.k();
+        boolean settled = cluster.quietBeats >= QUIET_BEATS && cluster.size() > NiceSettings.K;
         if (settled && !isMoving()) {
             considerMove(cluster, alternatives);
         }
@@ -71,10 +80,10 @@ final class Refinement {
         }
         beats++;
         boolean known = probes >= (long) WELL_KNOWN_PROBES * alternatives.length;
-        if (known && beats % state.settings.knownProbeEvery() != 0) {
+        if (known && beats % KNOWN_PROBE_EVERY != 0) {
             return;
         }
-        int width = Math.min(state.settings.probesPerBeat(), alternatives.length);
+        int width = Math.min(PROBES_PER_BEAT, alternatives.length);
         for (int i = 0; i < width; i++) {
             probeCursor = (probeCursor + 1) % alternatives.length;
             state.probe(alternatives[probeCursor]);
@@ -123,7 +132,7 @@ final class Refinement {
 
     /**
      * Whether a reduction of a round-trip time from {@code nowMicros} to {@code thenMicros} justifies a change. As in
-     * OverSim, the gain must exceed three thresholds: {@code nowMicros} times the setting {@code move-hysteresis}, a
+     * OverSim, the gain must exceed three thresholds: {@code nowMicros} times {@link #MOVE_HYSTERESIS}, a
      * tenth of the mean round-trip time to the other members of the cluster, and the setting {@code move-min-gain}.
      */
     boolean isWorthIt(int nowMicros, int thenMicros, Cluster cluster) {
@@ -136,7 +145,7 @@ final class Refinement {
             }
         }
         long leastGain = Math.max(state.settings.moveMinGain().toNanos() / 1000, count == 0 ? 0 : sum / count / 10);
-        return thenMicros < nowMicros * (1 - state.settings.moveHysteresis()) && nowMicros - thenMicros > leastGain;
+        return thenMicros < nowMicros * (1 - MOVE_HYSTERESIS) && nowMicros - thenMicros > leastGain;
     }
 
     private boolean isMoving() {

@@ -70,8 +70,7 @@ final class Resize {
 
     void onMergeRequest(NodeId from, NiceMessage.MergeRequest request) {
         boolean fits = state.leads(request.layer())
-                && state.layers.get(request.layer()).size() + request.members().size()
-                        <= state.settings.maxClusterSize();
+                && state.layers.get(request.layer()).size() + request.members().size() <= NiceSettings.MAX_CLUSTER_SIZE;
         if (!fits) {
             state.counters.outdated++;
             return;
@@ -113,11 +112,11 @@ final class Resize {
         // If two leaders are both searching for a cluster in the next layer, the leader with the smaller ID founds that
         // cluster.
         boolean free = !join.isActive() || state.self.compareTo(from) < 0;
-        return layer > 0 && layer < state.settings.maxLayers() && state.isTopLeader() && free;
+        return layer > 0 && layer < NiceSettings.MAX_LAYERS && state.isTopLeader() && free;
     }
 
     private void admit(Cluster cluster, NodeId joiner) {
-        if (!cluster.contains(joiner) && cluster.size() >= state.settings.maxClusterSize()) {
+        if (!cluster.contains(joiner) && cluster.size() >= NiceSettings.MAX_CLUSTER_SIZE) {
             state.send(joiner, new NiceMessage.JoinRefused(cluster.layer, Optional.empty()));
             return;
         }
@@ -145,19 +144,19 @@ final class Resize {
         boolean isTop = cluster.layer == state.top();
         if (size > state.settings.maxRegularSize()) {
             boolean settled = cluster.quietBeats >= QUIET_BEATS && cluster.isComplete();
-            if (settled || cluster.quietBeats >= PATIENCE_BEATS || size >= 6 * state.settings.k()) {
+            if (settled || cluster.quietBeats >= PATIENCE_BEATS || size >= 6 * NiceSettings.K) {
                 split(cluster);
             }
         } else if (isTop && size == 1 && cluster.layer > 0) {
             state.truncate(cluster.layer);
             rendezvous.pollNow();
-        } else if (!isTop && size < state.settings.k() && cluster.quietBeats >= QUIET_BEATS) {
+        } else if (!isTop && size < NiceSettings.K && cluster.quietBeats >= QUIET_BEATS) {
             merge(cluster);
         }
     }
 
     private void split(Cluster cluster) {
-        if (cluster.layer + 1 >= state.settings.maxLayers()) {
+        if (cluster.layer + 1 >= NiceSettings.MAX_LAYERS) {
             return;
         }
         cluster.refreshOwnRow();

@@ -12,6 +12,9 @@ import java.util.List;
  * list is emitted only if the set of candidates changes, or a round-trip time changes by more than a tenth.
  */
 final class Offers {
+    /** The maximum number of peers that the builder proposes as candidate parents. */
+    static final int CANDIDATE_LIMIT = 24;
+
     private static final int WORTH_TELLING_PART = 10;
 
     private final PlanState state;
@@ -47,7 +50,7 @@ final class Offers {
         others.removeAll(gathered);
         others.sort(Peers.NEAREST_FIRST);
         gathered.addAll(others);
-        int limit = state.settings.candidateLimit();
+        int limit = CANDIDATE_LIMIT;
         return gathered.size() > limit ? new ArrayList<>(gathered.subList(0, limit)) : gathered;
     }
 

@@ -2,6 +2,7 @@ package dev.banyan.tree.planned;
 
 import dev.banyan.tree.latency.RttEstimate;
 import dev.banyan.tree.protocol.NodeId;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -27,6 +28,27 @@ import org.jspecify.annotations.Nullable;
  * probe.
  */
 final class Peers {
+    /** The mean interval between the rounds of probes that measure round-trip times, with 10% jitter. */
+    private static final Duration PROBE_INTERVAL = Duration.ofSeconds(2);
+
+    /** The number of random members probed in a round. */
+    private static final int PROBES_PER_ROUND = 2;
+
+    /** The number of random members probed immediately at the start. */
+    private static final int FIRST_PROBES = 8;
+
+    /** The timeout for a probe response. Twice the longest round trip on earth. */
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(1);
+
+    /** The number of unanswered probes after which a peer is removed. */
+    private static final int PROBE_ATTEMPTS = 2;
+
+    /** The maximum number of peers whose round-trip times are kept. */
+    private static final int PEER_LIMIT = 64;
+
+    /** The number of recent samples whose minimum is the round-trip time. */
+    private static final int RTT_SAMPLES = 8;
+
     /** Longer round-trip times are discarded as implausible. */
     private static final long MAX_RTT_NANOS = 60_000_000_000L;
 
@@ -68,11 +90,10 @@ final class Peers {
     }
 
     void start() {
-        for (int i = 0; i < state.settings.firstProbes(); i++) {
+        for (int i = 0; i < FIRST_PROBES; i++) {
             probeSomebody();
         }
-        nextRoundNanos =
-                state.now + state.jittered(state.settings.probeInterval().toNanos());
+        nextRoundNanos = state.now + state.jittered(PROBE_INTERVAL.toNanos());
     }
 
     long wakeNanos() {
@@ -110,12 +131,11 @@ final class Peers {
         if (state.now < nextRoundNanos) {
             return;
         }
-        nextRoundNanos =
-                state.now + state.jittered(state.settings.probeInterval().toNanos());
+        nextRoundNanos = state.now + state.jittered(PROBE_INTERVAL.toNanos());
         forgetSilent();
         probePlanned();
         longestUnmeasured().ifPresent(peer -> probe(peer.id));
-        for (int i = 0; i < state.settings.probesPerRound(); i++) {
+        for (int i = 0; i < PROBES_PER_ROUND; i++) {
             probeSomebody();
         }
         state.offersDue = true;
@@ -156,13 +176,13 @@ final class Peers {
     }
 
     private void forgetSilent() {
-        long timeout = state.settings.probeTimeout().toNanos();
+        long timeout = PROBE_TIMEOUT.toNanos();
         List<NodeId> silent = new ArrayList<>();
         for (Peer peer : peers.values()) {
             if (peer.sentNanos != PlanState.NEVER && state.now - peer.sentNanos >= timeout) {
                 peer.sentNanos = PlanState.NEVER;
                 peer.unanswered++;
-                if (peer.unanswered >= state.settings.probeAttempts()) {
+                if (peer.unanswered >= PROBE_ATTEMPTS) {
                     silent.add(peer.id);
                 } else {
                     probe(peer.id);
@@ -214,14 +234,14 @@ final class Peers {
         if (known != null) {
             return known;
         }
-        if (peers.size() >= state.settings.peerLimit()) {
+        if (peers.size() >= PEER_LIMIT) {
             Peer farthest = farthestUnplanned();
             if (farthest == null) {
                 return null;
             }
             peers.remove(farthest.id);
         }
-        Peer met = new Peer(node, state.settings.rttSamples());
+        Peer met = new Peer(node, RTT_SAMPLES);
         peers.put(node, met);
         return met;
     }

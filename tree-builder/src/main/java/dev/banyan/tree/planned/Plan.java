@@ -2,6 +2,7 @@ package dev.banyan.tree.planned;
 
 import dev.banyan.tree.forest.Forest;
 import dev.banyan.tree.forest.ForestRoster;
+import dev.banyan.tree.latency.Vivaldi;
 import dev.banyan.tree.protocol.NodeId;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -19,9 +20,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Replanning computes a tree from scratch, and uses it if there is no previous tree or the root has changed.
  * Otherwise it also changes the previous tree incrementally, and uses that result unless the tree from scratch has a
- * mean delay that is lower by more than the fraction {@code renew-gain}.
+ * mean delay that is lower by more than the fraction {@link #RENEW_GAIN}.
  */
 final class Plan {
+    /**
+     * The fraction of the mean delay from the root that a plan from scratch must save to replace an incremental plan.
+     */
+    private static final double RENEW_GAIN = 0.1;
+
     private static final int STRIPE = 0;
 
     private final PlannedSettings settings;
@@ -38,7 +44,7 @@ final class Plan {
 
     Plan(PlannedSettings settings) {
         this.settings = settings;
-        this.predictions = new Predictions(settings.coordinate().dimensions());
+        this.predictions = new Predictions(Vivaldi.DIMENSIONS);
     }
 
     /**
@@ -93,7 +99,7 @@ final class Plan {
         return new Place(
                 Optional.of(name(parent)),
                 alternatives.stream()
-                        .limit(settings.alternativeLimit())
+                        .limit(PlannedSettings.ALTERNATIVE_LIMIT)
                         .map(this::name)
                         .toList());
     }
@@ -146,7 +152,7 @@ final class Plan {
             return fresh;
         }
         Forest kept = forest.replan(predictions, members, settings.forest());
-        double bound = (1 - settings.renewGain()) * kept.meanDelayNanos(STRIPE);
+        double bound = (1 - RENEW_GAIN) * kept.meanDelayNanos(STRIPE);
         return fresh.meanDelayNanos(STRIPE) < bound ? fresh : kept;
     }
 

@@ -111,7 +111,7 @@ final class PlanRoster {
      * @return whether any member was removed
      */
     boolean forgetSilent() {
-        long timeout = state.settings.hereTimeout().toNanos();
+        long timeout = PlannedSettings.HERE_TIMEOUT.toNanos();
         return entries.values()
                 .removeIf(entry -> state.now - entry.heardNanos >= timeout && !entry.id.equals(state.self));
     }

@@ -40,7 +40,7 @@ final class PlanState {
         this.self = member.id();
         this.settings = settings;
         this.random = random;
-        this.vivaldi = new Vivaldi(settings.coordinate(), random);
+        this.vivaldi = new Vivaldi(random);
     }
 
     /** The counters behind {@link PlannedStats}. */

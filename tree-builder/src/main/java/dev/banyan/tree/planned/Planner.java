@@ -3,20 +3,27 @@ package dev.banyan.tree.planned;
 import dev.banyan.tree.protocol.Effect;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeEvent;
+import java.time.Duration;
 import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The planner role, in which the oldest member computes the tree for the whole group, and assigns each member a parent
- * and some alternative parents. The planner replans when the membership changes, but at most once per {@code
- * plan-interval}. It also replans every {@code renew-interval}, because the members' network coordinates, from which it
- * predicts the delays between them, keep converging.
+ * and some alternative parents. The planner replans when the membership changes, but at most once per
+ * {@link #PLAN_INTERVAL}. It also replans every {@link #RENEW_INTERVAL}, because the members' network coordinates, from
+ * which it predicts the delays between them, keep converging.
  *
  * <p>After each plan, the planner notifies each member that is new, whose parent or first alternative has changed, or
  * one of whose alternatives has left. Heartbeats from members ({@link PlanMessage.Here}) are recorded even while this
  * member is not the planner, in case it is about to become the planner.
  */
 final class Planner {
+    /** The minimum interval between two plans. */
+    private static final Duration PLAN_INTERVAL = Duration.ofSeconds(2);
+
+    /** The interval between plans while the membership is unchanged. */
+    private static final Duration RENEW_INTERVAL = Duration.ofSeconds(20);
+
     private final PlanState state;
     private final Placement own;
     private final PlanRoster roster;
@@ -39,7 +46,7 @@ final class Planner {
 
     /**
      * Assumes or gives up the planner role after the membership service has changed its list of members. A new planner
-     * waits one {@code plan-interval} for heartbeats before it plans.
+     * waits one {@link #PLAN_INTERVAL} for heartbeats before it plans.
      */
     void contactsChanged(Collection<NodeId> gone) {
         if (roster.forget(gone)) {
@@ -109,7 +116,7 @@ final class Planner {
         state.counters.plans++;
         epoch++;
         plannedNanos = state.now;
-        planAtNanos = state.now + state.settings.renewInterval().toNanos();
+        planAtNanos = state.now + RENEW_INTERVAL.toNanos();
         for (PlanRoster.Entry entry : roster.entries()) {
             Place next = current.of(entry.id);
             boolean standing = entry.placedEpoch != 0
@@ -146,7 +153,7 @@ final class Planner {
 
     private void planSoon() {
         if (plan != null) {
-            long earliest = plannedNanos + state.settings.planInterval().toNanos();
+            long earliest = plannedNanos + PLAN_INTERVAL.toNanos();
             planAtNanos = Math.min(planAtNanos, Math.max(state.now, earliest));
         }
     }

@@ -1,7 +1,6 @@
 package dev.banyan.tree.sim;
 
 import dev.banyan.tree.config.Durations;
-import dev.banyan.tree.config.Section;
 import java.time.Duration;
 
 /**
@@ -24,6 +23,19 @@ public record SimSettings(
         Duration jitterMax,
         Duration dialTimeout,
         LinkBuffers linkBuffers) {
+    /** A healthy network. */
+    public static final SimSettings DEFAULTS = new SimSettings(
+            // Datagrams model the messages of Pekko Artery, which runs over TCP and loses none on a healthy network.
+            0,
+            0,
+            // The minimum retransmission timeout of Linux TCP.
+            Duration.ofMillis(200),
+            Duration.ZERO,
+            Duration.ofSeconds(3),
+            // The send buffer holds eight file chunks of the maximum size, 1 MiB. The window is the bandwidth-delay
+            // product of 400 Mbit/s and a round trip of 300 ms, rounded up.
+            new LinkBuffers(8 << 20, 256 << 10, 16 << 20, 4 << 10));
+
     public SimSettings {
         if (!(datagramLoss >= 0 && datagramLoss <= 1)) {
             throw new IllegalArgumentException("datagramLoss must be between 0 and 1, was " + datagramLoss);
@@ -65,27 +77,6 @@ public record SimSettings(
                 throw new IllegalArgumentException("expressBytes must not be negative, was " + expressBytes);
             }
         }
-    }
-
-    /** Reads the section {@code banyan.tree.sim}. */
-    public static SimSettings from(Section s) {
-        // The default holds eight file chunks of the maximum size, 1 MiB.
-        long sendBytes = s.bytesBetween(1, 1L << 32, "send-buffer", 8 << 20);
-        return new SimSettings(
-                // Datagrams model the messages of Pekko Artery, which runs over TCP and loses none on a healthy
-                // network.
-                s.doubleBetween(0, 1, "datagram-loss", 0.0),
-                s.doubleBetween(0, 1, "link-loss", 0.0),
-                // The minimum retransmission timeout of Linux TCP.
-                s.duration("retransmit-delay", Duration.ofMillis(200)),
-                s.duration("jitter-max", Duration.ZERO),
-                s.positiveDuration("dial-timeout", Duration.ofSeconds(3)),
-                new LinkBuffers(
-                        sendBytes,
-                        s.bytesBetween(0, sendBytes - 1, "low-water", 256 << 10),
-                        // The bandwidth-delay product of 400 Mbit/s and a round trip of 300 ms, rounded up.
-                        s.bytesBetween(1, 1L << 32, "window", 16 << 20),
-                        (int) s.bytesBetween(0, 1 << 20, "express", 4 << 10)));
     }
 
     /** Returns a copy with other loss probabilities. */

@@ -163,7 +163,7 @@ class AdmissionTest {
         stand.ask("b", Urgency.JOIN);
         assertRefused(stand.ask("c", Urgency.JOIN), Refusal.MOVING);
         assertThat(stand.attachment.usedSlots()).isEqualTo(2);
-        stand.pass(stand.settings.reservationTime().toMillis() + 1);
+        stand.pass(AttachSettings.RESERVATION_TIME.toMillis() + 1);
         assertThat(stand.attachment.usedSlots()).isZero();
         assertThat(stand.ask("c", Urgency.JOIN)).isInstanceOf(AttachMessage.AttachAccepted.class);
     }

@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Test;
 class CandidateTableTest {
     private final AttachSettings settings = Stand.settings();
     private final AttachContext context = new AttachContext(Stand.member("me"), settings, new SplittableRandom(1));
-    private final CandidateTable table = new CandidateTable(
-            context, new MoveMargin(settings), new Vivaldi(settings.coordinate(), new SplittableRandom(1)));
+    private final CandidateTable table =
+            new CandidateTable(context, new MoveMargin(settings), new Vivaldi(new SplittableRandom(1)));
 
     private void hear(String name, int peers) {
         for (int i = 0; i < peers; i++) {
@@ -24,7 +24,7 @@ class CandidateTableTest {
     void whatTheSearchAtHandHasMeasuredOutlastsAnyNumberOfHints() {
         table.searchBegins();
         table.answered(id("p"), 10 * MILLI, Stand.position("old", 0, 1));
-        hear("hint", 3 * settings.candidateLimit());
+        hear("hint", 3 * AttachSettings.CANDIDATE_LIMIT);
         assertThat(table.isMeasured(id("p"))).isTrue();
     }
 
@@ -33,16 +33,16 @@ class CandidateTableTest {
         table.searchBegins();
         table.answered(id("p"), 10 * MILLI, Stand.position("old", 0, 1));
         table.searchBegins();
-        hear("hint", 3 * settings.candidateLimit());
+        hear("hint", 3 * AttachSettings.CANDIDATE_LIMIT);
         assertThat(table.isMeasured(id("p"))).isFalse();
     }
 
     @Test
     void isBoundedEvenWhenOneSearchMeasuresMoreThanFit() {
         table.searchBegins();
-        for (int i = 0; i < 3 * settings.candidateLimit(); i++) {
+        for (int i = 0; i < 3 * AttachSettings.CANDIDATE_LIMIT; i++) {
             table.answered(id("p" + i), 10 * MILLI, Stand.position("old", 0, 1));
         }
-        assertThat(table.nodes()).hasSizeLessThanOrEqualTo(settings.candidateLimit() * 4 / 3);
+        assertThat(table.nodes()).hasSizeLessThanOrEqualTo(AttachSettings.CANDIDATE_LIMIT * 4 / 3);
     }
 }

@@ -4,12 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.offset;
 
 import dev.banyan.tree.latency.Coordinate;
+import dev.banyan.tree.latency.Vivaldi;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** Where a machine believes to be, by what its probes say. */
 class CoordinatesTest {
-    private static final int DIMENSIONS = Stand.settings().coordinate().dimensions();
+    private static final int DIMENSIONS = Vivaldi.DIMENSIONS;
 
     private static AttachMessage.ProbeReply reply(long sequence, Coordinate coordinate) {
         return new AttachMessage.ProbeReply(

@@ -31,7 +31,7 @@ class ExchangeTest {
     private final Place place = new Place(context);
     private final MoveMargin margin = new MoveMargin(settings);
     private final ParentCost cost = new ParentCost(settings, () -> Site.NONE);
-    private final Vivaldi vivaldi = new Vivaldi(settings.coordinate(), new SplittableRandom(1));
+    private final Vivaldi vivaldi = new Vivaldi(new SplittableRandom(1));
     private final CandidateTable table = new CandidateTable(context, margin, vivaldi);
     private final Exchange exchange = new Exchange(margin, cost, vivaldi);
 
@@ -52,8 +52,7 @@ class ExchangeTest {
     }
 
     private static Coordinate at(double seconds, double error) {
-        List<Float> axes = new ArrayList<>(
-                Collections.nCopies(Stand.settings().coordinate().dimensions(), 0f));
+        List<Float> axes = new ArrayList<>(Collections.nCopies(Vivaldi.DIMENSIONS, 0f));
         axes.set(0, (float) seconds);
         return new Coordinate(axes, 0.0001f, 0, (float) error);
     }

@@ -56,7 +56,7 @@ class HandoverTest {
     @Test
     void theRequesterIsRefusedWhenTheChildStaysTooLong() {
         wantsThePlaceOf("a", "c");
-        full.pass(full.settings.handoverTime().toMillis() + 1);
+        full.pass(AttachSettings.HANDOVER_TIME.toMillis() + 1);
         assertThat(full.last(AttachRefused.class, "c").orElseThrow().refusal()).isEqualTo(Refusal.MOVING);
         full.receive("a", new Detached(false));
         assertThat(full.attachment.usedSlots()).isOne();

@@ -153,7 +153,7 @@ class OrphanDialTest {
         stand.adopt("c", Stand.MILLI);
 
         stand.tell(new Input.LinkClosed(id("old"), "the CA is no longer trusted", false));
-        stand.pass(stand.settings.reservationTime().toMillis() / 2);
+        stand.pass(AttachSettings.RESERVATION_TIME.toMillis() / 2);
         assertThat(stand.last(AttachMessage.Adrift.class, "c").orElseThrow().lost())
                 .isNotEqualTo(id("old"));
 

@@ -23,7 +23,7 @@ class ParentChoiceTest {
     private final AttachContext context = new AttachContext(Stand.member("me"), settings, new SplittableRandom(1));
     private final MoveMargin margin = new MoveMargin(settings);
     private final ParentCost cost = new ParentCost(settings, () -> Site.NONE);
-    private final Vivaldi vivaldi = new Vivaldi(settings.coordinate(), new SplittableRandom(1));
+    private final Vivaldi vivaldi = new Vivaldi(new SplittableRandom(1));
     private final CandidateTable table = new CandidateTable(context, margin, vivaldi);
     private final ParentChoice choice = new ParentChoice(
             context, table, cost, new Takeover(context, table, margin, cost, new Exchange(margin, cost, vivaldi)));

@@ -164,7 +164,7 @@ class ParentSearchTest {
         Stand stand = Stand.attached(4);
         stand.tell(new Input.MovesHeld(true));
         stand.effects.clear();
-        stand.passUnderBeacon(3 * stand.settings.improveInterval().toMillis(), "p");
+        stand.passUnderBeacon(3 * AttachSettings.IMPROVE_INTERVAL.toMillis(), "p");
         assertThat(stand.probeOf("old")).isEmpty();
         stand.tell(new Input.LinkClosed(id("p"), "reset", false));
         assertThat(stand.probeOf("old")).isPresent();
@@ -173,7 +173,7 @@ class ParentSearchTest {
     @Test
     void looksForABetterParentGetRarer() {
         Stand stand = Stand.attached(4);
-        long interval = stand.settings.improveInterval().toMillis();
+        long interval = AttachSettings.IMPROVE_INTERVAL.toMillis();
         stand.passUnderBeacon(16 * interval, "p");
         long early = probes(stand);
         stand.effects.clear();
@@ -189,7 +189,7 @@ class ParentSearchTest {
         stand.receive("late", new AttachMessage.ProbeReply(1, Stand.position("old", late, 2)));
         stand.receive("early", new AttachMessage.ProbeReply(1, Stand.position("old", 0, 2)));
         stand.effects.clear();
-        stand.passUnderBeacon(2 * stand.settings.improveInterval().toMillis(), "p");
+        stand.passUnderBeacon(2 * AttachSettings.IMPROVE_INTERVAL.toMillis(), "p");
         assertThat(stand.probeOf("early")).isPresent();
         assertThat(stand.probeOf("late")).isEmpty();
     }
@@ -197,7 +197,7 @@ class ParentSearchTest {
     @Test
     void aLookTellsTheParentWhereTheNodeIsNowIfItHasMoved() {
         Stand stand = Stand.attached(4);
-        long interval = stand.settings.improveInterval().toMillis();
+        long interval = AttachSettings.IMPROVE_INTERVAL.toMillis();
         stand.effects.clear();
         for (int i = 0; i < 100 && stand.probeOf("old").isEmpty(); i++) {
             stand.passUnderBeacon(100, "p");

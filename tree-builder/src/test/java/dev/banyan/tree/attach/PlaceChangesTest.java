@@ -61,7 +61,7 @@ class PlaceChangesTest {
         stand.effects.clear();
 
         stand.tell(new Input.LinkClosed(id("x"), "refused", false));
-        stand.passUnderBeacon(stand.settings.reportInterval().toMillis() + 100, "p");
+        stand.passUnderBeacon(Reports.REPORT_INTERVAL.toMillis() + 100, "p");
 
         assertThat(stand.last(AttachMessage.Report.class, "p").orElseThrow().memberRecords())
                 .singleElement()

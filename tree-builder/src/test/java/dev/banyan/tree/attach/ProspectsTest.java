@@ -26,7 +26,7 @@ class ProspectsTest {
     private final AttachSettings settings = Stand.settings();
     private final AttachContext context = new AttachContext(
             new Member(Stand.ME, new Rank(0, 1, Stand.ME), 4, "me:1"), settings, new SplittableRandom(1));
-    private final Vivaldi vivaldi = new Vivaldi(settings.coordinate(), new SplittableRandom(1));
+    private final Vivaldi vivaldi = new Vivaldi(new SplittableRandom(1));
     private final CandidateTable table = new CandidateTable(context, new MoveMargin(settings), vivaldi);
     private final Prospects prospects =
             new Prospects(context, table, new ParentCost(settings, () -> Site.NONE), vivaldi);
@@ -40,7 +40,7 @@ class ProspectsTest {
     }
 
     private Coordinate away(double seconds) {
-        int dimensions = settings.coordinate().dimensions();
+        int dimensions = Vivaldi.DIMENSIONS;
         List<Float> point = new ArrayList<>(Collections.nCopies(dimensions, 0f));
         point.set(0, (float) seconds);
         return new Coordinate(point, 1e-5f, 0, SURE);

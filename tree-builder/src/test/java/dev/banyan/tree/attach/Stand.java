@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.typesafe.config.ConfigFactory;
 import dev.banyan.tree.config.Section;
 import dev.banyan.tree.latency.Coordinate;
+import dev.banyan.tree.latency.Vivaldi;
 import dev.banyan.tree.protocol.Effect;
 import dev.banyan.tree.protocol.Input;
 import dev.banyan.tree.protocol.Member;
@@ -37,9 +38,24 @@ final class Stand {
 
     /** The defaults, with one slot kept for orphans. */
     static AttachSettings settings() {
-        return AttachSettings.from(Section.at(
-                ConfigFactory.parseString("banyan.tree.attach.orphan-slots = 1").withFallback(ConfigFactory.load()),
-                "banyan.tree.attach"));
+        AttachSettings s = AttachSettings.from(Section.at(ConfigFactory.load(), "banyan.tree.attach"));
+        return new AttachSettings(
+                1,
+                s.outboundSlots(),
+                s.natSlots(),
+                s.beaconInterval(),
+                s.beaconTimeout(),
+                s.depthPatience(),
+                s.orphanGrace(),
+                s.requestTimeout(),
+                s.probeTimeout(),
+                s.claimAfter(),
+                s.improveMargin(),
+                s.improveMinimum(),
+                s.linkWeight(),
+                s.leaveTimeout(),
+                s.infersSites(),
+                s.idle());
     }
 
     static NodeId id(String name) {
@@ -122,7 +138,7 @@ final class Stand {
     }
 
     static Coordinate origin() {
-        return Coordinate.origin(settings().coordinate().dimensions(), 1e-5, 1.5);
+        return Coordinate.origin(Vivaldi.DIMENSIONS, 1e-5, 1.5);
     }
 
     static AttachMessage.AncestorPath ancestorPath(String root, String... path) {

@@ -27,12 +27,12 @@ class KnownKeysTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "root.tree.fanout = 1 | root.tree.fanout: unknown setting; did you mean root.tree.fan-out?",
-                "root.tree.fanOut = 1 | root.tree.fanOut: unknown setting; did you mean root.tree.fan-out?",
-                "root.tre.fan-out = 1 | root.tre: unknown setting; did you mean root.tree?",
-                "root.fan-out = 1 | root.fan-out: unknown setting; did you mean root.tree.fan-out?",
-                "root.colour = red | root.colour: unknown setting",
-                "root.tree.\"a b\" = 1 | root.tree.\"a b\": unknown setting",
+                "root.tree.fanout = 1 | root.tree.fanout: unknown setting; did you mean root.tree.fan-out? If not, remove it",
+                "root.tree.fanOut = 1 | root.tree.fanOut: unknown setting; did you mean root.tree.fan-out? If not, remove it",
+                "root.tre.fan-out = 1 | root.tre: unknown setting; did you mean root.tree? If not, remove it",
+                "root.fan-out = 1 | root.fan-out: unknown setting; did you mean root.tree.fan-out? If not, remove it",
+                "root.colour = red | root.colour: unknown setting; remove it",
+                "root.tree.\"a b\" = 1 | root.tree.\"a b\": unknown setting; remove it",
                 "free.x = 1 | free: must be inside the root section; did you mean root.free?",
                 "link.port = 1 | link: must be inside the root section; did you mean root.link?",
                 "other = 1 | other: must be inside the root section",

@@ -3,8 +3,6 @@ package dev.banyan.tree.forest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.typesafe.config.ConfigFactory;
-import dev.banyan.tree.config.Section;
 import dev.banyan.tree.latency.Topology;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,8 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ForestTest {
-    private static final ForestSettings SETTINGS =
-            ForestSettings.from(Section.at(ConfigFactory.load(), "banyan.tree.forest"));
+    private static final ForestSettings SETTINGS = ForestSettings.DEFAULTS;
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
@@ -179,16 +176,6 @@ class ForestTest {
         assertThatThrownBy(() -> forest.parent(0, 2)).hasMessage("not a member of this forest: 2");
         assertThatThrownBy(() -> forest.replan((from, to) -> 1, new ForestRoster(1, two.childLimits()), SETTINGS))
                 .hasMessageContaining("cannot change from 0 to 1");
-    }
-
-    @ParameterizedTest
-    @CsvSource({"stripes, 0", "improvement-rounds, -1", "change-share, 1.5"})
-    void settingsNameTheFullKeyOfABadValue(String key, String value) {
-        Section section = Section.at(
-                ConfigFactory.parseString("banyan.tree.forest." + key + " = " + value)
-                        .withFallback(ConfigFactory.load()),
-                "banyan.tree.forest");
-        assertThatThrownBy(() -> ForestSettings.from(section)).hasMessageContaining("banyan.tree.forest." + key);
     }
 
     private static List<Integer> leavers(int members, int count, long seed) {

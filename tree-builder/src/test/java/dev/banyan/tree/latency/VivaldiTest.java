@@ -3,8 +3,6 @@ package dev.banyan.tree.latency;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.typesafe.config.ConfigFactory;
-import dev.banyan.tree.config.Section;
 import dev.banyan.tree.protocol.NodeId;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -18,9 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class VivaldiTest {
     private static final long MILLI = 1_000_000L;
-    private static final CoordinateSettings SETTINGS =
-            CoordinateSettings.from(Section.at(ConfigFactory.load(), "banyan.tree.attach.coordinate"));
-    private static final Coordinate ORIGIN = Coordinate.origin(SETTINGS.dimensions(), 1e-5, 1.5);
+    private static final Coordinate ORIGIN = Coordinate.origin(Vivaldi.DIMENSIONS, 1e-5, 1.5);
 
     private static NodeId id(int number) {
         return new NodeId("n" + number, 1, "n" + number + ":0");
@@ -31,7 +27,7 @@ class VivaldiTest {
         SplittableRandom random = new SplittableRandom(seed);
         List<Vivaldi> members = new ArrayList<>();
         for (int i = 0; i < topology.size(); i++) {
-            members.add(new Vivaldi(SETTINGS, random.split()));
+            members.add(new Vivaldi(random.split()));
         }
         for (int sample = 0; sample < samples; sample++) {
             for (int i = 0; i < members.size(); i++) {
@@ -91,15 +87,15 @@ class VivaldiTest {
 
     @Test
     void nodesAtOnePointPart() {
-        Vivaldi vivaldi = new Vivaldi(SETTINGS, new SplittableRandom(1));
+        Vivaldi vivaldi = new Vivaldi(new SplittableRandom(1));
         vivaldi.measured(id(1), ORIGIN, 100 * MILLI);
         assertThat(vivaldi.coordinate().rttNanos(ORIGIN)).isGreaterThan(5 * MILLI);
     }
 
     @Test
     void oneOutlierOfAPeerDoesNotMoveIt() {
-        Vivaldi calm = new Vivaldi(SETTINGS, new SplittableRandom(1));
-        Vivaldi disturbed = new Vivaldi(SETTINGS, new SplittableRandom(1));
+        Vivaldi calm = new Vivaldi(new SplittableRandom(1));
+        Vivaldi disturbed = new Vivaldi(new SplittableRandom(1));
         for (int i = 0; i < 20; i++) {
             calm.measured(id(1), ORIGIN, 50 * MILLI);
             disturbed.measured(id(1), ORIGIN, (i == 10 ? 5000 : 50) * MILLI);
@@ -122,10 +118,10 @@ class VivaldiTest {
         "0, 0, 0, 2"
     })
     void aPlaceThatCannotBeIsCountedAndChangesNothing(float x, float height, float adjustment, float error) {
-        Float[] point = new Float[SETTINGS.dimensions()];
+        Float[] point = new Float[Vivaldi.DIMENSIONS];
         Arrays.fill(point, 0f);
         point[1] = x;
-        Vivaldi vivaldi = new Vivaldi(SETTINGS, new SplittableRandom(1));
+        Vivaldi vivaldi = new Vivaldi(new SplittableRandom(1));
 
         vivaldi.measured(id(1), new Coordinate(List.of(point), height, adjustment, error), 10 * MILLI);
 
@@ -136,7 +132,7 @@ class VivaldiTest {
 
     @Test
     void anotherNumberOfDimensionsAndRoundTripsThatCannotBeAreRefused() {
-        Vivaldi vivaldi = new Vivaldi(SETTINGS, new SplittableRandom(1));
+        Vivaldi vivaldi = new Vivaldi(new SplittableRandom(1));
         vivaldi.measured(id(1), Coordinate.origin(2, 0, 1), 10 * MILLI);
         vivaldi.measured(id(1), ORIGIN, 0);
         vivaldi.measured(id(1), ORIGIN, 10_001 * MILLI);
@@ -149,9 +145,9 @@ class VivaldiTest {
     @Test
     void staysFiniteWhateverBelievablePeersSay() {
         SplittableRandom random = new SplittableRandom(8);
-        Vivaldi vivaldi = new Vivaldi(SETTINGS, random);
+        Vivaldi vivaldi = new Vivaldi(random);
         for (int i = 0; i < 5000; i++) {
-            List<Float> point = random.doubles(SETTINGS.dimensions(), -10, 10)
+            List<Float> point = random.doubles(Vivaldi.DIMENSIONS, -10, 10)
                     .mapToObj(value -> (float) value)
                     .toList();
             Coordinate theirs = new Coordinate(point, random.nextInt(10), random.nextInt(21) - 10, random.nextInt(2));
@@ -159,25 +155,5 @@ class VivaldiTest {
             assertThat(vivaldi.coordinate().rttNanos(ORIGIN)).isBetween(0L, 1_000_000 * MILLI);
         }
         assertThat(vivaldi.resetCount()).isZero();
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "dimensions, 17",
-        "error-max, 0",
-        "error-gain, 2",
-        "place-gain, 0",
-        "adjustment-window, 0",
-        "height-min, 0us",
-        "filter-size, 0",
-        "gravity-rho, 0",
-        "rtt-max, 0s",
-        "peer-limit, 0"
-    })
-    void settingsNameTheFullKeyOfABadValue(String key, String value) {
-        String path = "banyan.tree.attach.coordinate";
-        Section section = Section.at(
-                ConfigFactory.parseString(path + "." + key + " = " + value).withFallback(ConfigFactory.load()), path);
-        assertThatThrownBy(() -> CoordinateSettings.from(section)).hasMessageContaining(path + "." + key);
     }
 }

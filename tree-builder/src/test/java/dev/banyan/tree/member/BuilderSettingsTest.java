@@ -43,7 +43,7 @@ class BuilderSettingsTest {
 
     @Test
     void refuseABadSettingOfAProtocolThatIsNotUsed() {
-        assertThatThrownBy(() -> with("banyan.tree.narada.max-degree = 2"))
-                .hasMessageContaining("banyan.tree.narada.max-degree");
+        assertThatThrownBy(() -> with("banyan.tree.narada.member-limit = 1"))
+                .hasMessageContaining("banyan.tree.narada.member-limit");
     }
 }

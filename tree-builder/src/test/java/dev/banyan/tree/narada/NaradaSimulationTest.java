@@ -36,7 +36,7 @@ class NaradaSimulationTest {
             world.run(Duration.ofSeconds(1));
             world.settle(bound);
             world.awaitReached(0.98, Duration.ofSeconds(60));
-            assertThat(world.maxDegree).isLessThanOrEqualTo(world.settings.maxDegree());
+            assertThat(world.maxDegree).isLessThanOrEqualTo(NaradaSettings.MAX_DEGREE);
         });
     }
 
@@ -46,7 +46,7 @@ class NaradaSimulationTest {
             MeshWorld world = settled(seed, 128);
             world.run(Duration.ofMinutes(5));
             world.settle(Duration.ofSeconds(10));
-            assertThat(world.maxDegree).isLessThanOrEqualTo(world.settings.maxDegree());
+            assertThat(world.maxDegree).isLessThanOrEqualTo(NaradaSettings.MAX_DEGREE);
             assertThat(world.rdp().at(90)).isLessThan(2.5);
         });
     }
@@ -57,7 +57,7 @@ class NaradaSimulationTest {
         world.start(1, Duration.ofMillis(10));
         world.start(127, Duration.ofMillis(500));
         world.settle(Duration.ofSeconds(90));
-        assertThat(world.maxDegree).isLessThanOrEqualTo(world.settings.maxDegree());
+        assertThat(world.maxDegree).isLessThanOrEqualTo(NaradaSettings.MAX_DEGREE);
     }
 
     @Test

@@ -21,27 +21,17 @@ class NiceSettingsTest {
     @Test
     void haveDefaults() {
         NiceSettings settings = NiceWorld.defaults();
-        assertThat(settings.k()).isEqualTo(3);
         assertThat(settings.maxRegularSize()).isEqualTo(8);
         assertThat(settings.heartbeatInterval()).isEqualTo(Duration.ofSeconds(1));
     }
 
     @ParameterizedTest
     @CsvSource({
-        "k, 1",
         "heartbeat-interval, 0s",
         "peer-timeout-beats, 1",
-        "full-beat-every, 0",
-        "known-probe-every, 0",
         "query-timeout, -1s",
         "rendezvous-poll, 0s",
-        "move-hysteresis, 0.95",
-        "move-min-gain, -1ms",
-        "max-layers, 21",
-        "max-cluster-size, 17",
-        "probes-per-beat, 0",
-        "rtt-samples, 0",
-        "candidate-limit, 0"
+        "move-min-gain, -1ms"
     })
     void nameTheFullKeyOfABadValue(String key, String value) {
         assertThatThrownBy(() -> read(key, value)).hasMessageContaining("banyan.tree.nice." + key);

@@ -114,7 +114,7 @@ final class NiceWorld extends CoreWorld<NiceWorld.Node> {
         }
         led.forEach((layer, rosters) -> rosters.forEach((leader, roster) -> {
             int size = roster.members().size();
-            if (size > settings.maxRegularSize() || (layer < top && size < settings.k())) {
+            if (size > settings.maxRegularSize() || (layer < top && size < NiceSettings.K)) {
                 found.add("cluster of " + leader + " in layer " + layer + " has " + size + " members");
             }
             if (!living.containsAll(roster.members())) {

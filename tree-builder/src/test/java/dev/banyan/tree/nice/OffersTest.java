@@ -72,7 +72,7 @@ class OffersTest {
             solo.receive(joiner, new NiceMessage.JoinCluster(0));
         }
         solo.advance(Duration.ofMillis(150));
-        assertThat(solo.offered).hasSize(solo.settings.candidateLimit());
+        assertThat(solo.offered).hasSize(Offers.CANDIDATE_LIMIT);
         assertThat(solo.offered).isSortedAccordingTo(Comparator.comparingLong(Candidate::rttNanos));
         assertThat(solo.offered.get(0).rttNanos()).isEqualTo(61_000_000);
     }

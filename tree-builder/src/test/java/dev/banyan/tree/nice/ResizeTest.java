@@ -41,8 +41,8 @@ class ResizeTest {
     @Test
     void refusesJoinersBeyondTheBound() {
         Solo solo = Solo.rendezvous();
-        admit(solo, solo.settings.maxClusterSize() + 5);
-        assertThat(solo.nice.clusters().get(0).members()).hasSize(solo.settings.maxClusterSize());
+        admit(solo, NiceSettings.MAX_CLUSTER_SIZE + 5);
+        assertThat(solo.nice.clusters().get(0).members()).hasSize(NiceSettings.MAX_CLUSTER_SIZE);
         assertThat(solo.all(NiceMessage.JoinRefused.class)).hasSize(6);
     }
 

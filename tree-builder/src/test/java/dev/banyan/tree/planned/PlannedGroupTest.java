@@ -63,7 +63,7 @@ class PlannedGroupTest {
                             parent,
                             world.delayNanos(node, world.node(parent)) + world.delayNanos(world.node(parent), node)));
             assertThat(node.offered).isSortedAccordingTo((a, b) -> Long.compare(a.rttNanos(), b.rttNanos()));
-            assertThat(node.offered).hasSizeLessThanOrEqualTo(Samples.DEFAULTS.candidateLimit());
+            assertThat(node.offered).hasSizeLessThanOrEqualTo(Offers.CANDIDATE_LIMIT);
         }
     }
 

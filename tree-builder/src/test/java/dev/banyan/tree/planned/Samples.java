@@ -3,7 +3,7 @@ package dev.banyan.tree.planned;
 import com.typesafe.config.ConfigFactory;
 import dev.banyan.tree.config.Section;
 import dev.banyan.tree.latency.Coordinate;
-import dev.banyan.tree.latency.CoordinateSettings;
+import dev.banyan.tree.latency.Vivaldi;
 import dev.banyan.tree.protocol.Member;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.Rank;
@@ -14,7 +14,7 @@ import java.util.List;
 /** Settings, members and places for tests. */
 final class Samples {
     static final PlannedSettings DEFAULTS = with("");
-    static final int DIMENSIONS = DEFAULTS.coordinate().dimensions();
+    static final int DIMENSIONS = Vivaldi.DIMENSIONS;
 
     private Samples() {}
 
@@ -23,9 +23,7 @@ final class Samples {
                 ConfigFactory.parseString("banyan.tree.planned { " + overrides + " }")
                         .withFallback(ConfigFactory.load()),
                 "banyan.tree");
-        return PlannedSettings.from(
-                tree.section("planned"),
-                CoordinateSettings.from(tree.section("attach").section("coordinate")));
+        return PlannedSettings.from(tree.section("planned"));
     }
 
     static NodeId id(String name) {

@@ -1,7 +1,5 @@
 package dev.banyan.tree.sim;
 
-import com.typesafe.config.ConfigFactory;
-import dev.banyan.tree.config.Section;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -80,7 +78,7 @@ final class ScriptedProcess implements SimProcess {
     }
 
     static SimSettings settings() {
-        return SimSettings.from(Section.at(ConfigFactory.load(), "banyan.tree.sim"));
+        return SimSettings.DEFAULTS;
     }
 
     /** Two nodes, 10 ms apart, that both accept links. */

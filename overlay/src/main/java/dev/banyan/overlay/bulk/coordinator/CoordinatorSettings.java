@@ -19,12 +19,12 @@ import java.time.Duration;
  *     each such report the member counts as receiving the file; above {@code progressInterval}
  * @param lostPatience how long a member that has lost its path to the root, but may still be running, is waited for
  *     before it counts as gone; not negative
- * @param resultInterval how long results are batched before they are forwarded; positive
+ * @param resultInterval how long results are batched before they are forwarded
  * @param progressInterval how often a node reports its progress; positive
- * @param resultsPerMessage maximum number of results in one message; 1..1000
+ * @param resultsPerMessage maximum number of results in one message
  * @param redialMin delay before the first redial of a bulk link (a connection that carries chunks); doubled for each
- *     further redial; positive
- * @param redialMax maximum delay before a redial; at least {@code redialMin}
+ *     further redial
+ * @param redialMax maximum delay before a redial
  * @param planInterval minimum time between two plans of one transfer; a plan assigns the members that relay the chunks;
  *     positive
  * @param inlineMax maximum size in bytes of a file that is sent inside its announcement; 0..32768, 0 for never
@@ -48,18 +48,14 @@ public record CoordinatorSettings(
         Duration planInterval,
         int inlineMax,
         long inlineBytesPerSecond,
-
         Duration leaveTimeout) {
+    private static final Duration RESULT_INTERVAL = Duration.ofMillis(200);
+    private static final int RESULTS_PER_MESSAGE = 200;
+    private static final Duration REDIAL_MIN = Duration.ofMillis(20);
+    private static final Duration REDIAL_MAX = Duration.ofSeconds(2);
+
     /** Reads {@code banyan.bulk}; errors name the full key. */
     public static CoordinatorSettings from(Section bulk) {
-        Duration redialMin = bulk.positiveDuration("redial-min", Duration.ofMillis(20));
-        Duration redialMax = bulk.positiveDuration("redial-max", Duration.ofSeconds(2));
-        if (redialMax.compareTo(redialMin) < 0) {
-            throw bulk.bad(
-                    "redial-max",
-                    "must not be below redial-min (" + Durations.text(redialMin) + "), was "
-                            + Durations.text(redialMax));
-        }
         Duration progressInterval = bulk.positiveDuration("progress-interval", Duration.ofSeconds(1));
         // The default is five progress intervals. A longer time tolerates slower reports from an evicted member that
         // has returned. A shorter time lets the transfer finish sooner if a delayed report arrives from a member that
@@ -71,8 +67,6 @@ public record CoordinatorSettings(
                     "must be above progress-interval (" + Durations.text(progressInterval) + "), was "
                             + Durations.text(returnedKeep));
         }
-        // Has no effect; read so that configurations of earlier releases stay valid.
-        bulk.intBetween(0, 1000, "max-chain", 64);
         return new CoordinatorSettings(
                 bulk.intBetween(1, 10_000, "max-transfers"),
                 bulk.intBetween(1, 1_000_000, "max-members", 100_000),
@@ -81,15 +75,14 @@ public record CoordinatorSettings(
                 bulk.duration("orphan-keep", Duration.ofMinutes(1)),
                 returnedKeep,
                 bulk.duration("lost-patience"),
-                bulk.positiveDuration("result-interval", Duration.ofMillis(200)),
+                RESULT_INTERVAL,
                 progressInterval,
-                bulk.intBetween(1, 1000, "results-per-message", 200),
-                redialMin,
-                redialMax,
+                RESULTS_PER_MESSAGE,
+                REDIAL_MIN,
+                REDIAL_MAX,
                 bulk.positiveDuration("plan-interval", Duration.ofSeconds(1)),
                 (int) bulk.bytesBetween(0, 32 * 1024, "inline-limit", 16 * 1024),
-                // The default is a quarter of the default of banyan.link.unsent-hard-limit, the number of unsent bytes
-                // above which a link is closed.
+                // The default is a quarter of the number of unsent bytes above which a link is closed.
                 bulk.bytesBetween(0, 8 * 1024 * 1024, "inline-bytes-per-second", 256 * 1024),
                 bulk.duration("leave-timeout"));
     }

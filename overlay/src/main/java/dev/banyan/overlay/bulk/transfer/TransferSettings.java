@@ -15,11 +15,11 @@ import java.time.Duration;
  *     GiB. The transfer raises the value if it is less than four chunks, or less than two chunks per stripe
  * @param upstreamIdle how long a stripe's upstream may send nothing before a neighbour with more chunks replaces it;
  *     positive
- * @param requestWindow maximum number of outstanding chunk requests, over all links; 1..1024
- * @param requestTimeout the time after which a chunk is requested from another peer; positive
- * @param unsentChunksLimit maximum number of chunks handed to one link and not yet sent; 1..64
- * @param haveInterval the time for which reports of verified chunks and of progress are batched; positive
- * @param badChunkLimit the number of corrupt chunks at which a link is closed; 1..1000
+ * @param requestWindow maximum number of outstanding chunk requests, over all links
+ * @param requestTimeout the time after which a chunk is requested from another peer
+ * @param unsentChunksLimit maximum number of chunks handed to one link and not yet sent
+ * @param haveInterval the time for which reports of verified chunks and of progress are batched
+ * @param badChunkLimit the number of corrupt chunks at which a link is closed
  * @param pagesAhead how far the source computes digests ahead of the chunks that it sends, in pages of the maximum size
  *     ({@link TransferHeader#CHUNKS_PER_PAGE_MAX} digests); 1..64
  * @param linkLimit the limit on the number of connections of one transfer; 8..4096. Recipients that accept no
@@ -60,6 +60,12 @@ public record TransferSettings(
 
     private static final long WINDOW_BYTES_MIN = 1L << 20;
 
+    private static final int REQUEST_WINDOW = 16;
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(2);
+    private static final int UNSENT_CHUNKS_LIMIT = 4;
+    private static final Duration HAVE_INTERVAL = Duration.ofMillis(100);
+    private static final int BAD_CHUNK_LIMIT = 3;
+
     /** Reads {@code banyan.bulk}; errors name the full key. */
     public static TransferSettings from(Section bulk) {
         double sourceCopiesMax = bulk.doubleBetween(0, 1_000_000, "max-source-copies", 0);
@@ -71,11 +77,11 @@ public record TransferSettings(
                 // A shorter timeout replaces a failed upstream sooner. The timeout should exceed the round trip, to
                 // avoid needless changes of upstream.
                 bulk.positiveDuration("upstream-idle", Duration.ofMillis(500)),
-                bulk.intBetween(1, REQUEST_WINDOW_MAX, "request-window", 16),
-                bulk.positiveDuration("request-timeout", Duration.ofSeconds(2)),
-                bulk.intBetween(1, 64, "unsent-chunks-limit", 4),
-                bulk.positiveDuration("have-interval", Duration.ofMillis(100)),
-                bulk.intBetween(1, 1000, "bad-chunk-limit", 3),
+                REQUEST_WINDOW,
+                REQUEST_TIMEOUT,
+                UNSENT_CHUNKS_LIMIT,
+                HAVE_INTERVAL,
+                BAD_CHUNK_LIMIT,
                 // With a higher value, a recipient with a partial copy receives the digests earlier. It can then verify
                 // more of its stored chunks before they are sent, so fewer are sent needlessly.
                 bulk.intBetween(1, 64, "pages-ahead", 4),

@@ -25,7 +25,7 @@ import java.time.Duration;
  * @param departedLimit the maximum number of members that are remembered as having left, been evicted or been too slow;
  *     1..10000
  * @param tombstoneLimit the maximum number of ended streams that are remembered; 1..1000000
- * @param tombstoneKeep how long an ended stream is remembered; positive
+ * @param tombstoneKeep how long an ended stream is remembered
  * @param retain how long the messages of an ended stream remain available to subscribers that have not received them;
  *     positive
  * @param slowGrace how long a slow reader may hold up a stream. A child gets this time once more for each level of the
@@ -34,19 +34,18 @@ import java.time.Duration;
  *     slow; 1..1 GiB
  * @param orphanGrace how long the root waits for a member that has no path to it; positive
  * @param endSettle how long the root waits for further reports before it ends the stream of a publisher that is gone.
- *     The time starts when the root stops waiting for disconnected members; positive
+ *     The time starts when the root stops waiting for disconnected members
  * @param reportInterval the minimum time between two reports; positive
  * @param reportIntervalFlow the minimum time between two reports under steady traffic; at least {@code reportInterval}
  * @param reportBytesPerSecond the maximum rate of reports on a link; positive
  * @param reportIntervalMax the maximum delay of a report due to {@code reportBytesPerSecond}; at least {@code
  *     reportInterval}
  * @param positionInterval how long a node batches the updates that notify a neighbour of the byte ranges that the node
- *     stores; positive
+ *     stores
  * @param upstreamIdle how long the neighbour from which a stream is received may be idle before a neighbour with more
- *     data replaces it; positive
- * @param dataFrameBytes the maximum stream bytes in one frame; 1 KiB..1 MiB
- * @param quantumBytes the bytes that one stream may send on a link before the next stream's turn; 1 KiB..{@code
- *     dataFrameBytes}
+ *     data replaces it
+ * @param dataFrameBytes the maximum stream bytes in one frame
+ * @param quantumBytes the bytes that one stream may send on a link before the next stream's turn
  * @param unsentLimitBytes the number of unsent bytes at which a link is given no more data; positive
  */
 public record LiveSettings(
@@ -83,6 +82,18 @@ public record LiveSettings(
     private static final long MIB = 1L << 20;
     private static final long GIB = 1L << 30;
 
+    private static final Duration TOMBSTONE_KEEP = Duration.ofHours(24);
+    private static final Duration END_SETTLE = Duration.ofSeconds(1);
+    private static final Duration POSITION_INTERVAL = Duration.ofMillis(100);
+    private static final Duration UPSTREAM_IDLE = Duration.ofMillis(200);
+    private static final int QUANTUM_BYTES = 16 << 10;
+
+    /** Equals the default of banyan.link.unsent-limit, so that a single frame can fill a link's send queue. */
+    private static final int DATA_FRAME_BYTES = 128 << 10;
+
+    /** The rate limit delays a report by at most this time at each hop on its path to the root. */
+    private static final Duration REPORT_INTERVAL_MAX = Duration.ofMillis(200);
+
     /**
      * Reads {@code banyan.live}; errors name the full key.
      *
@@ -92,11 +103,11 @@ public record LiveSettings(
     public static LiveSettings from(Section live, Duration orphanGrace, int unsentLimitBytes) {
         long window = live.bytesBetween(64 * KIB, GIB, "window");
         Duration reportInterval = live.positiveDuration("report-interval", Duration.ofMillis(5));
-        Duration reportIntervalFlow = atLeast(reportInterval, live, "report-interval-flow", Duration.ofMillis(20));
-        // The rate limit delays a report by at most this time at each hop on its path to the root.
-        Duration reportIntervalMax = atLeast(reportInterval, live, "report-interval-max", Duration.ofMillis(200));
-        // The default equals that of banyan.link.unsent-limit, so that a single frame can fill a link's send queue.
-        int dataFrame = (int) live.bytesBetween(KIB, MIB, "data-frame", 128 * KIB);
+        Duration reportIntervalFlow = live.positiveDuration("report-interval-flow", Duration.ofMillis(20));
+        if (reportIntervalFlow.compareTo(reportInterval) < 0) {
+            throw live.bad(
+                    "report-interval-flow", "must not be less than report-interval, " + Durations.text(reportInterval));
+        }
         return new LiveSettings(
                 window,
                 live.bytesBetween(window, GIB, "frozen-window", Math.max(window, 64 * MIB)),
@@ -110,20 +121,20 @@ public record LiveSettings(
                 live.intBetween(1, Integer.MAX_VALUE, "roster-limit", 100_000),
                 live.intBetween(1, 10_000, "departed-limit", 256),
                 live.intBetween(1, 1_000_000, "tombstone-limit", 10_000),
-                live.positiveDuration("tombstone-keep", Duration.ofHours(24)),
+                TOMBSTONE_KEEP,
                 live.positiveDuration("retain", Duration.ofMinutes(3)),
                 live.positiveDuration("slow-grace"),
                 live.bytesBetween(1, GIB, "slow-progress", 64 * KIB),
                 live.positiveDuration("orphan-grace", orphanGrace),
-                live.positiveDuration("end-settle", Duration.ofSeconds(1)),
+                END_SETTLE,
                 reportInterval,
                 reportIntervalFlow,
                 live.bytesBetween(KIB, GIB, "report-bytes-per-second", 64 * KIB),
-                reportIntervalMax,
-                live.positiveDuration("position-interval", Duration.ofMillis(100)),
-                live.positiveDuration("upstream-idle", Duration.ofMillis(200)),
-                dataFrame,
-                (int) live.bytesBetween(KIB, dataFrame, "quantum", 16 * KIB),
+                reportInterval.compareTo(REPORT_INTERVAL_MAX) > 0 ? reportInterval : REPORT_INTERVAL_MAX,
+                POSITION_INTERVAL,
+                UPSTREAM_IDLE,
+                DATA_FRAME_BYTES,
+                QUANTUM_BYTES,
                 unsentLimitBytes);
     }
 
@@ -140,14 +151,6 @@ public record LiveSettings(
 
     private static long minimumWindow(Section live) {
         return live.bytesBetween(4 * KIB, MIB, "minimum-window", 16 * KIB);
-    }
-
-    private static Duration atLeast(Duration reportInterval, Section live, String key, Duration otherwise) {
-        Duration interval = live.positiveDuration(key, otherwise);
-        if (interval.compareTo(reportInterval) < 0) {
-            throw live.bad(key, "must not be less than report-interval, " + Durations.text(reportInterval));
-        }
-        return interval;
     }
 
     /** Returns the memory, in bytes, that all streams share beyond their minimum windows. */

@@ -20,6 +20,11 @@ public record MembershipSettings(
         Duration nameConflictAfter,
         Duration complainEvery,
         int rememberedMembers) {
+    private static final Duration COMPLAIN_EVERY = Duration.ofSeconds(30);
+
+    /** Some 200 bytes each. */
+    private static final int REMEMBERED_MEMBERS = 2000;
+
     /** Reads {@code banyan.membership}. */
     public static MembershipSettings from(Section section) {
         return new MembershipSettings(
@@ -28,8 +33,7 @@ public record MembershipSettings(
                 section.positiveDuration("hail-every", Duration.ofSeconds(10)),
                 // Longer than a dead node counts as reachable.
                 section.positiveDuration("name-conflict-after", Duration.ofSeconds(10)),
-                section.positiveDuration("complain-every", Duration.ofSeconds(30)),
-                // Some 200 bytes each.
-                section.intBetween(0, 100_000, "remembered-members", 2000));
+                COMPLAIN_EVERY,
+                REMEMBERED_MEMBERS);
     }
 }

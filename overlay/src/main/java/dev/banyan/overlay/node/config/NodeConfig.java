@@ -42,9 +42,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NodeConfig {
     private static final String ROOT = "banyan";
-    /** What only simulations read; nodes take it since the released version listed it. */
-    private static final Map<String, Object> SIMULATED =
-            Map.of("banyan.tree.sim", Map.of(), "banyan.tree.forest", Map.of());
 
     private static final List<String> FREE_FORM = List.of(
             "banyan.labels",
@@ -54,9 +51,7 @@ public final class NodeConfig {
             "banyan.topic.purge-from",
             "banyan.emulation.places",
             "banyan.mirror.http",
-            "banyan.mirror.ports",
-            "banyan.tree.sim",
-            "banyan.tree.forest");
+            "banyan.mirror.ports");
 
     /** Typesafe's advice about quoting is for whoever knows the grammar, and longer than the error. */
     private static final Pattern ADVICE = Pattern.compile("\\s*\\(if you (intended|want) .*", Pattern.DOTALL);
@@ -145,7 +140,7 @@ public final class NodeConfig {
     /** Computed once, because that takes as long as reading a node's settings. */
     private static synchronized Config placeholders() {
         if (placeholders == null) {
-            Map<String, Object> keys = new TreeMap<>(SIMULATED);
+            Map<String, Object> keys = new TreeMap<>();
             advancedDefaults().forEach((key, value) -> keys.put(key, value instanceof List ? List.of() : ""));
             placeholders = ConfigFactory.parseMap(keys);
         }

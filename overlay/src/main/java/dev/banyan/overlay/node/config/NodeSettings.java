@@ -119,7 +119,7 @@ public record NodeSettings(
                 SendSettings.from(bulk, group.fanOut()),
                 BulkSettings.from(bulk),
                 TransferSettings.from(bulk),
-                DiskPoolSettings.from(bulk.section("disk")),
+                DiskPoolSettings.from(bulk.section("disk"), banyan.flag("light")),
                 OriginSettings.from(banyan.section("origin"), banyan.optionalPath("state-directory")),
                 StorageSettings.from(banyan.section("storage")),
                 network.apply(PlacedNetwork.from(banyan.section("emulation"))));

@@ -51,8 +51,7 @@ public final class PekkoConfig {
     /** The configuration with what {@code banyan.light} means for Banyan's own threads. */
     public static Config light(Config config) {
         return Section.at(config, "banyan").flag("light")
-                ? ConfigFactory.parseString("banyan { link.shared = on, bulk.disk.shared = on }")
-                        .withFallback(config)
+                ? ConfigFactory.parseString("banyan.link.shared = on").withFallback(config)
                 : config;
     }
 

@@ -23,14 +23,8 @@ class BulkSettingsTest {
     @CsvSource({
         "window,1 KiB",
         "upstream-idle,0s",
-        "request-window,0",
-        "request-window,1025",
         "end-game-chunks,-1",
         "end-game-chunks,65",
-        "request-timeout,-1s",
-        "unsent-chunks-limit,65",
-        "have-interval,0",
-        "bad-chunk-limit,0",
         "pages-ahead,0",
         "compare-patience,-1s"
     })
@@ -45,11 +39,7 @@ class BulkSettingsTest {
         "max-ended,0",
         "keep,-1s",
         "orphan-keep,-1s",
-        "result-interval,0s",
         "progress-interval,0s",
-        "results-per-message,1001",
-        "redial-min,0s",
-        "redial-max,1ms",
         "inline-limit,33 KiB",
         "inline-bytes-per-second,9 MiB",
         "leave-timeout,-1s"

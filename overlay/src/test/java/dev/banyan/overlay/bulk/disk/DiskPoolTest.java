@@ -55,11 +55,11 @@ class DiskPoolTest {
     @Test
     void defaultsAreValidAndErrorsNameTheKey() {
         var defaults = ConfigFactory.load();
-        assertThat(DiskPoolSettings.from(Section.at(defaults, "banyan.bulk.disk"))
+        assertThat(DiskPoolSettings.from(Section.at(defaults, "banyan.bulk.disk"), false)
                         .threads())
                 .isEqualTo(2);
         var wrong = ConfigFactory.parseString("banyan.bulk.disk.threads = 0").withFallback(defaults);
-        assertThatThrownBy(() -> DiskPoolSettings.from(Section.at(wrong, "banyan.bulk.disk")))
+        assertThatThrownBy(() -> DiskPoolSettings.from(Section.at(wrong, "banyan.bulk.disk"), false))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining("banyan.bulk.disk.threads");
     }

@@ -193,8 +193,11 @@ class NodeConfigTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "banyan.tree.fan-uot = 3 | banyan.tree.fan-uot: unknown setting; did you mean banyan.tree.fan-out?",
-                "banyan.colour = red     | banyan.colour: unknown setting",
+                "banyan.tree.fan-uot = 3 | banyan.tree.fan-uot: unknown setting; did you mean banyan.tree.fan-out? If not, remove it",
+                "banyan.colour = red     | banyan.colour: unknown setting; remove it",
+                "banyan.bulk.max-chain = 8 | banyan.bulk.max-chain: unknown setting; remove it",
+                "banyan.tree.sim.window = 1 | banyan.tree.sim: unknown setting; remove it",
+                "banyan.state.graze = 1m | banyan.state.graze: unknown setting; did you mean banyan.state.grace? If not, remove it",
                 "pekko.loglevel = INFO   | pekko: must be inside the banyan section; did you mean banyan.pekko?",
                 "my.app = 1              | my: must be inside the banyan section",
                 "banyan.tree = 3         | banyan.tree: must be a section in braces, was 3",
@@ -202,6 +205,12 @@ class NodeConfigTest {
             })
     void aKeyThatIsNoSettingIsRefused(String line, String message) {
         assertSays(() -> load("", line), directory.resolve("node.conf") + ": 2: " + message);
+    }
+
+    @Test
+    void aLargerWindowForTopicsNeedsNoOtherSetting() {
+        assertThatCode(() -> NodeConfig.check(NodeConfig.load(List.of("banyan.name=a", "banyan.live.window=1 GiB"))))
+                .doesNotThrowAnyException();
     }
 
     @Test
@@ -220,7 +229,7 @@ class NodeConfigTest {
                 "banyan..x=8             | --set: KEY must be a dot-separated path, such as banyan.tree.fan-out, was"
                         + " 'banyan..x'",
                 "banyan.tree.fanout=8    | --set banyan.tree.fanout: banyan.tree.fanout: unknown setting; did you mean"
-                        + " banyan.tree.fan-out?",
+                        + " banyan.tree.fan-out? If not, remove it",
                 "pekko.loglevel=INFO     | --set pekko.loglevel: pekko: must be inside the banyan section; did you mean"
                         + " banyan.pekko?",
                 "banyan.tree=8           | --set banyan.tree: banyan.tree: must be a section in braces, was 8",

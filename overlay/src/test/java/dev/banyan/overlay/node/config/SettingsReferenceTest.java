@@ -67,7 +67,7 @@ class SettingsReferenceTest {
             This page lists the settings that you may have a reason to change. [Configuration](../guides/configuration.md) explains
             how to apply them. The error for an invalid value states the allowed range, and the `reference.conf` files of the
             [node](../../src/main/resources/reference.conf) and the [tree](../../../tree-builder/src/main/resources/reference.conf)
-            describe corner cases. Nodes also accept all other keys of earlier releases, which set internal constants.
+            describe corner cases. A node refuses to start with an unknown key.
 
             | Type | Format |
             |---|---|
@@ -133,10 +133,11 @@ class SettingsReferenceTest {
         GeneratedPage.verify("reference/settings.md", page.toString());
     }
 
-    /** Includes the settings whose defaults are in the code, which a recording of reference.conf lacks. */
     @Test
     void everyReleasedSettingIsStillListed() throws IOException {
-        List<String> keys = settings.stream().map(Setting::key).sorted().toList();
+        List<String> keys = Stream.concat(settings.stream().map(Setting::key), presetKeys.stream())
+                .sorted()
+                .toList();
         Recording.of("documented-settings").verify(keys);
     }
 
