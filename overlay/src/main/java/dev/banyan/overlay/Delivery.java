@@ -51,7 +51,7 @@ public sealed interface Delivery<T> {
              * disconnected.
              */
             RELEASED,
-            /** Partly received messages exceeded {@code banyan.topic.unfinished-limit}. */
+            /** Partly received messages exceeded 64 MiB, or the maximum message size if that is larger. */
             NO_ROOM,
             /**
              * The value could not be decoded, and the subscription is a listener or its supervision strategy is to

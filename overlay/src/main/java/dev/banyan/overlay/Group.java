@@ -293,7 +293,7 @@ public interface Group {
 
     /**
      * Returns this node's neighbours and subscriptions that were too slow for a topic, in order of first occurrence.
-     * The first 100 ({@code banyan.slow-names}) are listed by name, and the rest as {@link SlowReceiver#OTHERS}.
+     * The first 100 are listed by name, and the rest as {@link SlowReceiver#OTHERS}.
      */
     List<SlowReceiver> slowReceivers();
 
@@ -319,7 +319,7 @@ public interface Group {
         throw new UnsupportedOperationException("Group.onEvent is not implemented");
     }
 
-    /** Returns the event log: the last 500 events ({@code banyan.journal-size}), oldest first. */
+    /** Returns the event log: the last 500 events, oldest first. */
     List<OverlayEvent> journal();
 
     /** Returns the last 64 rollouts that this node has resumed, taken over, or lost to another deployer while it was disconnected, oldest first. */

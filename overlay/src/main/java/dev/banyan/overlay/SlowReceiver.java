@@ -3,7 +3,7 @@ package dev.banyan.overlay;
 /**
  * A neighbour or local subscription that was too slow for a topic.
  *
- * @param topic the topic; {@link #OTHERS} for the entries beyond {@code banyan.slow-names}
+ * @param topic the topic; {@link #OTHERS} for the entries beyond the first 100
  * @param receiver a child, the parent, or this node if the receiver is a local subscription
  * @param policy the policy that was applied
  * @param count the number of occurrences since this node joined the group

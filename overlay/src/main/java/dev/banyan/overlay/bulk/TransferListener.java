@@ -39,7 +39,7 @@ public interface TransferListener {
     void slotWanted(SiteSlot.Request request);
 
     /**
-     * Reports the transfer's statistics: at most once per {@code snapshot-interval}, and also just before a final
+     * Reports the transfer's statistics: at most once per {@code snapshotInterval}, and also just before a final
      * {@link #stateChanged} and at the end.
      */
     void snapshot(TransferSnapshot snapshot);

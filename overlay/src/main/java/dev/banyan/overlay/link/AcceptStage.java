@@ -52,7 +52,7 @@ final class AcceptStage implements Stage, OfferedLink {
         this.self = runtime.identity().node();
         this.timeout = new Alarm(connection.loop(), runtime.nanoClock(), this::timedOut);
         timeout.at(runtime.now() + runtime.settings().handshakeTimeout().toNanos());
-        // The max-pending-handshakes setting limits the connections whose hello has not been validated. If such a
+        // maxPendingHandshakes limits the connections whose hello has not been validated. If such a
         // connection is refused, it counts towards that limit until its socket closes.
         connection.channel().closeFuture().addListener(closed -> runtime.endHandshake(this));
     }
@@ -256,7 +256,7 @@ final class AcceptStage implements Stage, OfferedLink {
     }
 
     /**
-     * Ends this handshake to make room for another, because the {@code max-pending-handshakes} limit has been reached.
+     * Ends this handshake to make room for another, because the {@code maxPendingHandshakes} limit has been reached.
      * Does not wait for the peer to close the connection, so that a flood of connections cannot keep sockets open. May
      * be called from any thread.
      */

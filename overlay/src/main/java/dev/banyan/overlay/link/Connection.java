@@ -259,7 +259,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * Sends a last frame and closes gracefully: shuts down the output, then waits up to {@code close-timeout} for the
+     * Sends a last frame and closes gracefully: shuts down the output, then waits up to {@code closeTimeout} for the
      * peer to close. Closing a socket with unread input would reset the connection, and could discard the last frame in
      * transit.
      */

@@ -9,7 +9,7 @@ import java.util.concurrent.CompletionStage;
  * Serves <em>enrolment</em>: a machine without a valid certificate requests one. The service shares the TCP port on
  * which the node accepts links from its peers, and a client selects it by the TLS server name. The client sends one
  * frame of type {@link FrameTypes#HELLO}, and receives one of type {@code FrameTypes.WELCOME}. Its connection counts
- * towards {@code max-pending-handshakes} until it closes.
+ * towards {@code maxPendingHandshakes} until it closes.
  */
 public interface EnrolmentPort {
     /** The TLS server name (SNI). RFC 2606 reserves its domain. */

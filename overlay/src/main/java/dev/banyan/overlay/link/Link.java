@@ -50,7 +50,7 @@ public interface Link {
      * payload change; the caller must not write to it afterwards.
      *
      * <p>An open link accepts frames even when it is not writable. However, if the unsent bytes exceed {@code
-     * banyan.link.unsent-hard-limit} plus the maximum size of a data frame, the link is closed with {@link
+     * LinkSettings.unsentHardLimit} plus the maximum size of a data frame, the link is closed with {@link
      * LinkReason#PEER_DOES_NOT_READ}. Therefore send chunks only while {@link #writable()} is true. Small control
      * frames, such as status reports, may be sent at any time. A link that has ended drops the frame.
      *
@@ -120,7 +120,7 @@ public interface Link {
 
     /**
      * Closes the link after the frames already sent, and passes the reason to the peer in a BYE frame. The listener is
-     * notified with {@link LinkReason#CLOSED_HERE}. The socket is closed after {@code banyan.link.close-timeout} at the
+     * notified with {@link LinkReason#CLOSED_HERE}. The socket is closed after {@code LinkSettings.closeTimeout} at the
      * latest. A {@link LinkKind.Mail} link closes its socket at once, so its unsent frames may be lost.
      */
     void close(String reason);

@@ -176,7 +176,7 @@ public final class LinkCounters {
 
     /**
      * Frames passed to {@link Link#send} that were dropped, because the link had ended or its unsent bytes would have
-     * exceeded the hard limit ({@code banyan.link.unsent-hard-limit}).
+     * exceeded the hard limit ({@code LinkSettings.unsentHardLimit}).
      */
     public long framesDropped() {
         return framesDropped.sum();
@@ -189,7 +189,7 @@ public final class LinkCounters {
 
     /**
      * The byte counts by peer name, summed over all kinds of links and across restarts of the peer. If there are more
-     * than {@code banyan.link.counted-peers} peers, disconnected peers are evicted; see {@link #peersForgotten}.
+     * than {@code LinkSettings.countedPeers} peers, disconnected peers are evicted; see {@link #peersForgotten}.
      */
     public SortedMap<String, PeerBytes> peers() {
         return peers.snapshot();

@@ -240,7 +240,7 @@ final class LinkRuntime {
     }
 
     /**
-     * Assigns one of the {@code max-pending-handshakes} slots to a handshake. If none is free, returns the handshake to
+     * Assigns one of the {@code maxPendingHandshakes} slots to a handshake. If none is free, returns the handshake to
      * evict, which may be the new one.
      */
     Optional<AcceptStage> beginHandshake(AcceptStage stage, String host) {

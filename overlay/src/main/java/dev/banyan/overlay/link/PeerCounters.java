@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.LongAdder;
 /**
  * Byte counters by peer name. A connection obtains its peer's counter once, when it opens, so counting needs no lookup.
  * When the table is full, disconnected peers are evicted in the order in which they disconnected. Connected peers are
- * never evicted, so the table holds at most {@code banyan.link.counted-peers} or {@code banyan.link.max-connections}
+ * never evicted, so the table holds at most {@code LinkSettings.countedPeers} or {@code banyan.link.max-connections}
  * peers, whichever is more. Thread-safe.
  */
 final class PeerCounters {

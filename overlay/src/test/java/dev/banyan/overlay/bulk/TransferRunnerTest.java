@@ -213,7 +213,7 @@ class TransferRunnerTest extends TransferNodes {
 
         assertSameContent(child.file(), original);
         assertThat(child.snapshot().stats().rejectedChunks())
-                .as("at most bad-chunk-limit")
+                .as("at most badChunkLimit")
                 .isBetween(1L, 3L);
         assertThat(child.snapshot().stats().receivedBytes())
                 .as("only the wrong chunk comes again")

@@ -19,7 +19,7 @@ import java.time.Duration;
  *     each such report the member counts as receiving the file; above {@code progressInterval}
  * @param lostPatience how long a member that has lost its path to the root, but may still be running, is waited for
  *     before it counts as gone; not negative
- * @param resultInterval how long results are batched before they are forwarded
+ * @param resultInterval how long results are batched before they are forwarded; positive
  * @param progressInterval how often a node reports its progress; positive
  * @param resultsPerMessage maximum number of results in one message
  * @param redialMin delay before the first redial of a bulk link (a connection that carries chunks); doubled for each
@@ -49,7 +49,6 @@ public record CoordinatorSettings(
         int inlineMax,
         long inlineBytesPerSecond,
         Duration leaveTimeout) {
-    private static final Duration RESULT_INTERVAL = Duration.ofMillis(200);
     private static final int RESULTS_PER_MESSAGE = 200;
     private static final Duration REDIAL_MIN = Duration.ofMillis(20);
     private static final Duration REDIAL_MAX = Duration.ofSeconds(2);
@@ -75,7 +74,7 @@ public record CoordinatorSettings(
                 bulk.duration("orphan-keep", Duration.ofMinutes(1)),
                 returnedKeep,
                 bulk.duration("lost-patience"),
-                RESULT_INTERVAL,
+                bulk.positiveDuration("result-interval", Duration.ofMillis(200)),
                 progressInterval,
                 RESULTS_PER_MESSAGE,
                 REDIAL_MIN,

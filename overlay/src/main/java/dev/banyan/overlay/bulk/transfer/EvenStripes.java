@@ -18,7 +18,7 @@ final class EvenStripes {
      */
     private static final long STILL_NANOS = 250_000_000L;
     /**
-     * A stripe may be ahead of the slowest stripe by this value times {@code unsent-chunks-limit} of its own chunks.
+     * A stripe may be ahead of the slowest stripe by this value times {@code unsentChunksLimit} of its own chunks.
      * That setting is the number of chunks that one link may have queued. The value is large enough that no connection
      * runs out of data.
      */
@@ -63,7 +63,7 @@ final class EvenStripes {
 
     /**
      * Whether the next chunk to push on the link is far behind the highest chunk that the source has sent to a peer in
-     * the source's site (its local network). The threshold is {@code AHEAD_LINKS * unsent-chunks-limit - 2} chunks of
+     * the source's site (its local network). The threshold is {@code AHEAD_LINKS * unsentChunksLimit - 2} chunks of
      * one stripe. Always false for a peer that takes all stripes.
      */
     static boolean trails(TransferState state, BulkPeer link) {
@@ -83,7 +83,7 @@ final class EvenStripes {
     }
 
     /**
-     * Converts a distance of {@code links * unsent-chunks-limit} chunks within one stripe to a difference between chunk
+     * Converts a distance of {@code links * unsentChunksLimit} chunks within one stripe to a difference between chunk
      * indexes of the file.
      */
     private static int chunks(TransferState state, int links, BulkPeer link) {

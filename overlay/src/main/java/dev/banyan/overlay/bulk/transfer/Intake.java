@@ -9,7 +9,7 @@ import java.util.TreeMap;
  */
 final class Intake {
     /**
-     * Multiplied by the setting {@code bad-chunk-limit}, this gives the number of failed verifications of one chunk at
+     * Multiplied by {@code badChunkLimit}, this gives the number of failed verifications of one chunk at
      * which the transfer fails on this node.
      */
     private static final int WRONG_LIMITS = 10;
@@ -120,7 +120,7 @@ final class Intake {
 
     /**
      * Handles a chunk with a wrong digest. The chunk is requested again, from another peer if possible. A link on which
-     * {@code bad-chunk-limit} such chunks have arrived is closed.
+     * {@code badChunkLimit} such chunks have arrived is closed.
      *
      * @return the reason to fail the transfer if the chunk has failed so often that the expected digest itself may be
      *     wrong; otherwise empty

@@ -6,7 +6,7 @@ import java.util.List;
 
 /**
  * Reports verified chunks to neighbours, and progress to the caller of {@link TransferCore}. Both kinds of report are
- * collected, and sent at most once per {@code have-interval}, unless another class calls {@link #flush} or {@link
+ * collected, and sent at most once per {@code haveInterval}, unless another class calls {@link #flush} or {@link
  * #flushToUpstreams}.
  *
  * <p>A peer can have this node push whole <em>stripes</em> (a stripe is every n-th chunk of the file), or can

@@ -3,7 +3,7 @@ package dev.banyan.overlay.bulk.transfer;
 /**
  * Pushes chunks to the peers that have subscribed to them by making this node their {@linkplain BulkFrame.Upstream
  * upstream}, and sends requested chunks to any peer. Three limits apply: the flow-control {@link Credit} that the peer
- * has granted, the setting {@code unsent-chunks-limit}, and the budget for traffic to other sites ({@link
+ * has granted, {@code unsentChunksLimit}, and the budget for traffic to other sites ({@link
  * SiteAllowance}). Links are served independently, so a slow peer blocks no other.
  */
 final class Pusher {

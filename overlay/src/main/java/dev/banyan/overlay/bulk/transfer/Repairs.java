@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>One of the last few chunks of the file is late; see {@link EndGame}.
  * </ul>
  *
- * <p>The setting {@code request-window} limits the number of outstanding requests. Each request has a timeout, which
- * doubles, up to four times, as long as no request is served in time.
+ * <p>{@link TransferSettings#requestWindow} limits the number of outstanding requests. Each request has a timeout,
+ * which doubles, up to four times, as long as no request is served in time.
  */
 final class Repairs {
     private static final int DOUBLINGS_MAX = 4;

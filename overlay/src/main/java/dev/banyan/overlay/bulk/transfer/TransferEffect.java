@@ -154,7 +154,7 @@ public sealed interface TransferEffect {
 
     /**
      * Reports this node's progress or result to the shell's listener. Progress is reported at most once per {@code
-     * have-interval}, and a final state at once.
+     * haveInterval}, and a final state at once.
      */
     record Progressed(MemberState state) implements TransferEffect {
         @Override
@@ -243,7 +243,7 @@ public sealed interface TransferEffect {
     enum CloseCause {
         /** The peer violated the protocol. */
         PROTOCOL_ERROR,
-        /** The number of corrupt chunks from the peer has reached the setting {@code bad-chunk-limit}. */
+        /** The number of corrupt chunks from the peer has reached {@code badChunkLimit}. */
         BAD_CHUNKS,
         /** This node has as many links of the transfer as {@code link-limit} allows. */
         TOO_MANY_LINKS,

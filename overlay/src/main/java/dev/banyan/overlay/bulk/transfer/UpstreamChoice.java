@@ -605,7 +605,7 @@ final class UpstreamChoice {
 
     /**
      * Returns a replacement for an upstream that is idle or {@linkplain #waitsForThisNode waits for this node}, or
-     * null. If the upstream is idle and offers no chunks, the replacement must offer more than {@code request-window}
+     * null. If the upstream is idle and offers no chunks, the replacement must offer more than {@code requestWindow}
      * chunks, because {@link Repairs} requests smaller numbers individually. If the upstream offers chunks without
      * sending them, or waits for this node, one offered chunk is enough. A pure relay is chosen only if no eligible
      * neighbour offers any. An upstream that is neither idle nor waiting is replaced only by {@link

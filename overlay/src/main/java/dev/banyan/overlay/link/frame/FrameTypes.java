@@ -39,7 +39,7 @@ public final class FrameTypes {
     public static final int TREE_LAST = 23;
     /**
      * First type of the frames that carry live stream data on tree links. Their length is bounded by {@code
-     * stream-frame-limit}.
+     * streamFrameLimit}.
      */
     public static final int STREAM_FIRST = 24;
     /** Last type of the frames that carry live stream data on tree links. */
@@ -49,7 +49,7 @@ public final class FrameTypes {
     /** Last type of the control frames on bulk links. */
     public static final int BULK_CONTROL_LAST = 47;
     /**
-     * First type of the frames that carry chunks on bulk links. Their length is bounded by {@code chunk-frame-limit}.
+     * First type of the frames that carry chunks on bulk links. Their length is bounded by {@code chunkFrameLimit}.
      */
     public static final int BULK_CHUNK_FIRST = 48;
     /** Last type of the frames that carry chunks on bulk links. */

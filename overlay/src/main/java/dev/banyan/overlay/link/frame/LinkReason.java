@@ -34,7 +34,7 @@ public enum LinkReason {
     HANDSHAKE_TIMEOUT(10),
     /** The node has reached {@code max-connections}. */
     TOO_MANY_CONNECTIONS(11),
-    /** The acceptor has reached {@code max-pending-handshakes}. */
+    /** The acceptor has reached {@code maxPendingHandshakes}. */
     TOO_MANY_HANDSHAKES(12),
     /**
      * The dialler claims to have reserved a place as the acceptor's child in the distribution tree, but the reservation
@@ -63,7 +63,7 @@ public enum LinkReason {
     MALFORMED_FRAME(23),
     /** The connection ended in the middle of a handshake frame. */
     TRUNCATED_FRAME(24),
-    /** The unsent bytes exceeded {@code unsent-hard-limit} because the peer does not read. */
+    /** The unsent bytes exceeded {@code unsentHardLimit} because the peer does not read. */
     PEER_DOES_NOT_READ(25),
     /** Nothing was received for {@code dead-after}. */
     SILENT(26),

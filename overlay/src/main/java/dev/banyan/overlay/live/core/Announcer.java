@@ -128,7 +128,7 @@ final class Announcer {
      *   <li>If this node is sending the stream to the neighbour, the neighbour gets no update.
      *   <li>If the neighbour has all the bytes of the last position sent to it, and this node does not receive the
      *       stream from it, the neighbour is updated immediately, because it may be waiting for more bytes.
-     *   <li>Otherwise, the update waits for {@code banyan.live.position-interval}.
+     *   <li>Otherwise, the update waits for {@code LiveSettings.positionInterval}.
      * </ol>
      *
      * <p>Also announces the stream again to neighbours that have refused it, if that retry is due.

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * <em>retention time</em>, {@code banyan.live.retain}, an archived stream is <em>offered</em>: neighbours are notified
  * that they can request it. During that time the stream keeps its log (its bytes), as long as active streams do not
  * need the memory. The stream then remains as a <em>tombstone</em>: an entry without a log, which only records that the
- * stream has ended. Tombstones are dropped, oldest first, when their age exceeds {@code banyan.live.tombstone-keep} or
+ * stream has ended. Tombstones are dropped, oldest first, when their age exceeds {@code LiveSettings.tombstoneKeep} or
  * the archive has more than {@code banyan.live.tombstone-limit} entries.
  *
  * <p>A log is <em>pinned</em>, which protects it from eviction, while it is transferred to or from a neighbour, or read

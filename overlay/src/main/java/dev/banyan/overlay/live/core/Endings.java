@@ -125,7 +125,7 @@ final class Endings {
      *
      * @param calmSinceNanos the last time at which this node was waiting for members to attach, either because they
      *     were disconnected or because it had recently become the root. No stream is ended until {@code
-     *     banyan.live.end-settle} after that time
+     *     LiveSettings.endSettle} after that time
      */
     void endIfLost(StreamState stream, long calmSinceNanos) {
         boolean present = stream.isPublishedBelow();

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * streams than there are turns, and no cursor holds one.
  */
 final class MessageTurns {
-    /** The assumed size of the reassembly buffer, which is the default of {@code banyan.topic.unfinished-limit}. */
+    /** The assumed size of the reassembly buffer, which is {@code TopicSettings.unfinishedLimitBytes}. */
     private static final long UNFINISHED_BYTES = 64L << 20;
 
     private static final int MESSAGES_PER_WINDOW = 4;

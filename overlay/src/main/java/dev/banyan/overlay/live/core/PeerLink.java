@@ -34,7 +34,7 @@ final class PeerLink extends Outlet {
     final TreeSet<String> synced = new TreeSet<>();
     /**
      * The streams for which the peer must be told immediately which range of bytes this node stores. The streams in
-     * {@link #stale} need the same update, but their update can wait for {@code banyan.live.position-interval}.
+     * {@link #stale} need the same update, but their update can wait for {@code LiveSettings.positionInterval}.
      */
     final LinkedHashSet<Channel> urgent = new LinkedHashSet<>();
 

@@ -39,6 +39,7 @@ class BulkSettingsTest {
         "max-ended,0",
         "keep,-1s",
         "orphan-keep,-1s",
+        "result-interval,0s",
         "progress-interval,0s",
         "inline-limit,33 KiB",
         "inline-bytes-per-second,9 MiB",
