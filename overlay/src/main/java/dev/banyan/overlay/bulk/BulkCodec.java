@@ -151,10 +151,8 @@ final class BulkCodec {
     private DecodedFrame haveMap(ByteBuf in) throws Refused {
         Bitmap chunks = bitmap(in, "chunks", header.chunkCount());
         Bitmap pages = bitmap(in, "pages", header.pageCount());
-        CompressionSupport compression =
-                in.isReadable() ? CompressionSupport.of(in.readUnsignedByte()) : CompressionSupport.NO;
-        return new DecodedFrame.Control(
-                new BulkFrame.HaveMap(chunks, pages, in.isReadable() && in.readBoolean()), compression);
+        CompressionSupport compression = CompressionSupport.of(in.readUnsignedByte());
+        return new DecodedFrame.Control(new BulkFrame.HaveMap(chunks, pages, in.readBoolean()), compression);
     }
 
     private DecodedFrame have(ByteBuf in) throws Refused {

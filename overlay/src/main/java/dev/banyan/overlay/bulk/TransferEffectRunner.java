@@ -234,7 +234,7 @@ final class TransferEffectRunner implements TransferEffect.Visitor {
 
     @Override
     public void measured(TransferEffect.Measured effect) {
-        wiring.listener().measured(effect.rate(), effect.hasOlderPeer() && load != null && !isCpuBound());
+        wiring.listener().measured(effect.rate());
     }
 
     @Override

@@ -22,14 +22,8 @@ public interface TransferListener {
     /** Reports this member's progress or result. A final result is reported immediately. */
     void stateChanged(MemberState state);
 
-    /**
-     * Reports this node's download and upload rates over the last measurement window, which lasts at least a second.
-     *
-     * @param urgent whether a peer runs an earlier release that cannot pull chunks (see {@link #peersWanted}). Such a
-     *     peer cannot bypass a slow sender by itself, so it depends on the transfer being replanned with the measured
-     *     rates. Always false if this node's CPU limited the rates.
-     */
-    void measured(AccessRate rate, boolean urgent);
+    /** Reports this node's download and upload rates over the last measurement window, which lasts at least a second. */
+    void measured(AccessRate rate);
 
     /**
      * Requests a {@link SiteSlot}, a period in which the transfer may send to other sites (locations, such as data

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param pipedBytesMax the maximum length of content that the source sends while it still reads it from a pipe; empty
  *     for other content
  * @param sentMillis the source's timestamp, which orders the transfers of one name. Only a single file or piped content
- *     uses this field. Nodes of earlier releases neither send nor relay it
+ *     uses this field
  */
 record WireHeader(
         TransferId id,
@@ -46,15 +46,11 @@ record WireHeader(
         Optional<Long> sentMillis) {
     /**
      * Added to the manifest's format number in a {@link TransferKind.Supply}, which delivers a directory version that
-     * is stored but not activated. Nodes of earlier releases do not know the resulting number, so they reject the
-     * transfer instead of activating the version.
+     * is stored but not activated.
      */
     private static final int SUPPLY_OFFSET = 500;
 
-    /**
-     * Added to the manifest's format number in a dry run. Nodes of earlier releases do not know the resulting number,
-     * so they reject the transfer instead of waiting for chunks that never come.
-     */
+    /** Added to the manifest's format number in a dry run. */
     private static final int DRY_RUN_OFFSET = 1000;
 
     /**
@@ -64,7 +60,7 @@ record WireHeader(
     private static final DirectoryHeader NO_DIRECTORY = DirectoryHeader.of("0".repeat(64), 0, 0, false);
 
     /**
-     * A {@link DirectoryHeader} on the wire. Older nodes omit the last two components.
+     * A {@link DirectoryHeader} on the wire.
      *
      * @param format the manifest's format number, plus {@link #SUPPLY_OFFSET} or {@link #DRY_RUN_OFFSET} for those
      *     kinds
@@ -80,12 +76,14 @@ record WireHeader(
             Optional<RollbackTarget> rollbackTarget) {
         private TransferKind toKind() {
             if (format > DRY_RUN_OFFSET) {
-                // Earlier releases also send a timestamp with dry runs, but no node reads it, so it is not relayed.
                 return new TransferKind.DryRun(
                         manifestBytes == 0 ? Optional.empty() : Optional.of(toDirectory(DRY_RUN_OFFSET)));
             }
             if (manifestBytes == 0) {
-                return new TransferKind.Rollback(toDirectory(0), sentMillis.orElse(0L), rollbackTarget);
+                return new TransferKind.Rollback(
+                        toDirectory(0),
+                        sentMillis.orElse(0L),
+                        rollbackTarget.orElseThrow(() -> new IllegalArgumentException("a rollback has no target")));
             }
             return format == DirectoryHeader.FORMAT + SUPPLY_OFFSET
                     ? new TransferKind.Supply(toDirectory(SUPPLY_OFFSET))
@@ -162,7 +160,7 @@ record WireHeader(
 
         @Override
         public WireHeader rollback(TransferKind.Rollback kind) {
-            return directory(kind.directory(), 0, kind.target());
+            return directory(kind.directory(), 0, Optional.of(kind.target()));
         }
 
         @Override

@@ -131,12 +131,9 @@ record ApplicationChoice(DeploymentKey key, String selector, Ledger ledger, Surv
     }
 
     private Application checked(Application chosen) {
-        if (chosen.equals(Application.NONE) && !ledger.hasApplication()) {
+        if (chosen.equals(Application.NONE)) {
             return chosen;
         }
-        refuse(
-                report -> !report.is(Report.Flag.APPLICATIONS),
-                "while targets run an earlier release of Banyan, which ignores deployments with hooks or images; upgrade %s");
         // A member with programs of its own decides when it stages the version, because its flags do not list them all.
         boolean restarts = chosen.defines(Follower.Program.HOOK) || chosen.defines(Follower.Program.HEALTH_CHECK);
         boolean migrates = chosen.defines(Follower.Program.BEFORE_ROLLOUT);

@@ -39,9 +39,6 @@ public interface DeployHost {
     /** The sorted names of the members that failed in the last 24 hours and are no longer in the group. */
     List<String> unreachable();
 
-    /** The names of the members that are not known to run 0.3.0 or later. */
-    List<String> earlierMembers();
-
     /** The sites, by member. */
     Map<String, String> sites();
 

@@ -73,7 +73,7 @@ final class DeployMessages {
         /** Takes the place of the generation on the wire, where an empty one denotes a lookup. */
         private static final String IMAGE = "image";
 
-        /** Earlier releases take part in the supply, and know only the files. */
+        /** A supply concerns only the files. */
         Want {
             content = content.files();
         }
@@ -158,7 +158,7 @@ final class DeployMessages {
                         .text(probe.author())
                         .text(probe.selector())
                         .flag(probe.verify()));
-        // After the list, where earlier releases ignore them.
+        // After the list, where nodes of 0.3.0 expect them.
         probes.forEach(probe -> out.texts(probe.scope().stream().toList()));
         probes.forEach(probe -> out.list(
                 probe.position().stream().toList(),

@@ -35,7 +35,7 @@ record DeploymentKey(String name, String environment) implements Comparable<Depl
         return new DeploymentKey(LedgerCodec.requireName(parts[0]), parts.length > 1 ? parts[1] : "");
     }
 
-    /** The form in records and queries. No name contains a slash, so earlier releases ignore named environments. */
+    /** The form in records and queries. No name contains a slash, so it is unambiguous. */
     String encoded() {
         return environment.isEmpty() ? name : name + "/" + environment;
     }

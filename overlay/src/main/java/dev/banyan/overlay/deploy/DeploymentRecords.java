@@ -11,7 +11,6 @@ import dev.banyan.overlay.records.core.RecordId;
 import dev.banyan.overlay.records.core.RecordTable;
 import dev.banyan.overlay.security.CertificateNames;
 import dev.banyan.overlay.security.Revocation;
-import dev.banyan.overlay.text.NameList;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.Comparator;
@@ -35,7 +34,6 @@ import org.slf4j.LoggerFactory;
 /** The ledgers in a node's durable records, for all its groups. Thread-safe; only the writes and {@link #renewSignatures} block. */
 public final class DeploymentRecords {
     private static final Logger LOG = LoggerFactory.getLogger(DeploymentRecords.class);
-    private static final int NAMES_MAX = 5;
 
     private final String self;
     private final DeploySettings settings;
@@ -189,22 +187,9 @@ public final class DeploymentRecords {
                                         + " deployments at a time; remove one of them with 'banyan deployment remove', or use another deployer"));
     }
 
-    /** Whether this node would store a deployment in the record of a removed one, where earlier releases do not find it. Throws if it has no record left. */
-    boolean reusesRecord(String group, DeploymentKey key) {
-        return !slot(group, key).key().equals(LedgerIndex.homeKey(group, key));
-    }
-
-    /** Throws if a deployment needs a record for which members of earlier releases would drop one with images, because they count both together. */
-    void requireRoomFor(String group, DeploymentKey key, List<String> earlierMembers) {
-        if (!earlierMembers.isEmpty()
-                && ownKeys.size() >= RecordTable.QUOTA
-                && !ownKeys.contains(slot(group, key).key())) {
-            throw new OverlayException(
-                    "cannot record " + key + ": members of earlier releases accept only " + RecordTable.QUOTA
-                            + " records with deployments and images from " + self + "; upgrade "
-                            + NameList.abbreviated(earlierMembers, NAMES_MAX)
-                            + ", or use another deployer");
-        }
+    /** Throws if this node has no record left for a deployment. */
+    void requireRoomFor(String group, DeploymentKey key) {
+        slot(group, key);
     }
 
     /** Signs and stores this node's ledger of a deployment. */
@@ -220,14 +205,12 @@ public final class DeploymentRecords {
     }
 
     /** Signs and stores a change to the pushed images. Records with additions come first, so that a crash leaves too many tags rather than too few. */
-    void writeImages(String group, List<PushedImage> added, List<PushedImage> removed, List<String> earlierMembers) {
+    void writeImages(String group, List<PushedImage> added, List<PushedImage> removed) {
         synchronized (ownKeys) {
-            long freeCount = Math.min(
-                    RecordTable.IMAGE_QUOTA
-                            - ownKeys.stream()
-                                    .filter(own -> own.startsWith(ImageRecords.PREFIX))
-                                    .count(),
-                    earlierMembers.isEmpty() ? Long.MAX_VALUE : RecordTable.QUOTA - ownKeys.size());
+            long freeCount = RecordTable.IMAGE_QUOTA
+                    - ownKeys.stream()
+                            .filter(own -> own.startsWith(ImageRecords.PREFIX))
+                            .count();
             Iterator<String> freeKeys = Stream.generate(() -> ImageRecords.newKey(group))
                     .limit(Math.max(0, freeCount))
                     .iterator();

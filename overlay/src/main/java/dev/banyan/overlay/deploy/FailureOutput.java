@@ -8,7 +8,7 @@ import java.util.List;
 
 /** Bounds the output that is reported with a failure: that of the failed program, followed by that of the version's {@code failure-output} hook. */
 final class FailureOutput {
-    /** The most that earlier releases accept in a report. */
+    /** The most that nodes of 0.3.0 accept in a report. */
     static final int LINES_MAX = 16;
 
     /** In UTF-8, so that a response with {@link DeployMessages#PROBES_MAX} reports fits into {@code banyan.state.value-limit}. */

@@ -47,11 +47,7 @@ public final class ImageCommands {
      *
      * @param layout an OCI layout with only this image
      */
-    public record Source(String repository, String tag, String digest, Path layout) {
-        private Source inOwnRepository() {
-            return new Source(AuxiliaryImages.ownerOf(repository), tag, digest, layout);
-        }
-    }
+    public record Source(String repository, String tag, String digest, Path layout) {}
 
     /**
      * The options of a push.
@@ -106,17 +102,10 @@ public final class ImageCommands {
         return copies.apply(image);
     }
 
-    /**
-     * Copies the layouts into this node's versions, and records their tags. The members download them afterwards. While a target does not serve side
-     * repositories, {@link AuxiliaryImages} are recorded in their own repository instead.
-     */
-    public CompletableFuture<Result> push(List<Source> requested, Options options) {
+    /** Copies the layouts into this node's versions, and records their tags. The members download them afterwards. */
+    public CompletableFuture<Result> push(List<Source> sources, Options options) {
         return upToDate(options.selector()).thenCompose(replies -> {
             requireTargets(replies, options);
-            List<Source> sources =
-                    replies.values().stream().anyMatch(reply -> follows(reply) && !reply.servesSideRepositories())
-                            ? requested.stream().map(Source::inOwnRepository).toList()
-                            : requested;
             // Storing and recording are one task, so that no follower sees the images in between and deletes them.
             return obtainBases(sources, options.selector())
                     .thenCompose(done -> context.thread().call(Duration.ZERO, () -> record(sources, options)));
@@ -221,8 +210,7 @@ public final class ImageCommands {
                 .writeImages(
                         context.host().group(),
                         added,
-                        Stream.concat(expired.stream(), repeated.stream()).toList(),
-                        context.host().earlierMembers());
+                        Stream.concat(expired.stream(), repeated.stream()).toList());
         return new Result(added, expired, catalog.newestWithTagsOf(added), repeated);
     }
 
@@ -288,12 +276,7 @@ public final class ImageCommands {
                 .thenCompose(named -> context.thread().call(Duration.ZERO, () -> {
                     requireUnneeded(named);
                     List<PushedImage> images = withAuxiliary(named, List.of(), List.of());
-                    context.records()
-                            .writeImages(
-                                    context.host().group(),
-                                    List.of(),
-                                    images,
-                                    context.host().earlierMembers());
+                    context.records().writeImages(context.host().group(), List.of(), images);
                     return images;
                 }))
                 .thenCompose(images -> removalConfirmed().thenApply(confirmed -> images));

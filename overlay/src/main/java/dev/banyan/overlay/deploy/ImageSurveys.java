@@ -31,9 +31,8 @@ final class ImageSurveys {
      * A member's response.
      *
      * @param revision the author's {@link ImageRecords#revision} on the member
-     * @param servesSideRepositories false for 0.2.0, which only stores them
      */
-    record Reply(ImageState state, long revision, boolean servesSideRepositories) {}
+    record Reply(ImageState state, long revision) {}
 
     private static final TopicCodec<Probe> PROBE = DeployMessages.codec(
             (out, probe) -> out.text(probe.author())
@@ -41,16 +40,14 @@ final class ImageSurveys {
                     .number(probe.push())
                     .number(probe.tagCount())
                     .flag(probe.byDigest()),
-            in -> new Probe(in.text(), LedgerCodec.selector(in), in.number(), in.number(), in.hasMore() && in.flag()));
+            in -> new Probe(in.text(), LedgerCodec.selector(in), in.number(), in.number(), in.flag()));
     private static final TopicCodec<Reply> REPLY = DeployMessages.codec(
             (out, reply) -> out.text(reply.state().kind().name())
                     .text(reply.state().detail())
                     .number(reply.revision())
-                    .flag(reply.servesSideRepositories()),
-            in -> new Reply(
-                    new ImageState(ImageState.Kind.valueOf(in.text()), in.text()),
-                    in.number(),
-                    in.hasMore() && in.flag()));
+                    // A deployer of 0.3.0 records auxiliary images in side repositories only if all targets send this.
+                    .flag(true),
+            in -> new Reply(new ImageState(ImageState.Kind.valueOf(in.text()), in.text()), in.number()));
 
     private final DeployContext context;
     private final Questions<Probe, Reply> query;
@@ -60,8 +57,7 @@ final class ImageSurveys {
         this.query = queries.reserved(QueryService.RESERVED + "image-report", PROBE, REPLY);
         query.answer(probe -> new Reply(
                 responder.apply(probe),
-                context.records().images().revision(context.host().group(), probe.author()),
-                true));
+                context.records().images().revision(context.host().group(), probe.author())));
     }
 
     /** Returns the replies by member, including those that stand for targets that have not responded. */
@@ -77,10 +73,8 @@ final class ImageSurveys {
                 .filter(member -> context.records().revokedAt(member).isEmpty()
                         && DeployContext.matches(
                                 probe.selector(), context.host().labelsOf(member)))
-                .forEach(member -> replies.putIfAbsent(member, new Reply(state, 0, false)));
-        assume.accept(result.failures().keySet(), ImageState.of(ImageState.Kind.SILENT));
-        assume.accept(
-                result.answers().without(), new ImageState(ImageState.Kind.REFUSED, MemberSurveys.EARLIER_RELEASE));
+                .forEach(member -> replies.putIfAbsent(member, new Reply(state, 0)));
+        assume.accept(result.answers().without(), ImageState.of(ImageState.Kind.SILENT));
         assume.accept(context.host().vanished(), ImageState.of(ImageState.Kind.OFFLINE));
         assume.accept(result.answers().silent(), ImageState.of(ImageState.Kind.SILENT));
         replies.keySet().removeIf(member -> !Names.NODE.matcher(member).matches());

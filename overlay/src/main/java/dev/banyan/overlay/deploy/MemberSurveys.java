@@ -27,9 +27,6 @@ import java.util.stream.Stream;
 
 /** Asks all members for their reports, and responds for this one. Thread-safe; no method blocks. */
 final class MemberSurveys {
-    /** The detail of the report that stands for a member without deployments. */
-    static final String EARLIER_RELEASE = "it runs an earlier release of Banyan; upgrade it";
-
     private static final Duration TIMEOUT_MIN = Duration.ofSeconds(2);
     private static final Duration TIMEOUT_MAX = Duration.ofSeconds(8);
     private static final Duration TIME_PER_MEMBER = Duration.ofMillis(8);
@@ -127,20 +124,12 @@ final class MemberSurveys {
         SortedMap<String, Report> reports = new TreeMap<>();
         result.answers().byMember().forEach((member, all) -> {
             if (index < all.size() && Names.NODE.matcher(member).matches()) {
-                Report report = all.get(index);
-                boolean isUnable = report.state().follows()
-                        && !report.is(Report.Flag.FORMAT_2)
-                        && !probe.key().environment().isEmpty();
-                reports.put(member, isUnable ? Report.of(Report.State.REFUSED, EARLIER_RELEASE) : report);
+                reports.put(member, all.get(index));
             }
         });
         // Its own response travels through the root too. If that is late, a driver must not conclude that it has
         // stopped.
         reports.computeIfAbsent(context.self(), self -> responder.apply(probe));
-        result.answers().without().stream()
-                .filter(member -> !result.failures().containsKey(member)
-                        && Names.NODE.matcher(member).matches())
-                .forEach(member -> reports.put(member, Report.of(Report.State.REFUSED, EARLIER_RELEASE)));
         Ledger ledger = context.displayed(probe.key());
         ledger.head().ifPresent(head -> dropRevoked(head, reports));
         // Without a selector, the labels do not tell a deployer that is gone from a target. The record does.
@@ -151,7 +140,7 @@ final class MemberSurveys {
                 : Set.of();
         List<String> silent = Stream.of(
                         result.answers().silent(),
-                        result.failures().keySet(),
+                        result.answers().without(),
                         context.host().vanished())
                 .flatMap(Collection::stream)
                 .filter(member -> !reports.containsKey(member)
@@ -182,7 +171,7 @@ final class MemberSurveys {
                             .revokedAt(member)
                             .filter(at -> at.toEpochMilli() >= head.intent().createdMillis())
                             .isPresent()) {
-                reports.put(member, Report.of(Report.State.OTHER, "").with(Report.Flag.FORMAT_2, true));
+                reports.put(member, Report.of(Report.State.OTHER, ""));
             }
         }
     }

@@ -23,9 +23,7 @@ import dev.banyan.overlay.deploy.core.Survey;
 import dev.banyan.overlay.deploy.core.WavePlanner;
 import dev.banyan.overlay.group.Callbacks;
 import dev.banyan.overlay.platform.NameRules;
-import dev.banyan.overlay.records.core.RecordTable;
 import dev.banyan.overlay.release.core.VersionId;
-import dev.banyan.overlay.text.NameList;
 import dev.banyan.overlay.text.UnreachableNote;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -43,7 +41,6 @@ import java.util.stream.Collectors;
 
 /** Executes the commands that change a ledger, after checking that the members would follow them. Thread-safe; no method blocks. */
 final class OperatorCommands {
-    private static final int NAMES_MAX = 5;
 
     private final DeployContext context;
     private final MemberSurveys surveys;
@@ -223,42 +220,12 @@ final class OperatorCommands {
                 () -> call.bounded(inheritance.selector(!call.limit().isEmpty())));
         return survey(key, selector).thenApply(survey -> {
             requireTurn.run();
-            requireSupport(key, options, inheritance.strategy(), survey);
-            context.records()
-                    .requireRoomFor(context.host().group(), key, context.host().earlierMembers());
+            context.records().requireRoomFor(context.host().group(), key);
             Commands commands = commands(key, survey);
             requireNoOverlap(commands, key, selector);
             commands.requireDeployable(selector, inheritance.strategy(), options.supersede());
             return new Request(call, selector, inheritance, survey);
         });
-    }
-
-    private void requireSupport(DeploymentKey key, DeployOptions options, Strategy strategy, Survey survey) {
-        requireFormat2(!key.environment().isEmpty(), "--environment", survey);
-        requireFormat2(!strategy.bake().isZero(), "--bake", survey);
-        requireFormat2(!options.unshared().isEmpty(), "--unshare", survey);
-        requireFormat2(
-                context.records().reusesRecord(context.host().group(), key),
-                "more than " + RecordTable.QUOTA + " names",
-                survey);
-        // Releases without deployments do not relay records, so members below them in the tree would miss it.
-        survey.reports().forEach((member, report) -> {
-            if (report.detail().equals(MemberSurveys.EARLIER_RELEASE)) {
-                throw new OverlayException(
-                        "cannot deploy " + key + " while " + member + " is in the group: " + report.detail());
-            }
-        });
-    }
-
-    private static void requireFormat2(boolean isUsed, String feature, Survey survey) {
-        List<String> earlier = survey.reports().keySet().stream()
-                .filter(member -> !survey.is(member, Report.Flag.FORMAT_2))
-                .toList();
-        if (isUsed && !earlier.isEmpty()) {
-            throw new OverlayException(
-                    "cannot use " + feature + " while members run an earlier release of Banyan; upgrade "
-                            + NameList.abbreviated(earlier, NAMES_MAX));
-        }
     }
 
     /** A file or directory on this node. */
@@ -428,8 +395,6 @@ final class OperatorCommands {
         return remote.once(
                 call,
                 () -> surveyHead(key, request.scope()).thenCompose(survey -> {
-                    requireFormat2(request.immediate(), "--now", survey);
-                    requireFormat2(request.scope().isPresent(), "--where in a rollback", survey);
                     Commands commands = commands(key, survey);
                     Generation planned = command.apply(commands);
                     Generation head = commands.ledger().head().orElseThrow();

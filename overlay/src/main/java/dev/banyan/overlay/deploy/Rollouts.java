@@ -253,9 +253,6 @@ final class Rollouts {
             if (next.equals(head)) {
                 drive(key, head);
             } else {
-                context.records()
-                        .requireRoomFor(
-                                context.host().group(), key, context.host().earlierMembers());
                 start(key, next);
             }
             reportTakeover(key, next, head.progress().turn().driver());

@@ -143,7 +143,7 @@ final class StatusQueries {
     }
 
     private Survey relative(DeploymentKey key, Survey survey) {
-        return survey.relativeTo(ledger(key));
+        return survey.relativeTo(ledger(key).head().orElseThrow());
     }
 
     /** Repeats a query until its result meets a condition. */

@@ -34,7 +34,7 @@ import java.util.stream.Stream;
 record StatusView(DeploymentKey key, Ledger ledger, Generation head, Survey survey, boolean isRecent) {
     static StatusView of(DeploymentKey key, Ledger ledger, Survey survey, boolean isRecent) {
         Generation head = ledger.head().orElseThrow();
-        return new StatusView(key, ledger, head, survey.relativeTo(ledger), isRecent);
+        return new StatusView(key, ledger, head, survey.relativeTo(head), isRecent);
     }
 
     DeploymentStatus status() {

@@ -90,7 +90,7 @@ final class IncomingCopy implements ContentSink, SharedCopy {
         owner.completed();
     }
 
-    /** Chunk digests prove only that the copy equals the sender's, and a sender of an earlier release does not verify its cache. */
+    /** Chunk digests prove only that the copy equals the sender's, which may be damaged. */
     private void requireDigest(VerifiedFile source, String digest) throws StoreException {
         MessageDigest whole = Sha256.create();
         source.forEachChunk(whole::update);

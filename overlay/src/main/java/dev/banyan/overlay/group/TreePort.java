@@ -40,7 +40,6 @@ final class TreePort implements LinkListener, TreeBacklog.Wire, Router.Wire {
     private final TreeBacklog backlog = new TreeBacklog(this);
     private @Nullable Link link;
     private long keepAliveNanos;
-    private boolean heard;
     /** Why this node has closed it; null while it has not. */
     private @Nullable String closeReason;
 
@@ -168,10 +167,6 @@ final class TreePort implements LinkListener, TreeBacklog.Wire, Router.Wire {
     }
 
     private void take(Link from, Frame frame) {
-        if (!heard) {
-            heard = true;
-            owner.router().heard(number);
-        }
         if (owner.live().received(number, frame)) {
             return;
         }

@@ -60,16 +60,6 @@ record GroupDeployHost(MemberFeatures member) implements DeployHost {
     }
 
     @Override
-    public List<String> earlierMembers() {
-        Map<String, String> versions = member.members.versions();
-        return members().stream()
-                .filter(other -> !other.equals(member.self)
-                        && versions.getOrDefault(other, "0.1.").matches("0\\.[12]\\..*"))
-                .sorted()
-                .toList();
-    }
-
-    @Override
     public Map<String, String> sites() {
         return member.sites.live();
     }

@@ -170,7 +170,6 @@ final class MemberFeatures {
                                         Optional.empty(),
                                         answer -> {}),
                         stored -> durableTopics.isStored(stored),
-                        state::cannotSign,
                         2 * topic.unfinishedLimitBytes(),
                         topic.lostLimit()));
     }

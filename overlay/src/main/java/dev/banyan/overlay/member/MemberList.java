@@ -81,11 +81,6 @@ final class MemberList {
         return versions;
     }
 
-    /** The version of Banyan that this incarnation of a member runs, according to the member table. */
-    Optional<String> versionOf(NodeId member) {
-        return entryOf(member).map(MemberEntry::buildVersion);
-    }
-
     /** The link address of that incarnation of a member, according to the member table. */
     Optional<String> linkAddressOf(NodeId member) {
         return entryOf(member).map(MemberEntry::linkAddress);

@@ -12,7 +12,6 @@ import dev.banyan.overlay.state.core.StateActions;
 import dev.banyan.overlay.state.core.StateMessage;
 import dev.banyan.overlay.state.core.StateSignatures;
 import dev.banyan.overlay.state.core.Value;
-import dev.banyan.tree.protocol.NodeId;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
@@ -46,11 +45,6 @@ final class StateBinding implements QueryService.Group {
     /** Executes the effects of one session's state core. */
     StateActions actions(GroupContext group, GroupFeatures.StateLinks links) {
         return new Actions(group, links);
-    }
-
-    /** See {@link UnsignedMembers#cannotSign}. */
-    boolean cannotSign(NodeId node) {
-        return unsigned.cannotSign(node.name(), member.members.versionOf(node));
     }
 
     /** See {@link UnsignedMembers#among}. */

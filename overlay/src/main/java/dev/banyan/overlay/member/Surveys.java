@@ -120,7 +120,7 @@ final class Surveys {
                 .thenApply(result -> Optional.ofNullable(result.responses().get(member.name()))
                         .orElseThrow(() -> new OverlayException(member.name() + " did not respond within "
                                 + Durations.text(timeout())
-                                + "; it may be down, detached from the tree or running an earlier version of Banyan")));
+                                + "; it may be down or detached from the tree")));
     }
 
     /** @param to empty for all members */

@@ -46,10 +46,10 @@ final class TrafficSurvey {
     /** A line of a response: the bytes, the sender, and whether that was in another site. */
     private static final Pattern LINE = Pattern.compile("(\\d{1,15}) (\\S+) (true|false).*");
 
-    /** A line that earlier releases ignore: the bytes, and the name, incarnation and site of a recipient in another site. */
+    /** A line of a response: the bytes, and the name, incarnation and site of a recipient in another site. */
     private static final Pattern SENT = Pattern.compile("sent (\\d{1,15}) (\\S+) (\\S+) (.*)");
 
-    /** Begins the first line of a response, except that of an earlier release. */
+    /** Begins the first line of a response. */
     private static final String INCARNATION = "incarnation ";
 
     private final Questions<String, String> questions;

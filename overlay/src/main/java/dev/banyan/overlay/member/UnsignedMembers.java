@@ -7,15 +7,12 @@ import dev.banyan.tree.config.Names;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
 
 /** Finds the members whose entries in the member table reach this node without a signature. Thread-safe. */
 final class UnsignedMembers {
     private static final int REJECTED_MAX = 64;
-    private static final Pattern BEFORE_SIGNATURES = Pattern.compile("0\\.[0-2]\\.");
 
     /** Owners that the member table lacks because signatures are required, oldest first. */
     private final Set<String> rejected = new LinkedHashSet<>();
@@ -36,16 +33,6 @@ final class UnsignedMembers {
         if (rejected.size() > REJECTED_MAX) {
             rejected.remove(rejected.iterator().next());
         }
-    }
-
-    /**
-     * Whether a member is known to run a release without signatures. An unsigned entry alone does not show that, because such a release also strips what it relays.
-     *
-     * @param version from its entry in the member table, if this node has accepted one
-     */
-    synchronized boolean cannotSign(String member, Optional<String> version) {
-        return version.map(known -> BEFORE_SIGNATURES.matcher(known).lookingAt())
-                .orElseGet(() -> rejected.contains(member));
     }
 
     /** Returns, sorted, the other members that have no signed entry, and the owners of rejected ones. */

@@ -27,7 +27,7 @@ import java.util.function.Supplier;
 
 /** The patches of one session of a group. On the group's event loop, except where noted. */
 public final class Patches implements PatchHandler {
-    /** The query that carries an {@link Offer}. Earlier releases relay queries, so patches also reach the members behind them. */
+    /** The query that carries an {@link Offer}. */
     public static final String OFFER = QueryService.RESERVED + "patch-offer";
 
     /** The query that asks a source to repeat its offer. It has the transfer's ID and, for a download, the keys of the member's bases. */

@@ -192,7 +192,7 @@ public final class RecordService implements SideChannel {
         watcher = watcher.andThen(changes);
     }
 
-    /** Whether a node that has only the CAs that are trusted now would accept the record without an endorsement, as earlier releases must. Takes about a millisecond. */
+    /** Whether a node that has only the CAs that are trusted now would accept the record without an endorsement. Takes about a millisecond. */
     public boolean isValid(DurableRecord record) {
         return tls.map(own -> RecordSignatures.isValid(record, own.trust()))
                 .orElse(!record.id().isOfAuthority());

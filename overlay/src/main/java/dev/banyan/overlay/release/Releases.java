@@ -163,14 +163,8 @@ public final class Releases {
 
     private static VersionSurvey survey(GatheredAnswers<List<HeldVersion>> answers, String name) {
         SortedMap<String, History> histories = new TreeMap<>();
-        List<String> older = new ArrayList<>();
-        answers.byMember().forEach((member, held) -> {
-            histories.put(member, HeldVersion.historyOf(named(held, name)));
-            if (held.stream().anyMatch(version -> version.content() == null)) {
-                older.add(member);
-            }
-        });
-        return new VersionSurvey(histories, older);
+        answers.byMember().forEach((member, held) -> histories.put(member, HeldVersion.historyOf(named(held, name))));
+        return new VersionSurvey(histories);
     }
 
     /** @param index of the version in the history */
@@ -231,7 +225,6 @@ public final class Releases {
         }
         note(notes, "the version was chosen without a response from ", silent);
         note(notes, "version " + plan.version().shortText() + " is already current on ", plan.unchanged());
-        note(notes, "an older Banyan neither checks its copy nor reports a skipped hook on ", plan.older());
         return sender.get().rollBack(directory, plan, selection, options, List.copyOf(notes));
     }
 

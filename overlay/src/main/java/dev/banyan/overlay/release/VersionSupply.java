@@ -104,10 +104,7 @@ public final class VersionSupply {
     /** Completes when this member has the version of a rollback, is not meant to get it, or no holder has delivered it. Never fails. */
     public CompletableFuture<Void> obtain(TransferHeader rollback, Path directory) {
         TransferKind.Rollback kind = TransferKind.Rollback.of(rollback);
-        if (kind.target().isEmpty()) {
-            return CompletableFuture.completedFuture(null);
-        }
-        RollbackTarget target = kind.target().get();
+        RollbackTarget target = kind.target();
         List<String> holders = new ArrayList<>(target.holders());
         holders.remove(self);
         Collections.rotate(holders, self.hashCode());

@@ -18,13 +18,12 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("ArrayRecordComponent") // Never compared.
 record Packet(int kind, boolean bulk, @Nullable NodeId to, List<Integer> ahead, List<Integer> back, byte[] payload) {
-    /** The first frame on a link: its sender routes packets. */
+    /** The first frame on a link. Nodes of 0.3.0 route no packets to a neighbour that begins with another. */
     static final int HELLO = 0;
 
     static final int TO_MEMBER = 1;
     static final int ALONG_PATH = 2;
     static final int NOT_FOUND = 3;
-    static final int UNSUPPORTED = 4;
 
     /** Added to the kind of a packet that others overtake. */
     static final int BULK = 0x40;

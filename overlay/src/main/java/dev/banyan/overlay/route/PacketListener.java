@@ -9,10 +9,9 @@ public interface PacketListener {
     void received(Destination.Path from, byte[] payload);
 
     /**
-     * A packet to a {@link Destination.Member} could not be delivered.
+     * A packet to a {@link Destination.Member} could not be delivered, because the member was not found.
      *
      * @param head the start of its payload
-     * @param unsupported whether the path leads to a node that does not route packets; otherwise the member was not found
      */
-    void returned(byte[] head, boolean unsupported);
+    void returned(byte[] head);
 }

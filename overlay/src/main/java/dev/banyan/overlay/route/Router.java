@@ -51,7 +51,6 @@ public final class Router {
         final ArrayDeque<byte[]> bulk = new ArrayDeque<>(0);
         int queuedBytes;
         boolean greeted;
-        boolean spoke;
 
         Neighbour(NodeId peer, Wire wire) {
 
@@ -112,14 +111,6 @@ public final class Router {
         neighbours.remove(link);
     }
 
-    /** The first frame of any type has arrived. Unless it is a greeting, the neighbour does not route packets. */
-    public void heard(int link) {
-        Neighbour neighbour = neighbours.get(link);
-        if (neighbour != null) {
-            neighbour.spoke = true;
-        }
-    }
-
     /** Writes a few waiting packets, and returns whether {@link #resume} should follow after the other traffic has had its turn. */
     public boolean drained(int link) {
         Neighbour neighbour = neighbours.get(link);
@@ -146,7 +137,7 @@ public final class Router {
             NodeId to = tree.member(member.name()).orElse(null);
             Packet packet = new Packet(Packet.TO_MEMBER, bulk, to, List.of(), List.of(), payload);
             if (to == null) {
-                giveBack(packet, Packet.NOT_FOUND);
+                giveBack(packet);
             } else {
                 search(packet, to, null);
             }
@@ -160,7 +151,7 @@ public final class Router {
      * @throws IOException if it is malformed
      */
     public boolean received(int link, byte[] frame) throws IOException {
-        if (frame.length > 0 && (Byte.toUnsignedInt(frame[0]) & ~Packet.BULK) > Packet.UNSUPPORTED) {
+        if (frame.length > 0 && (Byte.toUnsignedInt(frame[0]) & ~Packet.BULK) > Packet.NOT_FOUND) {
             return false;
         }
         Packet packet = Packet.decode(frame, link);
@@ -192,12 +183,10 @@ public final class Router {
             // A roster keeps a member that has moved away for a while.
             next = neighbour(tree.parent());
         }
-        if (next == null || next == from) {
-            giveBack(packet, Packet.NOT_FOUND);
-        } else if (next.greeted) {
-            forward(next, packet);
+        if (next == null || next == from || !next.greeted) {
+            giveBack(packet);
         } else {
-            giveBack(packet, next.spoke ? Packet.UNSUPPORTED : Packet.NOT_FOUND);
+            forward(next, packet);
         }
     }
 
@@ -210,9 +199,9 @@ public final class Router {
         return null;
     }
 
-    private void giveBack(Packet packet, int reason) {
+    private void giveBack(Packet packet) {
         byte[] head = Arrays.copyOf(packet.payload(), Math.min(packet.payload().length, PacketListener.RETURNED_BYTES));
-        follow(new Packet(reason, false, null, packet.back(), List.of(), head));
+        follow(new Packet(Packet.NOT_FOUND, false, null, packet.back(), List.of(), head));
     }
 
     private void follow(Packet packet) {
@@ -226,7 +215,7 @@ public final class Router {
         } else if (packet.kind() == Packet.ALONG_PATH) {
             listener.received(new Destination.Path(packet.back()), packet.payload());
         } else {
-            listener.returned(packet.payload(), packet.kind() == Packet.UNSUPPORTED);
+            listener.returned(packet.payload());
         }
     }
 

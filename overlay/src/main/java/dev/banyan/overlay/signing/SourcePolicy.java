@@ -255,10 +255,9 @@ public final class SourcePolicy {
             if (!failures.isEmpty()) {
                 throw failures.get(0);
             }
-            throw rejected(
-                    "no signature arrived within " + Durations.text(settings.signatureTimeout()) + "; "
-                            + header.source().name()
-                            + " or a relay runs an earlier release, or a relay withholds it (banyan.receive.require-signature)");
+            throw rejected("no signature arrived within " + Durations.text(settings.signatureTimeout()) + "; "
+                    + header.source().name()
+                    + " has not signed it, or a relay withholds the signature (banyan.receive.require-signature)");
         }
 
         private SignedOrders.Verified verify(TransferSignature received, TransferHeader exact, byte[] digest)

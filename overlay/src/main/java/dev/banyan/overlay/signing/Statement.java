@@ -1,6 +1,7 @@
 package dev.banyan.overlay.signing;
 
 import dev.banyan.overlay.bulk.transfer.DirectoryHeader;
+import dev.banyan.overlay.bulk.transfer.RollbackTarget;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.overlay.bulk.transfer.TransferKind;
@@ -218,13 +219,13 @@ record Statement(
         @Override
         public List<String> rollback(TransferKind.Rollback kind) {
             List<String> fields = directory("rollback", kind.directory());
-            kind.target()
-                    .ifPresent(target -> fields.add(Sha256.hex(new FieldWriter()
-                            .text(target.content())
-                            .texts(target.holders())
-                            .flag(target.forNewMembers())
-                            .texts(target.senders())
-                            .toBytes())));
+            RollbackTarget target = kind.target();
+            fields.add(Sha256.hex(new FieldWriter()
+                    .text(target.content())
+                    .texts(target.holders())
+                    .flag(target.forNewMembers())
+                    .texts(target.senders())
+                    .toBytes()));
             return fields;
         }
 

@@ -46,7 +46,7 @@ final class PermittedAskers {
     /** Holds a query, and returns the response that asks for its signature. */
     synchronized Outcome challenge(StateMessage.Asked query, NodeNames askers) throws RefusedException {
         if (!query.wantsSignatures()) {
-            throw refusal(query.topic(), "the responder accepts only signed queries; upgrade the asking node");
+            throw refusal(query.topic(), "the responder accepts only signed queries");
         }
         Value challenge = new Value(new FieldWriter()
                 .number(QuerySignatures.nonce())

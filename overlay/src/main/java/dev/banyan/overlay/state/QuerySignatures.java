@@ -15,7 +15,7 @@ import java.util.Arrays;
 /**
  * Signs and verifies the queries and responses of one member of a group. Thread-safe.
  *
- * <p>A signed response is a value, because relays of earlier releases drop the fields that they do not know. It is sent only to an asker that has
+ * <p>A signed response is a value, as nodes of 0.3.0 expect. It is sent only to an asker that has
  * requested it, so no application sees its form.
  */
 public record QuerySignatures(MessageSignatures node, String group, String self) {

@@ -100,9 +100,7 @@ final class ResponseVerifier {
         }
         Optional<Value> sealed = response.value().filter(QuerySignatures::isSealed);
         if (sealed.isEmpty()) {
-            return isRequired
-                    ? reject(member, "it is not signed; the member runs an earlier release, or a relay has forged it")
-                    : Optional.of(response);
+            return isRequired ? reject(member, "it is not signed; a relay may have forged it") : Optional.of(response);
         }
         QuerySignatures.Envelope envelope;
         try {

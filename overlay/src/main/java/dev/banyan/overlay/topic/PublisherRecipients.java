@@ -7,7 +7,7 @@ import java.util.function.LongSupplier;
 
 /**
  * The entries of the {@link RecipientHeader} of one publisher's messages. Names and labels travel as given. A selector is resolved to names here,
- * because older nodes deliver a message that matches any one entry. Any thread.
+ * because a member delivers a message that matches any one entry. Any thread.
  */
 final class PublisherRecipients {
     /** How long resolved names are reused: resolving reads the labels of all members. */

@@ -38,7 +38,7 @@ public final class BatchReader {
     }
 
     static final String UNSIGNED =
-            "it is not signed; its publisher runs an earlier release or had not learned of banyan.topic.from, or a member has forged it";
+            "it is not signed; its publisher had not learned of banyan.topic.from, or a member has forged it";
 
     /** Leaves room for as many inserted messages as a batch has. */
     private static final int HELD_MAX = 2 * BatchSignature.MESSAGES_MAX;

@@ -18,7 +18,7 @@ import java.nio.ByteBuffer;
 record BatchSignature(long last, byte[] digests, Proof proof) {
     static final int DIGEST_BYTES = 32;
 
-    /** The digests then take half of what earlier releases accept as headers. */
+    /** The digests then take half of what nodes of 0.3.0 accept as headers. */
     static final int MESSAGES_MAX = 1024;
 
     /** Of the messages of a batch, unless it has only one. Recipients hold back this much until the signature arrives. */

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The reserved header of signed batches, which precedes all other headers of a message. It is empty in the first message of a batch, and contains the {@link
- * BatchSignature} in the last one. Other messages do not have it. Earlier releases treat it as an ordinary header.
+ * BatchSignature} in the last one. Other messages do not have it.
  */
 public final class SignatureHeader {
     /** The control character keeps it apart from the names that applications use. */

@@ -12,18 +12,15 @@ import dev.banyan.overlay.live.core.LiveUse;
 import dev.banyan.overlay.live.core.SlowPolicy;
 import dev.banyan.overlay.live.core.StartAt;
 import dev.banyan.overlay.live.core.StreamId;
-import dev.banyan.overlay.live.core.TopicFilter;
 import dev.banyan.overlay.live.core.TopicUse;
 import dev.banyan.overlay.security.MessageSignatures;
 import dev.banyan.overlay.security.Proof;
-import dev.banyan.tree.protocol.NodeId;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The live streams of a group on a node with certificates. It signs the topics that any node restricts, and verifies those that this node does. Any thread. */
@@ -33,7 +30,6 @@ public final class SignedStreams implements LiveStreams {
      *
      * @param announce sends patterns to all members for {@link SigningDirectory#require(byte[])}; completes when they have responded or timed out
      * @param isStored whether a known node stores a topic
-     * @param cannotSign whether a publisher is known to run a release without signatures; must not block
      * @param heldBytesMax of the messages of one subscription that wait for a signature, unless its policy is to block
      * @param endedMax the number of ended streams that a subscription remembers
      */
@@ -44,7 +40,6 @@ public final class SignedStreams implements LiveStreams {
             SigningDirectory directory,
             Function<byte[], CompletionStage<?>> announce,
             Function<String, CompletionStage<Boolean>> isStored,
-            Predicate<NodeId> cannotSign,
             long heldBytesMax,
             int endedMax) {}
 
@@ -71,7 +66,7 @@ public final class SignedStreams implements LiveStreams {
 
     @Override
     public OutgoingStream publish(String topic, PublisherListener listener) {
-        if (!wiring.signatures().canSign() || TopicFilter.isInternal(topic)) {
+        if (!wiring.signatures().canSign()) {
             return streams.publish(topic, listener);
         }
         SigningStream stream = new SigningStream(streams, topic, listener, signing);
@@ -95,7 +90,6 @@ public final class SignedStreams implements LiveStreams {
                                 ? TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis() - skew.toMillis())
                                 : Long.MIN_VALUE,
                         this::announced,
-                        wiring.cannotSign(),
                         policy == SlowPolicy.BLOCK ? BLOCKING_HELD_BYTES_MAX : wiring.heldBytesMax(),
                         wiring.endedMax(),
                         new SerialExecutor(ListenerThreads.POOL)),

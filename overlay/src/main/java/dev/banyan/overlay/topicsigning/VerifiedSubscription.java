@@ -8,7 +8,6 @@ import dev.banyan.overlay.live.core.LiveEffect;
 import dev.banyan.overlay.live.core.StreamId;
 import dev.banyan.overlay.live.core.StreamPosition;
 import dev.banyan.tree.config.Durations;
-import dev.banyan.tree.protocol.NodeId;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.time.Duration;
@@ -26,7 +25,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -43,7 +41,6 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
      *
      * @param earliestMicros a message that was published before this is a replay
      * @param announced completes when the publishers know that they must sign
-     * @param cannotSign whether a publisher is known to run a release without signatures
      * @param heldBytesMax of the messages that wait for a signature
      * @param endedMax the number of ended streams that are remembered
      */
@@ -52,7 +49,6 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
             Duration clockSkew,
             long earliestMicros,
             Supplier<CompletionStage<?>> announced,
-            Predicate<NodeId> cannotSign,
             long heldBytesMax,
             int endedMax,
             Executor serial) {}
@@ -149,9 +145,7 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
 
     @Override
     public boolean refuses(StreamId stream) {
-        return !wiring.verifier().permits(stream)
-                || (wiring.verifier().restricts(stream.topic())
-                        && wiring.cannotSign().test(stream.publisher()));
+        return !wiring.verifier().permits(stream);
     }
 
     @Override

@@ -71,9 +71,7 @@ final class ClockHandshake {
 
     private List<KnownStore> pending() {
         return context.catalog.sharingTopicsWith(context.host.settings().patterns()).stream()
-                .filter(store -> store.keepsOrder()
-                        && !store.node().equals(context.host.node())
-                        && !answered.contains(store.node()))
+                .filter(store -> !store.node().equals(context.host.node()) && !answered.contains(store.node()))
                 .toList();
     }
 

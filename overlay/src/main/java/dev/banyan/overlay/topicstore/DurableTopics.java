@@ -111,8 +111,8 @@ public final class DurableTopics implements PacketListener {
     }
 
     @Override
-    public void returned(byte[] head, boolean unsupported) {
-        service.ifStarted().ifPresent(started -> started.returned(head, unsupported));
+    public void returned(byte[] head) {
+        service.ifStarted().ifPresent(started -> started.returned(head));
     }
 
     private boolean isUnused() {
@@ -150,7 +150,7 @@ public final class DurableTopics implements PacketListener {
                         if (responded.get()) {
                             return;
                         }
-                        // A parent of an earlier release, or one that has left, ends the query at once.
+                        // A parent that has left ends the query at once.
                         boolean timedOut =
                                 wiring.nanoClock().getAsLong() - askedNanos >= DISCOVERY_TIMEOUT.toNanos() / 2;
                         if (timedOut && attempt < DISCOVERY_ATTEMPTS && parent.equals(discovery.get())) {

@@ -10,10 +10,10 @@ import java.util.Set;
  * A storing node.
  *
  * @param id changes when the store is erased, replaced or restored
- * @param address its {@link StoreMailbox}, which changes with each start
+ * @param address identifies the current run of the store; has the form of an internal topic
  * @param patterns empty if the node no longer stores anything
  * @param offlineSinceMillis 0 while it is online
- * @param protocol the version of {@link StoreMessage} that it speaks; 0 for release 0.2.0
+ * @param protocol the version of {@link StoreMessage} that it speaks. Nodes of 0.3.0 require it; a saved entry can have 0
  * @param rules see {@link DurableSettings#rulesDigest}
  */
 record KnownStore(
@@ -29,7 +29,7 @@ record KnownStore(
     /** Version 1 adds the requests about clocks and the {@link StoreLog}. */
     static final int PROTOCOL = 1;
 
-    /** Whether it has a {@link StoreLog}. */
+    /** False for the saved entry of a store that was last online before it had a {@link StoreLog}. No cursor accounts for its messages. */
     boolean keepsOrder() {
         return protocol >= 1;
     }

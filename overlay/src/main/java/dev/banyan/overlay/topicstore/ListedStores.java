@@ -13,8 +13,6 @@ import java.util.stream.IntStream;
 /** Decides from {@code banyan.topic.stores} which stores to use, which of them must sign, and which parts of their responses count. */
 record ListedStores(TopicRules rules) {
     static final String SETTING = "banyan.topic.stores";
-    static final String CANNOT_SIGN =
-            "it runs release 0.2.0, which cannot sign its responses as " + SETTING + " requires; upgrade it";
 
     private static final String ALL_TOPICS = new TopicFilter(">").key();
     private static final StoreMessage.Content NOTHING = new StoreMessage.Content(List.of(), 0, 0, null);
@@ -54,11 +52,6 @@ record ListedStores(TopicRules rules) {
 
     private static boolean lists(Rule rule, String key, String node) {
         return rule.pattern().overlaps(key) && rule.nodes().contains(node);
-    }
-
-    /** Whether a store is listed for a key, but cannot be used for it. */
-    boolean cannotSign(KnownStore store, String key) {
-        return store.online() && !store.keepsOrder() && lists(key, store.node());
     }
 
     /** Whether a store must sign its response. Clocks and lists of purges concern all topics. */

@@ -139,7 +139,7 @@ final class LogReader {
     }
 
     private void ask(StoreMessage request, Consumer<List<StoreMessage>> answered) {
-        List<KnownStore> stores = context.orderedStores(position.key);
+        List<KnownStore> stores = context.responsiveStores(position.key);
         asking = true;
         context.askAll(stores, request, responses -> {
             asking = false;

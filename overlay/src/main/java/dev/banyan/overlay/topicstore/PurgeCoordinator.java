@@ -53,9 +53,7 @@ final class PurgeCoordinator implements StoreContext.Activity {
     /** The stores that can record a purge now, whatever their topics. */
     static List<KnownStore> reachable(StoreContext context) {
         return context.catalog.all().stream()
-                .filter(store -> store.online()
-                        && store.keepsOrder()
-                        && !store.patterns().isEmpty())
+                .filter(store -> store.online() && !store.patterns().isEmpty())
                 .toList();
     }
 
@@ -102,9 +100,6 @@ final class PurgeCoordinator implements StoreContext.Activity {
         String refusal = refusal(response, key);
         if (refusal != null) {
             return "it has refused the purge, because " + refusal;
-        }
-        if (!store.keepsOrder()) {
-            return "it runs release 0.2.0, which cannot purge; upgrade it";
         }
         if (!store.online()) {
             return "it is offline";

@@ -41,9 +41,7 @@ final class PurgeSync {
             peers.clear();
         }
         List<KnownStore> others = context.catalog.all().stream()
-                .filter(other -> other.keepsOrder()
-                        && !other.patterns().isEmpty()
-                        && !other.node().equals(context.host.node()))
+                .filter(other -> !other.patterns().isEmpty() && !other.node().equals(context.host.node()))
                 .toList();
         peers.keySet().retainAll(others);
         others.stream().filter(KnownStore::online).forEach(this::askIfDue);

@@ -224,9 +224,9 @@ final class ReadPosition {
                 List.of(key), cursor(store).revision(), sinceMicros, starts.keySet(), withContent);
     }
 
-    /** Skips the streams that have not changed since {@link #floorStamp}. The revisions of such a store are stamps. */
+    /** Skips the streams that have not changed since {@link #floorStamp}. The revisions of a store are stamps. */
     void startListing(KnownStore store) {
-        if (floorStamp > 0 && store.keepsOrder()) {
+        if (floorStamp > 0) {
             cursors.putIfAbsent(store.id(), new StoreCursor(store.id(), floorStamp, 0, null));
         }
     }

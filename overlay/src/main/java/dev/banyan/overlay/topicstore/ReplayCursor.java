@@ -51,7 +51,7 @@ record ReplayCursor(long stamp, int stores, long sinceMicros) {
 
     /** Finds the point that follows all that is stored; empty if no store responds. */
     static void now(StoreContext context, String key, Consumer<Optional<ReplayCursor>> found) {
-        List<KnownStore> stores = context.orderedStores(key);
+        List<KnownStore> stores = context.responsiveStores(key);
         context.askAll(stores, new StoreMessage.RaiseClock(0), clocks -> {
             long latest =
                     clocks.stream().mapToLong(ReplayCursor::microsOf).max().orElse(0);

@@ -76,7 +76,7 @@ final class StartBaseline implements StoreListing.Owner {
         return one.stamp() != 0 && (other.stamp() == 0 || one.stamp() < other.stamp()) ? one : other;
     }
 
-    /** Only the stores of release 0.2.0 leave no better criterion than the publishers' clocks. */
+    /** A message without a stamp leaves no better criterion than the publishers' clocks. */
     private static boolean isNewer(StreamSummary one, StreamSummary other) {
         return Math.min(one.stamp(), other.stamp()) == 0 ? one.micros() > other.micros() : one.stamp() > other.stamp();
     }

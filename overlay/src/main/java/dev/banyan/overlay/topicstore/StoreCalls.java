@@ -2,10 +2,8 @@ package dev.banyan.overlay.topicstore;
 
 import dev.banyan.overlay.TopicCodec;
 import dev.banyan.overlay.live.MessageFormat;
-import dev.banyan.overlay.live.core.TopicFilter;
 import dev.banyan.overlay.route.Destination;
 import dev.banyan.overlay.route.PacketSender;
-import dev.banyan.overlay.security.MessageSignatures;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -25,8 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Matches requests and responses. They travel as routed packets, or through the {@link StoreMailbox} if an older node is on the path. Each caller
- * has at most one request per store outstanding, which bounds the tables.
+ * Matches requests and responses. They travel as routed packets. Each caller has at most one request per store outstanding, which bounds the tables.
  */
 final class StoreCalls implements StoreClient {
     private static final Logger LOG = LoggerFactory.getLogger(StoreCalls.class);
@@ -37,9 +34,6 @@ final class StoreCalls implements StoreClient {
 
     /** Packets are lost when the tree changes, so a request is repeated after this silence. */
     private static final Duration REPEAT = Duration.ofMillis(600);
-
-    /** How long the mailbox is used before packets are tried again. */
-    private static final Duration FALLBACK = Duration.ofSeconds(5);
 
     /** Requests with large responses that are outstanding at one store. */
     private static final int READS_MAX = 8;
@@ -53,7 +47,7 @@ final class StoreCalls implements StoreClient {
     /**
      * A request or response.
      *
-     * @param replyTo empty in a response. In a request, the caller's mailbox; or in a packet, which needs none, the address of the store
+     * @param replyTo the address of the store in a request; empty in a response. The name is part of the wire format
      */
     record Envelope(long id, String replyTo, StoreMessage message) {
         byte[] encode() {
@@ -84,7 +78,6 @@ final class StoreCalls implements StoreClient {
         /** What the caller is told if no acceptable response arrives. */
         String silence = "it does not respond";
 
-        boolean routed;
         boolean repeated;
         long heardNanos;
         long repeatNanos;
@@ -96,8 +89,8 @@ final class StoreCalls implements StoreClient {
             this.response = response;
         }
 
-        byte[] encode(String replyTo) {
-            return new Envelope(id, replyTo, challenge == null ? request : challenge).encode();
+        byte[] encode() {
+            return new Envelope(id, to(), challenge == null ? request : challenge).encode();
         }
 
         String to() {
@@ -110,7 +103,6 @@ final class StoreCalls implements StoreClient {
     private final ListedStores listed;
     private final ResponseSignatures signatures;
     private final String address;
-    private final StoreMailbox mailbox;
     private final SegmentSender sender;
     private final SegmentAssembler requestParts;
     private final SegmentAssembler responseParts;
@@ -119,9 +111,6 @@ final class StoreCalls implements StoreClient {
     private final Queue<Call> queued = new ArrayDeque<>();
     private final Map<Long, Call> sent = new LinkedHashMap<>();
     private final Map<String, Integer> reads = new HashMap<>();
-
-    /** By address, when a packet to that store last met an older node. */
-    private final Map<String, Long> unroutableNanos = new HashMap<>();
 
     /** A store tells the calls of all nodes apart by their IDs. */
     private long lastId = ThreadLocalRandom.current().nextLong();
@@ -140,7 +129,6 @@ final class StoreCalls implements StoreClient {
         this.catalog = catalog;
         this.address = address;
         this.local = local;
-        this.mailbox = new StoreMailbox(host, address, this::mailed, this::sendQueued);
         this.sender = new SegmentSender(host, packets);
         this.requestParts = new SegmentAssembler(host, sender, PARTIAL_REQUEST_BYTES_MAX);
         this.responseParts = new SegmentAssembler(host, sender, PARTIAL_RESPONSE_BYTES_MAX);
@@ -169,12 +157,6 @@ final class StoreCalls implements StoreClient {
     public void ask(KnownStore store, StoreMessage request, Consumer<StoreMessage> response) {
         Call call = new Call(++lastId, store, request, response);
         if (!call.to().equals(address) && listed.mustSign(store.node(), request)) {
-            if (!store.keepsOrder()) {
-                host.signatures()
-                        .rejected(MessageSignatures.Kind.STORE, 0, "store " + store.node(), ListedStores.CANNOT_SIGN);
-                host.loop().execute(() -> response.accept(new StoreMessage.Failed(ListedStores.CANNOT_SIGN)));
-                return;
-            }
             call.challenge = ResponseSignatures.challenge(request);
         }
         send(call);
@@ -187,9 +169,7 @@ final class StoreCalls implements StoreClient {
     }
 
     private void send(Call call) {
-        call.routed = !call.to().equals(address) && !unroutableNanos.containsKey(call.to());
-        boolean mailed = !call.to().equals(address) && !call.routed;
-        if ((mailed && !mailbox.open()) || (isRead(call.request) && reads.getOrDefault(call.to(), 0) >= READS_MAX)) {
+        if (isRead(call.request) && reads.getOrDefault(call.to(), 0) >= READS_MAX) {
             queued.add(call);
             return;
         }
@@ -202,8 +182,6 @@ final class StoreCalls implements StoreClient {
             local.accept(call.request, response -> complete(call, response));
         } else if (!catalog.isOnline(call.to()) || call.to().equals(address)) {
             host.loop().execute(() -> complete(call, new StoreMessage.Failed("it is offline")));
-        } else if (mailed) {
-            mailbox.send(call.to(), call.encode(address));
         } else {
             route(call);
         }
@@ -211,7 +189,7 @@ final class StoreCalls implements StoreClient {
 
     private void route(Call call) {
         call.repeatNanos = host.nanos() + REPEAT.toNanos();
-        byte[] request = call.encode(call.to());
+        byte[] request = call.encode();
         sender.send(new Destination.Member(call.store.node()), Segment.REQUEST, call.id, request, () -> {});
     }
 
@@ -290,36 +268,12 @@ final class StoreCalls implements StoreClient {
     }
 
     /** See {@link dev.banyan.overlay.route.PacketListener#returned}. */
-    void returned(byte[] head, boolean unsupported) {
+    void returned(byte[] head) {
         Segment segment = Segment.decode(head);
         Call call = segment == null ? null : sent.get(segment.call());
-        if (call == null || !call.routed) {
-            return;
-        }
-        if (unsupported) {
-            unroutableNanos.put(call.to(), host.nanos());
-            withdraw(call);
-            send(call);
-        } else {
+        if (call != null && !call.to().equals(address)) {
             sender.cancel(call.id);
             call.repeatNanos = host.nanos();
-        }
-    }
-
-    private void mailed(byte[] datagram) {
-        Envelope envelope = decode(datagram);
-        if (envelope == null) {
-            return;
-        }
-        if (envelope.replyTo().isEmpty()) {
-            Call call = sent.get(envelope.id());
-            if (call != null) {
-                answered(call, envelope.message());
-            }
-        } else if (local != null && TopicFilter.isInternal(envelope.replyTo())) {
-            serve(
-                    envelope.message(),
-                    response -> mailbox.send(envelope.replyTo(), new Envelope(envelope.id(), "", response).encode()));
         }
     }
 
@@ -356,7 +310,6 @@ final class StoreCalls implements StoreClient {
     /** Returns whether further ticks are needed. */
     boolean tick() {
         if (requests != null) {
-            mailbox.open();
             requests.tick();
         }
         sender.tick();
@@ -366,17 +319,15 @@ final class StoreCalls implements StoreClient {
             }
         }
         sendQueued();
-        unroutableNanos.values().removeIf(since -> host.hasElapsed(FALLBACK, since));
         boolean assembling = requestParts.tick();
         assembling |= responseParts.tick();
-        return mailbox.tick() || assembling || !sent.isEmpty() || !queued.isEmpty();
+        return assembling || !sent.isEmpty() || !queued.isEmpty();
     }
 
     private void check(Call call) {
-        boolean silent = host.hasElapsed(TIMEOUT, call.heardNanos) && (call.routed || !mailbox.isReceiving(TIMEOUT));
-        if (silent || !catalog.isOnline(call.to())) {
+        if (host.hasElapsed(TIMEOUT, call.heardNanos) || !catalog.isOnline(call.to())) {
             complete(call, new StoreMessage.Failed(call.silence));
-        } else if (call.routed && host.nanos() - call.repeatNanos >= 0 && !sender.isSending(call.id)) {
+        } else if (host.nanos() - call.repeatNanos >= 0 && !sender.isSending(call.id)) {
             call.repeated = true;
             route(call);
         }

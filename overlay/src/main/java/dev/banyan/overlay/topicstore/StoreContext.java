@@ -88,11 +88,9 @@ final class StoreContext {
         return catalog.of(key).stream().filter(this::isAwaited).toList();
     }
 
-    /** The responsive stores of a topic or pattern that have a {@link StoreLog}. Any thread. */
-    List<KnownStore> orderedStores(String key) {
-        return catalog.of(key).stream()
-                .filter(store -> store.keepsOrder() && isResponsive(store))
-                .toList();
+    /** The responsive stores of a topic or pattern. Any thread. */
+    List<KnownStore> responsiveStores(String key) {
+        return catalog.of(key).stream().filter(this::isResponsive).toList();
     }
 
     /** Names the settings that decide which nodes store a topic or pattern. */

@@ -118,7 +118,8 @@ final class StoreListing {
             stale = false;
             position.startListing(store);
             // With the log, messages are read in their order instead.
-            boolean inline = withContent && context.orderedStores(position.key).isEmpty();
+            boolean inline =
+                    withContent && context.responsiveStores(position.key).isEmpty();
             context.client.ask(store, position.nextPage(store.id(), inline), response -> received(store, response));
         }
     }
@@ -133,7 +134,7 @@ final class StoreListing {
             owner.listed(page.streams(), position.advance(store.id(), page));
             if (!page.more() && !stale) {
                 finished.put(store.node(), store.id());
-                passClock = store.keepsOrder() ? Math.min(passClock, page.clock()) : passClock;
+                passClock = Math.min(passClock, page.clock());
                 remaining.remove();
             }
         } else {

@@ -69,11 +69,7 @@ final class StoreRepair {
 
     private void resume() {
         storeId = store.id();
-        if (peer.keepsOrder()) {
-            access(database -> database.marksCopiedFrom(recorded), this::readLog, cause -> pause(this::resume));
-        } else {
-            resumeListing();
-        }
+        access(database -> database.marksCopiedFrom(recorded), this::readLog, cause -> pause(this::resume));
     }
 
     /** The request and the response also keep the two clocks in step. */

@@ -178,8 +178,8 @@ final class StoreService {
         });
     }
 
-    void returned(byte[] head, boolean unsupported) {
-        host.loop().execute(() -> calls.returned(head, unsupported));
+    void returned(byte[] head) {
+        host.loop().execute(() -> calls.returned(head));
     }
 
     private void announce() {
@@ -313,7 +313,7 @@ final class StoreService {
         long online = Long.MAX_VALUE;
         long all = context.hasDiscovered(joinedNanos) ? Long.MAX_VALUE : 0;
         for (KnownStore peer : catalog.sharingTopicsWith(host.settings().patterns())) {
-            if (peer.keepsOrder() && !peer.node().equals(host.node())) {
+            if (!peer.node().equals(host.node())) {
                 StoreRepair repair = repairs.get(peer);
                 long copied = repair == null ? 0 : repair.marksCopiedUpTo();
                 all = Math.min(all, copied);
@@ -345,7 +345,7 @@ final class StoreService {
     Optional<StoredSubscription> subscribe(ReplayRequest request) {
         List<KnownStore> stores = catalog.of(request.key());
         boolean hasCursors = stores.stream().allMatch(KnownStore::keepsOrder)
-                && !context.orderedStores(request.key()).isEmpty();
+                && !context.responsiveStores(request.key()).isEmpty();
         boolean usesStores = request.needsStore()
                 || (request.needsInitialCursor() && hasCursors)
                 || (!request.start().isLatest() && !stores.isEmpty());

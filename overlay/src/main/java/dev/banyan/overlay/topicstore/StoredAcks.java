@@ -36,7 +36,6 @@ public final class StoredAcks implements StoreContext.Activity {
     private static final class Replica {
         StoreMessage.Confirmed confirmed = new StoreMessage.Confirmed(NumberRanges.NONE, 0, "", 0);
         boolean asked;
-        boolean cannotSign;
 
         /** Outlives {@link #failure}, so that a timeout can name it. */
         String lastFailure = "";
@@ -50,11 +49,8 @@ public final class StoredAcks implements StoreContext.Activity {
         }
 
         boolean refuses(Waiting waiting) {
-            return cannotSign
-                    || (confirmed.failedUpTo() >= waiting.from()
-                            && !confirmed
-                                    .synced()
-                                    .contains(waiting.from(), Math.min(waiting.to(), confirmed.failedUpTo())));
+            return confirmed.failedUpTo() >= waiting.from()
+                    && !confirmed.synced().contains(waiting.from(), Math.min(waiting.to(), confirmed.failedUpTo()));
         }
     }
 
@@ -126,8 +122,7 @@ public final class StoredAcks implements StoreContext.Activity {
     public void storesChanged() {
         List<KnownStore> stores = context.catalog.of(stream.topic());
         replicas.keySet().retainAll(stores);
-        stores.forEach(store -> replicas.computeIfAbsent(store, any -> new Replica()).cannotSign =
-                context.host.listed().cannotSign(store, stream.topic()));
+        stores.forEach(store -> replicas.computeIfAbsent(store, any -> new Replica()));
         fenced =
                 context
                         .catalog
@@ -135,7 +130,7 @@ public final class StoredAcks implements StoreContext.Activity {
                                 .flatMap(store -> store.patterns().stream())
                                 .toList())
                         .stream()
-                        .filter(store -> store.online() && store.keepsOrder())
+                        .filter(KnownStore::online)
                         .toList();
         advance();
     }
@@ -234,9 +229,7 @@ public final class StoredAcks implements StoreContext.Activity {
         }
         List<String> causes = new ArrayList<>();
         replicas.forEach((store, replica) -> {
-            if (replica.cannotSign) {
-                causes.add(store.node() + " cannot confirm it: " + ListedStores.CANNOT_SIGN);
-            } else if (replica.refuses(waiting)) {
+            if (replica.refuses(waiting)) {
                 causes.add(store.node() + " cannot write: " + replica.confirmed.cause());
             } else if (!store.online()) {
                 causes.add(store.node() + " is offline");

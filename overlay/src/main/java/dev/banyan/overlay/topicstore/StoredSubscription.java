@@ -71,11 +71,6 @@ public final class StoredSubscription implements IncomingStreams {
             }
             return;
         }
-        if (!stores.isEmpty()
-                && stores.stream().allMatch(store -> context.host.listed().cannotSign(store, request.key()))) {
-            close("its store " + stores.get(0).node() + " is unusable: " + ListedStores.CANNOT_SIGN, true);
-            return;
-        }
         if (!hasDeadLetterStore()) {
             return;
         }

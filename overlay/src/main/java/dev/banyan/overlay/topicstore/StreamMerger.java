@@ -510,7 +510,7 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner {
                 && (stalled.containsAll(owing)
                         || ((firstPass || listing.isInPass())
                                 && owing.size() < BACKLOG_MAX
-                                && !context.orderedStores(position.key).isEmpty()));
+                                && !context.responsiveStores(position.key).isEmpty()));
     }
 
     private boolean mayReadLog() {

@@ -214,7 +214,7 @@ final class TurnQueue {
     /** Requests the messages of the next turns from one store, because a replay of many publishers changes stream with almost every message. */
     private boolean prefetch(Turn first) {
         first.prefetched = true;
-        KnownStore store = context.orderedStores(first.stream.bookmark.stream.topic()).stream()
+        KnownStore store = context.responsiveStores(first.stream.bookmark.stream.topic()).stream()
                 .findFirst()
                 .orElse(null);
         if (store == null) {

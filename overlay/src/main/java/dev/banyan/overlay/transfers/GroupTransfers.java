@@ -509,8 +509,8 @@ public final class GroupTransfers implements TransferFeature, Announcer {
         }
 
         @Override
-        public void measured(AccessRate rate, boolean urgent) {
-            boolean busy = cpuWait.wasBusy() && !urgent;
+        public void measured(AccessRate rate) {
+            boolean busy = cpuWait.wasBusy();
             pass((coordinator, now) -> coordinator.measured(now, id, rate, busy));
             group.later(() -> patches.measured(rate));
         }

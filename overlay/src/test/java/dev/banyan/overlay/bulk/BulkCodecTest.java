@@ -194,13 +194,6 @@ class BulkCodecTest {
         assertMalformed(type, number(0).writeInt(16_384), "is compressed to 0");
     }
 
-    @Test
-    void theHaveMapOfAnEarlierReleaseRulesOutCompression() {
-        assertThat(decode(BulkCodec.HAVE_MAP, number(0).writeInt(0)))
-                .isEqualTo(new DecodedFrame.Control(
-                        new BulkFrame.HaveMap(Bitmap.none(0), Bitmap.none(0)), CompressionSupport.NO));
-    }
-
     private DecodedFrame decode(int type, ByteBuf payload) {
         return codec.decode(new Frame(type, payload));
     }

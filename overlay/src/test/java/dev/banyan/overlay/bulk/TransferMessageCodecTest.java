@@ -164,7 +164,7 @@ class TransferMessageCodecTest extends MessageCodecContract<TransferMessage> {
                 new TransferMessage.RecipientsNamed(ID, List.of("quito", "bern")),
                 new TransferMessage.Progress(ID, 1L << 40),
                 new TransferMessage.ContentKept("key", SOURCE, Optional.of(Site.around("lima"))),
-                new TransferMessage.ContentSought("key", Optional.of(7L)),
+                new TransferMessage.ContentSought("key", 7),
                 new TransferMessage.CachesSearched("key", 7),
                 new TransferMessage.CachesSearched("key", 7, Optional.of(true)),
                 new TransferMessage.FetchGranted("key", SOURCE, 1, Optional.of(false)));

@@ -306,7 +306,7 @@ final class TransferNode implements TransferListener {
     public void slotWanted(SiteSlot.Request request) {}
 
     @Override
-    public void measured(AccessRate rate, boolean urgent) {
+    public void measured(AccessRate rate) {
         // Nobody plans here.
     }
 

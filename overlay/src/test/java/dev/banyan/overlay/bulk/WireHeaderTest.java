@@ -82,19 +82,6 @@ class WireHeaderTest {
     }
 
     @Test
-    void aHeaderAgreesWithWhatAnOlderRelayLeavesOfIt() throws IOException {
-        TransferHeader rollback = header(TransferKind.Rollback.to(VERSION, TARGET, 9));
-
-        assertThat(decode("app", "null,null,[1,VERSION,0,0,false],null").agreesWith(rollback))
-                .isTrue();
-        assertThat(decode("app", "null,null,null,100").agreesWith(header(new TransferKind.Piped(100, 9))))
-                .isTrue();
-        assertThat(decode("app", "null,null,null,null").agreesWith(header(new TransferKind.File(9))))
-                .isTrue();
-        assertThat(decode("app", "null,null,null,null").agreesWith(rollback)).isFalse();
-    }
-
-    @Test
     void rejectsTheFieldsOfSeveralKinds() {
         assertThatThrownBy(() -> decode("app", "null,['k',3,true],null,100,null"))
                 .isInstanceOf(IOException.class)

@@ -27,9 +27,7 @@ class ApplicationChoiceTest {
     private static final Content FILES = new Content("a".repeat(64), "b".repeat(64), 1, false, "", List.of());
     private static final DeployOptions HOOKED =
             DeployOptions.defaults().withHooks(Map.of(DeployHook.BEFORE_ROLLOUT, List.of("migrate")));
-    private static final Report EARLIER = Report.of(Report.State.BEHIND, "");
-    private static final Report OPTED_IN =
-            EARLIER.with(Report.Flag.APPLICATIONS, true).with(Report.Flag.APPLICATION_HOOKS, true);
+    private static final Report OPTED_IN = Report.of(Report.State.BEHIND, "").with(Report.Flag.APPLICATION_HOOKS, true);
 
     /** Each member matches the selector {@code name=MEMBER}. */
     private static Survey survey(Report second) {
@@ -66,19 +64,6 @@ class ApplicationChoiceTest {
                 FILES,
                 false,
                 1);
-    }
-
-    @Test
-    void aTargetOfAnEarlierReleaseIsNamed() {
-        assertThatThrownBy(() -> choice(Ledger.EMPTY, EARLIER).ofBuild(HOOKED)).hasMessageEndingWith("upgrade web-2");
-        assertThat(choice(Ledger.EMPTY, EARLIER).ofBuild(DeployOptions.defaults()))
-                .isEqualTo(Application.NONE);
-    }
-
-    @Test
-    void aTargetOfAnEarlierReleaseThatAppearsLaterHasFailed() {
-        assertThat(survey(EARLIER).relativeTo(withMigration()).in(Report.State.FAILED))
-                .containsExactly("web-2");
     }
 
     @Test

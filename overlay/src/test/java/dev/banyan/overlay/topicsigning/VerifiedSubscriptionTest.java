@@ -40,7 +40,6 @@ class VerifiedSubscriptionTest {
     private VerifiedSubscription subscription;
     private Executor serial = Runnable::run;
     private long credit;
-    private boolean publisherIsOld;
 
     @BeforeEach
     void subscribe(@TempDir Path directory) throws Exception {
@@ -56,7 +55,6 @@ class VerifiedSubscriptionTest {
                         SKEW,
                         topic.micros - TimeUnit.MICROSECONDS.convert(SKEW),
                         () -> CompletableFuture.completedFuture(true),
-                        publisher -> publisherIsOld,
                         HELD_BYTES_MAX,
                         2,
                         serial),
@@ -103,17 +101,6 @@ class VerifiedSubscriptionTest {
 
         assertThat(heard).containsExactly("1 a", "2 b", "3 c");
         assertThat(topic.rejections()).isZero();
-    }
-
-    @Test
-    void refusesAListedPublisherThatCannotSignOnlyOnRestrictedTopics() {
-        assertThat(subscription.refuses(STREAM)).isFalse();
-
-        publisherIsOld = true;
-
-        assertThat(subscription.refuses(STREAM)).isTrue();
-        assertThat(subscription.refuses(new StreamId("news", STREAM.publisher(), 1)))
-                .isFalse();
     }
 
     @Test

@@ -8,14 +8,12 @@ import dev.banyan.overlay.live.core.TopicFilter;
 import dev.banyan.overlay.security.MessageSignatures;
 import dev.banyan.overlay.topicsigning.TopicPermissions;
 import dev.banyan.tree.config.Section;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class ListedStoresTest {
@@ -49,8 +47,9 @@ class ListedStoresTest {
                 .section("topic"));
     }
 
-    private static KnownStore store(String node, long id, int protocol) {
-        return new KnownStore(node, id, TopicFilter.INTERNAL_PREFIX + node, List.of(">"), 1000, 0, protocol, 0);
+    private static KnownStore store(String node, long id) {
+        return new KnownStore(
+                node, id, TopicFilter.INTERNAL_PREFIX + node, List.of(">"), 1000, 0, KnownStore.PROTOCOL, 0);
     }
 
     private static StreamSummary summary(String topic) {
@@ -64,7 +63,7 @@ class ListedStoresTest {
 
     @Test
     void aRestrictedTopicUsesOnlyItsListedStores() {
-        catalog.online(List.of(store("a", 1, 1), store("other", 2, 1)));
+        catalog.online(List.of(store("a", 1), store("other", 2)));
 
         assertThat(catalog.of("orders.eu")).extracting(KnownStore::node).containsExactly("a");
         assertThat(catalog.sharingTopicsWith(List.of("orders.*")))
@@ -72,12 +71,12 @@ class ListedStoresTest {
                 .containsExactly("a");
         assertThat(catalog.of("news")).hasSize(2);
         assertThat(catalog.of(ALL)).hasSize(2);
-        assertThat(catalog.storesAllOf(store("other", 2, 1), ALL)).isFalse();
+        assertThat(catalog.storesAllOf(store("other", 2), ALL)).isFalse();
     }
 
     @Test
     void aStoreWithTheIdOfAListedOneIsNotUsedBesideIt() {
-        catalog.online(List.of(store("a", 1, 1), store("other", 1, 1)));
+        catalog.online(List.of(store("a", 1), store("other", 1)));
 
         assertThat(catalog.of(ALL)).extracting(KnownStore::node).containsExactly("a");
     }
@@ -114,32 +113,19 @@ class ListedStoresTest {
     }
 
     @Test
-    void aListedStoreOfAnEarlierReleaseFailsAConfirmationAtOnce() {
-        catalog.online(List.of(store("a", 1, 0)));
-        StoreContext context = new StoreContext(host, catalog, (store, request, response) -> {}, () -> false, () -> {});
-        CompletableFuture<Integer> copies = new CompletableFuture<>();
-
-        new StoredAcks(context, summary("orders.eu").stream(), 1, Duration.ofMinutes(1), Runnable::run)
-                .await(1, 1, copies);
-        tasks.remove().run();
-
-        assertThatThrownBy(() -> copies.getNow(0)).hasMessageContaining("a cannot confirm it: it runs release 0.2.0");
-    }
-
-    @Test
     void anAcknowledgementWaitsBrieflyForAStoreThatDeclinesToRaiseItsClock() {
         List<StoreMessage> requests = new ArrayList<>();
         ClockFence fence = new ClockFence(host, (store, request, response) -> {
             requests.add(request);
             tasks.add(() -> response.accept(new StoreMessage.Clock(5)));
         });
-        fence.hasPassed(store("a", 1, 1), 9, 9, () -> {});
+        fence.hasPassed(store("a", 1), 9, 9, () -> {});
         tasks.remove().run();
 
-        assertThat(fence.hasPassed(store("a", 1, 1), 9, 9, () -> {})).isFalse();
+        assertThat(fence.hasPassed(store("a", 1), 9, 9, () -> {})).isFalse();
         assertThat(requests).hasSize(1);
         millis += ClockFence.WAIT_MAX.toMillis();
-        assertThat(fence.hasPassed(store("a", 1, 1), 9, 9, () -> {})).isTrue();
+        assertThat(fence.hasPassed(store("a", 1), 9, 9, () -> {})).isTrue();
     }
 
     @Test

@@ -26,7 +26,6 @@ import java.util.function.Function;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -121,8 +120,8 @@ class ReplayOrderSimulationTest {
         }
     }
 
-    private void start(long seed, int protocol) throws Exception {
-        world = new SimulatedStores(directory, seed, protocol);
+    private void start(long seed) throws Exception {
+        world = new SimulatedStores(directory, seed);
         clients = List.of(world.start("p"), world.start("q"));
         world.startStore("a");
         world.startStore("b");
@@ -190,7 +189,7 @@ class ReplayOrderSimulationTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void aSlowNameThatReconnectsGetsEachMessageOnceAndInOrder(long seed) throws Exception {
-        start(seed, KnownStore.PROTOCOL);
+        start(seed);
         ListenOptions named = ALL.withDurableName("n");
         Reader reader = new Reader(named, ReplayRequest::newPosition);
         for (int round = 0; round < 3; round++) {
@@ -211,7 +210,7 @@ class ReplayOrderSimulationTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void theOrderSurvivesRestartsAndTheReplacementOfEveryStore(long seed) throws Exception {
-        start(seed, KnownStore.PROTOCOL);
+        start(seed);
         for (String store : List.of("a", "b")) {
             runAWhile();
             world.kill(store);
@@ -236,7 +235,7 @@ class ReplayOrderSimulationTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void aCursorSkipsOnlyWhatWasDelivered(long seed) throws Exception {
-        start(seed, KnownStore.PROTOCOL);
+        start(seed);
         Reader reader = new Reader(ALL.withCursor(), ReplayRequest::newPosition);
         for (int round = 0; round < 4; round++) {
             runAWhile();
@@ -262,17 +261,5 @@ class ReplayOrderSimulationTest {
                 : new Reader(
                         ALL.withCursor(from.cursor),
                         request -> request.newPosition().after(request.cursor().orElseThrow()));
-    }
-
-    @Test
-    void storesThatKeepNoOrderLoseNothingButFailTheCheck() throws Exception {
-        start(1, 0);
-        world.run(Duration.ofSeconds(2));
-        settle();
-        Reader reader = replay();
-        settle();
-
-        assertComplete(reader.delivered);
-        assertThat(overtaken(reader)).isNotEmpty();
     }
 }

@@ -1,6 +1,5 @@
 package dev.banyan.overlay.topicstore;
 
-import dev.banyan.overlay.live.LiveStreams;
 import dev.banyan.overlay.live.core.TopicFilter;
 import dev.banyan.overlay.route.Destination;
 import dev.banyan.overlay.route.PacketListener;
@@ -38,14 +37,7 @@ final class RoutedTree {
             id = NodeId.outbound(name, 1);
             router = new Router(id, 64 << 10, this, this);
             StoreHost host = new StoreHost(
-                    name,
-                    Optional.empty(),
-                    null,
-                    streams,
-                    tasks::add,
-                    tasks::add,
-                    () -> millis * 1_000_000,
-                    () -> millis);
+                    name, Optional.empty(), null, null, tasks::add, tasks::add, () -> millis * 1_000_000, () -> millis);
             catalog = new StoreCatalog(host, unsaved -> {}, host.nanos());
             calls = new StoreCalls(
                     host,
@@ -89,8 +81,8 @@ final class RoutedTree {
         }
 
         @Override
-        public void returned(byte[] head, boolean unsupported) {
-            tasks.add(() -> calls.returned(head, unsupported));
+        public void returned(byte[] head) {
+            tasks.add(() -> calls.returned(head));
         }
 
         @Override
@@ -137,7 +129,6 @@ final class RoutedTree {
                 byte[] frame = unsent.remove();
                 creditBytes -= frame.length;
                 unsentBytes -= frame.length;
-                to.router.heard(link);
                 to.router.received(link, frame);
                 from.router.resume(link);
             }
@@ -147,12 +138,10 @@ final class RoutedTree {
     private final Map<String, Node> nodes = new LinkedHashMap<>();
     private final List<Wire> wires = new ArrayList<>();
     private final Queue<Runnable> tasks = new ArrayDeque<>();
-    private final LiveStreams streams;
     private long millis = 1_000_000;
     private int lastLink;
 
-    RoutedTree(LiveStreams streams) {
-        this.streams = streams;
+    RoutedTree() {
         nodes.put("root", new Node("root", null));
     }
 
@@ -170,13 +159,6 @@ final class RoutedTree {
     static KnownStore known(String node, String address) {
         return new KnownStore(
                 node, 1, TopicFilter.INTERNAL_PREFIX + address, List.of("orders.>"), 1000, 0, KnownStore.PROTOCOL, 0);
-    }
-
-    /** Adds a child that never greets its parent, as those of earlier releases. */
-    void addOlder(String name, String parent) {
-        add(name, parent, FAST);
-        wires.removeIf(wire -> wire.from == nodes.get(name));
-        nodes.get(parent).router.heard(lastLink);
     }
 
     /** Gives a node a new link, which loses what was on the old one. */

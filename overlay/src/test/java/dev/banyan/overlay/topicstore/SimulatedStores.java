@@ -147,7 +147,6 @@ final class SimulatedStores implements AutoCloseable {
     long nanos;
 
     private final Path directory;
-    private final int protocol;
     private final Queue<Event> events =
             new PriorityQueue<>(Comparator.comparingLong(Event::nanos).thenComparingLong(Event::order));
     private final Map<String, Node> nodes = new TreeMap<>();
@@ -157,11 +156,9 @@ final class SimulatedStores implements AutoCloseable {
     private long eventCount;
     private boolean repairing = true;
 
-    /** @param protocol the {@link KnownStore#protocol} that the stores announce */
-    SimulatedStores(Path directory, long seed, int protocol) {
+    SimulatedStores(Path directory, long seed) {
         this.directory = directory;
         this.random = new Random(seed);
-        this.protocol = protocol;
     }
 
     private long latency() {
@@ -207,7 +204,7 @@ final class SimulatedStores implements AutoCloseable {
                 List.of("orders.>"),
                 Long.MAX_VALUE,
                 0,
-                protocol,
+                KnownStore.PROTOCOL,
                 0);
         announce();
         node.handshake.introduced();

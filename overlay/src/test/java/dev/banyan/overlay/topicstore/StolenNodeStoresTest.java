@@ -32,7 +32,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
@@ -49,7 +48,6 @@ class StolenNodeStoresTest {
     private static final Duration SOON = Duration.ofSeconds(30);
     private static final String REAL = "orders.real";
     private static final int TO_MEMBER = 1;
-    private static final byte UNSUPPORTED = 4;
 
     /** A routed packet with a whole request or response. */
     private record Packet(Sent frame, int headerBytes, Segment segment) {
@@ -119,7 +117,6 @@ class StolenNodeStoresTest {
             poseAsAStore();
             forgeConfirmations();
             forgePurges();
-            forgeInTheMailbox();
             if (restricted) {
                 assertThat(falseConfirmations).noneMatch(CompletableFuture::isDone);
                 revoke();
@@ -227,26 +224,6 @@ class StolenNodeStoresTest {
 
         await(lost).until(() -> copies.isDone() || rejections("pub") > before);
         assertThat(copies.getNow(0)).as(lost).isEqualTo(restricted ? 0 : 1);
-    }
-
-    /** The thief reports that packets cannot pass. */
-    private void forgeInTheMailbox() {
-        Set<Long> calls = ConcurrentHashMap.newKeySet();
-        Packet wayBack =
-                recorded(Segment.RESPONSE, StoreMessage.Confirmed.class).get(0);
-        confirmFalsely("orders.mail", frame -> {
-            Optional<Packet> request = Packet.of(frame, Segment.REQUEST).filter(any -> frame.contains("orders.mail"));
-            if (request.isEmpty()) {
-                return List.of(frame.replace("orders.mail", REAL));
-            }
-            calls.add(request.get().segment().call());
-            Sent returned = wayBack.with(request.get().segment().call(), new StoreMessage.Failed(""));
-            returned.payload()[0] = UNSUPPORTED;
-            return List.of(returned);
-        });
-        assertThat(calls).isNotEmpty();
-        store("orders.posted", 1);
-        rig.behave();
     }
 
     private void forgePurges() {

@@ -1,17 +1,11 @@
 package dev.banyan.overlay.topicstore;
 
 import static dev.banyan.overlay.topicstore.RoutedTree.FAST;
-import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import dev.banyan.overlay.PublisherId;
-import dev.banyan.overlay.live.IncomingStreams;
-import dev.banyan.overlay.live.LiveStreams;
-import dev.banyan.overlay.live.core.TopicFilter;
-import java.lang.reflect.Proxy;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -22,20 +16,9 @@ class StoreCallsTest {
     private static final int PAGE = 256 << 10;
     private static final int SLOW = 32 << 10;
 
-    private final List<String> liveCalls = new ArrayList<>();
-    private final RoutedTree tree = new RoutedTree(fake(LiveStreams.class));
+    private final RoutedTree tree = new RoutedTree();
     private int served;
     private final KnownStore store = tree.addStore("store", "root", this::serve);
-
-    private <T> T fake(Class<T> type) {
-        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (self, method, args) -> {
-            if (type != LiveStreams.class) {
-                return null;
-            }
-            liveCalls.add(method.getName() + " " + args[0]);
-            return fake(IncomingStreams.class);
-        }));
-    }
 
     private void serve(StoreMessage request, Consumer<StoreMessage> response) {
         served++;
@@ -70,7 +53,7 @@ class StoreCallsTest {
     }
 
     @Test
-    void longRequestsAndResponsesCrossRelaysWithoutAStream() {
+    void longRequestsAndResponsesCrossRelays() {
         tree.add("relay", "root", FAST);
         RoutedTree.Node reader = tree.add("reader", "relay", FAST);
         List<StoreMessage> large = reader.ask(store, read(4 << 20));
@@ -80,7 +63,6 @@ class StoreCallsTest {
         assertRead(large, 4 << 20);
         assertRead(small, 1);
         assertThat(served).isEqualTo(2);
-        assertThat(liveCalls).containsExactly("subscribe " + store.address());
     }
 
     @Test
@@ -148,17 +130,6 @@ class StoreCallsTest {
         tree.pass(ofSeconds(1));
 
         assertThat(response).containsExactly(new StoreMessage.Failed("it has restarted"));
-    }
-
-    @Test
-    void aCallThroughAnOlderRelayUsesTheMailbox() {
-        tree.addOlder("older", "root");
-        KnownStore beyond = tree.addStore("beyond", "older", this::serve);
-        tree.add("reader", "root", FAST).ask(beyond, read(1));
-        tree.pass(ofMillis(400));
-
-        assertThat(served).isZero();
-        assertThat(liveCalls).contains("subscribe " + TopicFilter.INTERNAL_PREFIX + "reader");
     }
 
     @Test

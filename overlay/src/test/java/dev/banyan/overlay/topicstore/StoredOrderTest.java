@@ -45,7 +45,7 @@ class StoredOrderTest {
 
     @BeforeEach
     void start() throws Exception {
-        world = new SimulatedStores(directory, 1, KnownStore.PROTOCOL);
+        world = new SimulatedStores(directory, 1);
         client = world.start("p");
         world.startStore("a");
         world.startStore("b");

@@ -27,12 +27,10 @@ import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.api.Test;
 
 /**
- * Sends of one name on a chain of members whose clocks are hours apart and jump. Messages and commits interleave at random. The parameter says
- * whether each link drops the clock reading from the header, as a relay of build 00ab4d57 does.
+ * Sends of one name on a chain of members whose clocks are hours apart and jump. Messages and commits interleave at random.
  */
 @Tag("long")
 class SendOrderSimulationTest {
@@ -41,20 +39,18 @@ class SendOrderSimulationTest {
     private static final long EPOCH_MILLIS = 1_800_000_000_000L;
     private static final long SKEW_MILLIS = Duration.ofHours(6).toMillis();
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
+    @Test
     @Tag("smoke")
-    void simultaneousSendsLeaveOneVersion(boolean oldRelays) {
-        forEachSeed(oldRelays, chain -> {
+    void simultaneousSendsLeaveOneVersion() {
+        forEachSeed(chain -> {
             List<TransferHeader> sent = List.of(chain.send(0), chain.send(1), chain.send(MEMBERS - 1));
             chain.assertAllHave(highest(sent));
         });
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void bothSidesOfAPartitionAgreeAndASendAfterItWins(boolean oldRelays) {
-        forEachSeed(oldRelays, chain -> {
+    @Test
+    void bothSidesOfAPartitionAgreeAndASendAfterItWins() {
+        forEachSeed(chain -> {
             int link = chain.random.nextInt(MEMBERS - 1);
             chain.cut(link);
             List<TransferHeader> sent = List.of(chain.send(link), chain.send(MEMBERS - 1));
@@ -66,10 +62,9 @@ class SendOrderSimulationTest {
         });
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aSendWinsOverThoseThatItsSourceHasHeardOfAlsoAfterARestart(boolean oldRelays) {
-        forEachSeed(oldRelays, chain -> {
+    @Test
+    void aSendWinsOverThoseThatItsSourceHasHeardOfAlsoAfterARestart() {
+        forEachSeed(chain -> {
             TransferHeader last = chain.send(0);
             for (int round = 0; round < 5; round++) {
                 int source = chain.random.nextInt(MEMBERS);
@@ -84,10 +79,9 @@ class SendOrderSimulationTest {
         });
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aSourceThatRestartsInIsolationStillReplacesItsOwnFile(boolean oldRelays) {
-        forEachSeed(oldRelays, chain -> {
+    @Test
+    void aSourceThatRestartsInIsolationStillReplacesItsOwnFile() {
+        forEachSeed(chain -> {
             chain.assertAllHave(chain.send(0));
             chain.restart(0);
             chain.cut(0);
@@ -97,10 +91,9 @@ class SendOrderSimulationTest {
         });
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aSourceThatRestartsInIsolationReplacesTheFileThatItHasReceived(boolean oldRelays) {
-        forEachSeed(oldRelays, chain -> {
+    @Test
+    void aSourceThatRestartsInIsolationReplacesTheFileThatItHasReceived() {
+        forEachSeed(chain -> {
             chain.assertAllHave(chain.send(0));
             chain.assertAllHave(chain.send(MEMBERS - 1));
             chain.restart(0);
@@ -117,8 +110,8 @@ class SendOrderSimulationTest {
                 .orElseThrow();
     }
 
-    private static void forEachSeed(boolean oldRelays, Consumer<Chain> scenario) {
-        IntStream.range(0, SEEDS).forEach(seed -> scenario.accept(new Chain(seed, oldRelays)));
+    private static void forEachSeed(Consumer<Chain> scenario) {
+        IntStream.range(0, SEEDS).forEach(seed -> scenario.accept(new Chain(seed)));
     }
 
     /** One incarnation of a member. Its outcomes, its file and its clock mark outlast it. */
@@ -151,13 +144,11 @@ class SendOrderSimulationTest {
     private static final class Chain {
         final SplittableRandom random;
         private final int seed;
-        private final boolean oldRelays;
         private final List<Node> nodes = new ArrayList<>();
         private long sends;
 
-        Chain(int seed, boolean oldRelays) {
+        Chain(int seed) {
             this.seed = seed;
-            this.oldRelays = oldRelays;
             this.random = new SplittableRandom(seed);
             IntStream.range(0, MEMBERS).forEach(index -> nodes.add(new Node(index, 1)));
             IntStream.range(0, MEMBERS - 1).forEach(this::connect);
@@ -227,8 +218,7 @@ class SendOrderSimulationTest {
             for (CoordinatorEffect effect : effects) {
                 if (effect instanceof CoordinatorEffect.SendMessage send) {
                     boolean up = send.peer().name().compareTo(node.id.name()) < 0;
-                    (up ? nodes.get(index - 1).fromChild : nodes.get(index + 1).fromParent)
-                            .add(relayed(send.message()));
+                    (up ? nodes.get(index - 1).fromChild : nodes.get(index + 1).fromParent).add(send.message());
                 } else if (effect instanceof CoordinatorEffect.Start start
                         && !start.header().source().name().equals(node.id.name())) {
                     FileOrder.Key key = key(start.header().id());
@@ -239,19 +229,6 @@ class SendOrderSimulationTest {
                     node.receiving.remove(key(end.id()));
                 }
             }
-        }
-
-        private TransferMessage relayed(TransferMessage message) {
-            if (!oldRelays || !(message instanceof TransferMessage.Announce announce)) {
-                return message;
-            }
-            TransferHeader header = announce.header();
-            return new TransferMessage.Announce(
-                    header.as(header.fileName(), header.kind().essentials()),
-                    announce.sourceBelow(),
-                    announce.complete(),
-                    announce.limit(),
-                    announce.content());
         }
 
         private void deliver(int index, int from, TransferMessage message) {

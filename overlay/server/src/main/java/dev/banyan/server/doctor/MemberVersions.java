@@ -43,8 +43,7 @@ public final class MemberVersions {
                     + "; 'banyan member list --except-version VERSION' lists those that remain to be upgraded"));
         }
         if (!unknown.isEmpty()) {
-            findings.add(note("this node does not know the version of " + NameList.abbreviated(unknown, NAMES_MAX)
-                    + "; if this node runs 0.1.0, run the command on an upgraded node"));
+            findings.add(note("this node does not know the version of " + NameList.abbreviated(unknown, NAMES_MAX)));
         }
         return findings;
     }

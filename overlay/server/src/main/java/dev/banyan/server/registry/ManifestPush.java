@@ -44,13 +44,7 @@ record ManifestPush(StagingArea staging, Delivery delivery, DiskBudget budget) {
         }
         staging.release(call.content().owner().grant(), Set.copyOf(image.digests()));
         delivery.confirm(added);
-        // Without a side repository, a target has no referrers API. Without this header, the client also pushes the
-        // fallback tag, which that target serves.
-        if (added.stream()
-                .anyMatch(one -> !one.repository().equals(call.content().repository()))) {
-            image.subject()
-                    .ifPresent(subject -> call.exchange().responseHeaders().set("OCI-Subject", subject));
-        }
+        image.subject().ifPresent(subject -> call.exchange().responseHeaders().set("OCI-Subject", subject));
         call.created(RegistryPath.MANIFESTS, image.digest());
     }
 

@@ -25,9 +25,8 @@ import org.jspecify.annotations.Nullable;
  * of in each site (a location, such as a data centre). It sends its parent a <em>final response</em> when it and each
  * of its children have finished searching or have missed their deadline.
  *
- * <p>Nodes of earlier releases report holders, but never send the final response. Later lookups therefore do not wait
- * for a child that has missed a deadline, until that child responds again. For the same reason, a lookup that has
- * returned no holder can still choose a holder that is reported later.
+ * <p>Later lookups do not wait for a child that has missed a deadline, until that child responds again. A lookup that
+ * has returned no holder can therefore still choose a holder that is reported later.
  */
 final class CacheLookup {
     /**
@@ -35,8 +34,6 @@ final class CacheLookup {
      * holder. It is long enough for the members of one site to respond. Bundles use {@link #BUNDLE_TIMEOUT} instead.
      */
     private static final Duration NEW_CONTENT_TIMEOUT = Duration.ofMillis(100);
-    /** The timeout for a child that has never responded, and may run an earlier release. */
-    private static final Duration FIRST_TIMEOUT = Duration.ofSeconds(2);
     /**
      * How long a lookup waits for a holder in the claimant's site once a holder in another site is known. It allows for
      * a round trip to another continent.
@@ -72,7 +69,9 @@ final class CacheLookup {
     private record Keeper(NodeId member, @Nullable NodeId via) {}
 
     private static final class Lookup {
-        final Optional<Long> number;
+        /** 0 if this node has seen only a holder, and not the query. */
+        final long number;
+
         final @Nullable NodeId askedBy;
         /** The deadline for each outstanding response, by the node that owes it: a child, or this node itself. */
         final Map<NodeId, Long> awaited = new TreeMap<>();
@@ -97,7 +96,7 @@ final class CacheLookup {
         int distance = Integer.MAX_VALUE;
         long choiceNanos = TreeProtocol.NEVER;
 
-        Lookup(Optional<Long> number, @Nullable NodeId askedBy) {
+        Lookup(long number, @Nullable NodeId askedBy) {
             this.number = number;
             this.askedBy = askedBy;
         }
@@ -112,8 +111,6 @@ final class CacheLookup {
      * responses or for a nearer holder.
      */
     private final Map<String, Lookup> open = new LinkedHashMap<>();
-    /** The neighbours, and this node, that have ever responded. */
-    private final Set<NodeId> responders = new TreeSet<>();
     /** The neighbours, and this node, that have not responded since they missed a deadline. */
     private final Set<NodeId> overdue = new TreeSet<>();
 
@@ -132,7 +129,7 @@ final class CacheLookup {
      */
     void begin(String key, Site target, boolean expectsKeeper, long nowNanos) {
         lastNumber++;
-        Lookup lookup = new Lookup(Optional.of(lastNumber), null);
+        Lookup lookup = new Lookup(lastNumber, null);
         lookup.target = target;
         lookup.earlyResultNanos = expectsKeeper ? TreeProtocol.NEVER : nowNanos + NEW_CONTENT_TIMEOUT.toNanos();
         if (Bundle.isKey(key)) {
@@ -152,20 +149,16 @@ final class CacheLookup {
         if (Bundle.isKey(key)) {
             neighbourhood.children().forEach(lookup.mayHaveParts::add);
         }
-        if (lookup.number.isPresent()) {
-            open.put(key, lookup);
-            Stream.concat(Stream.of(neighbourhood.self), neighbourhood.children())
-                    .filter(node -> !node.equals(lookup.askedBy) && !overdue.contains(node))
-                    .forEach(node ->
-                            lookup.awaited.put(node, nowNanos + timeoutOf(node).toNanos()));
-        }
+        open.put(key, lookup);
+        Stream.concat(Stream.of(neighbourhood.self), neighbourhood.children())
+                .filter(node -> !node.equals(lookup.askedBy) && !overdue.contains(node))
+                .forEach(node -> lookup.awaited.put(node, nowNanos + timeout().toNanos()));
         neighbourhood.passOn(new TransferMessage.ContentSought(key, lookup.number), lookup.askedBy);
         effects.accept(new CoordinatorEffect.LookInStore(key));
     }
 
-    private Duration timeoutOf(NodeId node) {
-        Duration usual = responders.contains(node) ? FetchLeases.STALL : FIRST_TIMEOUT;
-        return neighbourhood.starved ? usual.multipliedBy(STARVED_FACTOR) : usual;
+    private Duration timeout() {
+        return neighbourhood.starved ? FetchLeases.STALL.multipliedBy(STARVED_FACTOR) : FetchLeases.STALL;
     }
 
     private void remember(String key, Lookup lookup) {
@@ -204,12 +197,11 @@ final class CacheLookup {
         Lookup lookup = open.get(message.key());
         responded(
                 child,
-                lookup != null && lookup.number.equals(Optional.of(message.lookup())) ? lookup : null,
+                lookup != null && lookup.number == message.lookup() ? lookup : null,
                 message.lacksAllParts().orElse(false));
     }
 
     private void responded(NodeId node, @Nullable Lookup lookup, boolean lacksAllParts) {
-        responders.add(node);
         overdue.remove(node);
         if (lookup != null) {
             lookup.awaited.remove(node);
@@ -220,7 +212,6 @@ final class CacheLookup {
     }
 
     void neighbourLost(NodeId peer) {
-        responders.remove(peer);
         overdue.remove(peer);
         open.values().forEach(lookup -> lookup.awaited.remove(peer));
     }
@@ -237,7 +228,7 @@ final class CacheLookup {
         Lookup lookup = lookups.get(message.key());
         if (lookup == null) {
             // This node has not seen the query, because the child received it from its previous parent.
-            lookup = new Lookup(Optional.empty(), null);
+            lookup = new Lookup(0, null);
             remember(message.key(), lookup);
         }
         Keeper keeper = new Keeper(message.member(), via);
@@ -287,8 +278,7 @@ final class CacheLookup {
             report(key, lookup, results);
         } else if (neighbourhood.role(askedBy) != null) {
             Optional<Boolean> lacksAllParts = lookup.mayHaveParts.isEmpty() ? Optional.of(true) : Optional.empty();
-            neighbourhood.tell(
-                    askedBy, new TransferMessage.CachesSearched(key, lookup.number.orElseThrow(), lacksAllParts));
+            neighbourhood.tell(askedBy, new TransferMessage.CachesSearched(key, lookup.number, lacksAllParts));
         }
     }
 

@@ -92,7 +92,7 @@ final class Lifecycle {
         if (noRoom.isPresent()) {
             refuse(header.id(), noRoom.get());
         } else {
-            TransferLimit limit = TransferLimit.first(header.kind().sentMillis(), limitBitsPerSecond);
+            TransferLimit limit = TransferLimit.first(limitBitsPerSecond);
             TransferRecord transfer =
                     begin(header, Optional.empty(), limit, content, Optional.empty(), sparesEarlier, nowNanos);
             roster.expectRecentMembers(transfer, nowNanos);
@@ -142,17 +142,6 @@ final class Lifecycle {
 
     private static String versionOf(TransferHeader header) {
         return TransferKind.Directory.of(header).directory().version();
-    }
-
-    /**
-     * Ends the earlier transfers that the given transfer has spared so far. Called when a member that runs an earlier
-     * Banyan release has ended them, because all members must then do the same.
-     */
-    void stopSparing(TransferRecord transfer, long nowNanos) {
-        transfer.sparesEarlier = false;
-        neighbourhood.peers().forEach(transfer::announce);
-        endSuperseded(transfer.header, false);
-        withdrawFor(transfer.header, false, nowNanos);
     }
 
     /**
@@ -216,26 +205,12 @@ final class Lifecycle {
                         transfer,
                         "superseded by a newer " + newer.fileName() + " from "
                                 + newer.source().name());
-            } else if (transfer.isSource && (newer.obsoletes(header) || (competes && isPresumedLater(newer, header)))) {
+            } else if (transfer.isSource && newer.obsoletes(header)) {
                 withdraw(transfer, supersededBy(newer));
             } else if (transfer.isSource && isSpared) {
                 transfer.spared(nowNanos);
             }
         }
-    }
-
-    /**
-     * Whether {@code heard}, a transfer that another node has announced, makes this node's running transfer {@code own}
-     * obsolete although their timestamps cannot be compared. A transfer has no timestamp if a node that runs an earlier
-     * Banyan release has sent or relayed it. This node did not know {@code heard} when {@code own} began, so {@code
-     * heard} is later or concurrent. If both continued, members could store the two files in different orders, and both
-     * sources would report success.
-     */
-    private static boolean isPresumedLater(TransferHeader heard, TransferHeader own) {
-        return !heard.stamp().isKnown()
-                && own.stamp().isKnown()
-                && heard.kind().isDirectory() == own.kind().isDirectory()
-                && heard.recipients().includeAll(own.recipients());
     }
 
     private static String supersededBy(TransferHeader later) {

@@ -31,10 +31,9 @@ final class LinkTimeout {
      */
     private static final Duration GAP_MAX = Duration.ofSeconds(2);
 
-    private static final MemberState FAILED = new MemberState.Failed(
-            "no connection to a member with the content for "
-                    + TIMEOUT.toSeconds()
-                    + " s; open the link ports, correct banyan.link.advertised-host, or upgrade all nodes so that data can be relayed");
+    private static final MemberState FAILED = new MemberState.Failed("no connection to a member with the content for "
+            + TIMEOUT.toSeconds()
+            + " s; open the link ports, or correct banyan.link.advertised-host");
 
     private final long fileBytes;
     private final Set<NodeId> linked = new TreeSet<>();
@@ -92,8 +91,8 @@ final class LinkTimeout {
         List<ResultEntry> lacking = outcome.unverified().stream()
                 .filter(entry -> entry.state() instanceof MemberState.Receiving at && at.verifiedBytes() < fileBytes)
                 .toList();
-        // Relays that are not recipients, and nodes of earlier releases, do not report that they are cut off. A
-        // transfer that has never had a link or any progress therefore also counts as evidence, unless its announcement
+        // Relays that are not recipients do not report that they are cut off. A transfer that has never had a link or
+        // any progress therefore also counts as evidence, unless its announcement
         // carried the content.
         boolean neverStarted = !wasLinked
                 && outcome.verifiedCount() == 0

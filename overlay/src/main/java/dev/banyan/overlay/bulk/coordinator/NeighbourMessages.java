@@ -92,9 +92,6 @@ final class NeighbourMessages {
                         nowNanos);
             } else {
                 heardLimit(transfer, message.limit());
-                if (transfer.sparesEarlier && !sparesEarlier) {
-                    lifecycle.stopSparing(transfer, nowNanos);
-                }
             }
             if (role == LinkRole.PARENT && !transfer.isKnownTo(from)) {
                 lifecycle.tellNames(transfer, from);
@@ -303,18 +300,16 @@ final class NeighbourMessages {
          * <p>If the message says that the source seems gone, the source itself rejects it. So does a node whose path to
          * the source leads through another neighbour.
          *
-         * <p>If the message gives any other reason, all nodes except the source accept it. The source accepts it in
-         * only two cases. In the first, a later transfer has replaced this one on some of its recipients. A member that
-         * runs an earlier Banyan release then ends this transfer, so the source would wait for that member's results in
-         * vain. In the second, the transfer distributes a download from an external server. The source always accepts
-         * the end of such a transfer, because another member can take over the download.
+         * <p>If the message gives any other reason, all nodes except the source accept it. The source accepts it only
+         * if the transfer distributes a download from an external server, because another member can take over the
+         * download.
          */
         private boolean knowsBetter(TransferRecord transfer, TransferMessage.Ended message) {
             boolean otherWay =
                     transfer.towardsSource().filter(way -> !way.equals(from)).isPresent();
             return message.sourceGone()
                     ? transfer.isSource || otherWay
-                    : transfer.isSource && !transfer.isSpared() && !transfer.header.isOpen();
+                    : transfer.isSource && !transfer.header.isOpen();
         }
 
         @Override

@@ -48,8 +48,7 @@ final class RouteState {
 
     /**
      * Schedules requests for this node's route in order to learn its pull peers, the additional members from which it
-     * may request chunks that are late. The number of requests is limited, because nodes of earlier releases neither
-     * send nor relay the list of pull peers.
+     * may request chunks that are late. The number of requests is limited.
      */
     void askForPullPeers(long nowNanos) {
         if (askNanos == TreeProtocol.NEVER) {

@@ -15,8 +15,7 @@ import java.util.function.Consumer;
  * period in which one transfer on one member may send to other sites, or receive from them, at the full permitted rate.
  *
  * <p>Members request slots from the root of the tree, which books them in its {@link SlotLedger}. A response may never
- * arrive, because the root has failed or because a node on the path runs an older software release and drops the
- * request. The member then books its own slots at a fraction of the limit.
+ * arrive, for example because the root has failed. The member then books its own slots at a fraction of the limit.
  */
 final class SiteSlots {
     /** The timeout of a request, and the interval at which an unresponsive root is tried again. */

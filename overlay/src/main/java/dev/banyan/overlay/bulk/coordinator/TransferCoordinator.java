@@ -499,8 +499,6 @@ public final class TransferCoordinator {
         TransferRecord transfer = transfers.get(id);
         if (transfer == null || !transfer.isSource) {
             lifecycle.refuse(id, "only the source of a running transfer can limit it");
-        } else if (transfer.limit.isLast()) {
-            lifecycle.refuse(id, "its rate limit has been changed too often");
         } else if (bitsPerSecond != transfer.limit.bitsPerSecond()) {
             lifecycle.limit(transfer, transfer.limit.next(bitsPerSecond), null);
         }

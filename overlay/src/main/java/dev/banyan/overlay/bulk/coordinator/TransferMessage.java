@@ -63,11 +63,6 @@ public sealed interface TransferMessage {
 
         public Announce {
             trace = trace.filter(part -> part.length() <= TRACE_CHARS_MAX);
-            if (header.kind().sentMillis() == 0 && limit.sentMillis() != 0) {
-                // The header's send time was dropped by a node that forwarded the announcement and runs an earlier
-                // Banyan release. Restore it from the copy that the rate limit carries.
-                header = header.as(header.fileName(), header.kind().sentAt(limit.sentMillis()));
-            }
         }
 
         /** Creates the announcement without the optional {@code trace} and {@code sparesEarlier}. */
@@ -98,8 +93,7 @@ public sealed interface TransferMessage {
      *     The source rejects such a message, and so does a node that reaches the source through a neighbour other than
      *     the sender. A new announcement restarts the transfer. False if the transfer has ended permanently for the
      *     whole group.
-     * @param cause a machine-readable {@link TransferEndCause}, whereas {@code reason} is text for users. Earlier
-     *     releases neither send nor relay the cause
+     * @param cause a machine-readable {@link TransferEndCause}, whereas {@code reason} is text for users
      */
     record Ended(TransferId id, String reason, boolean sourceGone, Optional<String> cause) implements TransferMessage {
         /** The maximum length of a cause. A longer code must come from a later release, and is dropped. */
@@ -326,8 +320,7 @@ public sealed interface TransferMessage {
      *
      * @param mayDownloadParts present only if the content is a {@link Bundle} that no member has cached. A bundle is a
      *     set of small blobs, which are called its parts. True permits the member to download the parts. False denies
-     *     the lease; the message then goes to all members, so that they request the parts separately. Earlier releases
-     *     drop this field
+     *     the lease; the message then goes to all members, so that they request the parts separately
      */
     record FetchGranted(String key, NodeId member, long grant, Optional<Boolean> mayDownloadParts)
             implements TransferMessage {
@@ -357,10 +350,9 @@ public sealed interface TransferMessage {
     /**
      * Queries the caches of all members. Those that have the content send {@link ContentKept}.
      *
-     * @param lookup the number that the response, {@link CachesSearched}, repeats; absent if the sender runs an earlier
-     *     release, which expects no such response
+     * @param lookup the number that the response, {@link CachesSearched}, repeats
      */
-    record ContentSought(String key, Optional<Long> lookup) implements TransferMessage {
+    record ContentSought(String key, long lookup) implements TransferMessage {
         @Override
         public void accept(Visitor visitor) {
             visitor.contentSought(this);
@@ -370,7 +362,7 @@ public sealed interface TransferMessage {
     /**
      * Reports to the root that the member has the queried content in its cache.
      *
-     * @param site the member's site; absent if the member has no site or runs a release without sites
+     * @param site the member's site; absent if the member has no site
      */
     record ContentKept(String key, NodeId member, Optional<Site> site) implements TransferMessage {
         /** Creates the message without a site, as protocol version 4 sends it. */
@@ -389,7 +381,7 @@ public sealed interface TransferMessage {
      * their caches and have sent their {@link ContentKept} messages.
      *
      * @param lacksAllParts true if each member of the subtree has confirmed that it has none of the small blobs (parts)
-     *     that make up the queried {@link Bundle}; absent if the sender runs an earlier release
+     *     that make up the queried {@link Bundle}, and otherwise absent
      */
     record CachesSearched(String key, long lookup, Optional<Boolean> lacksAllParts) implements TransferMessage {
         /** Creates a response that makes no statement about the parts of a {@link Bundle}. */
@@ -405,8 +397,7 @@ public sealed interface TransferMessage {
 
     /**
      * Asks the root for a <em>slot</em>, a period in which one transfer may use the limited bandwidth between the
-     * member's site and other sites. Transfers share that bandwidth by taking turns. Earlier releases drop this
-     * message.
+     * member's site and other sites. Transfers share that bandwidth by taking turns.
      */
     record SlotWanted(NodeId member, long number, Site site, long limitBitsPerSecond, SiteSlot.Request request)
             implements TransferMessage {
@@ -432,7 +423,7 @@ public sealed interface TransferMessage {
 
     /**
      * Reports to the root that a member could not connect to a peer that a plan named, or that a later attempt has
-     * succeeded. Earlier releases drop this message.
+     * succeeded.
      */
     record Reachability(NodeId member, NodeId peer, boolean reachable) implements TransferMessage {
         @Override

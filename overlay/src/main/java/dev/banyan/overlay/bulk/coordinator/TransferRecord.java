@@ -184,17 +184,13 @@ final class TransferRecord {
 
     /**
      * The source's signatures of the transfer. Each recipient verifies them, but a node that only forwards them does
-     * not. The newest comes first, because a node that runs an older Banyan release keeps only one.
+     * not. The newest comes first.
      */
     final List<TransferSignature> signatures = new ArrayList<>();
 
     /**
      * Whether earlier transfers of the same file name continue for the recipients that this transfer omits, as when a
      * new version is first tried on a few members.
-     *
-     * <p>A node that runs an older Banyan release ends the earlier transfers regardless, and announces this transfer
-     * without the flag. Such an announcement clears the flag on every member. Otherwise the source of an earlier
-     * transfer would wait for results that the older node will never send.
      */
     boolean sparesEarlier;
 
@@ -691,10 +687,6 @@ final class TransferRecord {
     void spared(long nowNanos) {
         sparedUntilNanos = Math.min(sparedUntilNanos, nowNanos + keepNanos());
         markDirty();
-    }
-
-    boolean isSpared() {
-        return sparedUntilNanos != TreeProtocol.NEVER;
     }
 
     private long keepNanos() {

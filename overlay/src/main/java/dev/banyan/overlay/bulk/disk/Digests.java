@@ -67,7 +67,6 @@ public final class Digests {
     public static void requireKey(String key, MessageDigest content) throws StoreException {
         String found = Sha256.text(content.digest());
         if (!found.equalsIgnoreCase(key)) {
-            // Do not reword this message: nodes of earlier releases recognize wrong content by its first five words.
             throw new StoreException(
                     StoreException.Kind.SOURCE_CHANGED, "what came has the digest " + found + ", not " + key);
         }

@@ -68,19 +68,16 @@ final class AccessMeter {
     private void tell() {
         List<NodeId> peers = new ArrayList<>();
         boolean full = true;
-        boolean hasOlderPeer = false;
         for (BulkPeer link : state.links.values()) {
             if (counts(link)) {
                 peers.add(link.peer);
                 full &= !link.keptUp;
             }
             link.keptUp = false;
-            hasOlderPeer |= link.mapReceived && !link.takesStatus && state.header.isPlanned();
         }
         boolean upFull = full && !peers.isEmpty();
         Optional<NodeId> onlyTo = upFull && peers.size() == 1 ? Optional.of(peers.get(0)) : Optional.empty();
-        state.emit(new TransferEffect.Measured(
-                new AccessRate(rate(receivedBytes), rate(sentBytes), upFull, onlyTo), hasOlderPeer));
+        state.emit(new TransferEffect.Measured(new AccessRate(rate(receivedBytes), rate(sentBytes), upFull, onlyTo)));
     }
 
     private long rate(long bytes) {

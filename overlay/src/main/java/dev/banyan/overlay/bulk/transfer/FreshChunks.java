@@ -94,7 +94,7 @@ final class FreshChunks {
 
     /**
      * Makes the source begin to deal if a relay has fallen behind. It does not begin if a neighbour in this site cannot
-     * pull, because the neighbour runs an earlier release or the transfer has no plan.
+     * pull, as in a transfer without a plan.
      */
     void update() {
         if (!state.isSource || dealing) {

@@ -36,8 +36,7 @@ public sealed interface MemberState {
 
     /**
      * A final state: the member has verified the whole file and stored it under its final name. In a <em>dry run</em>,
-     * which sends no chunks, the member has only determined how much data it would need. Nodes of earlier releases omit
-     * the optional fields that they do not know.
+     * which sends no chunks, the member has only determined how much data it would need.
      *
      * @param hook the status of the member's <em>hook</em>, the program that it runs for each received file; empty if
      *     it runs none for this file

@@ -3,10 +3,7 @@ package dev.banyan.overlay.bulk.transfer;
 import java.util.List;
 
 /**
- * Identifies the directory version that a rollback restores, and lists the members from which it can be downloaded. A
- * node of an older release drops this record when it relays the rollback. A member that receives the rollback without
- * this record downloads nothing. That member can identify the version only by the digest of the version's manifest (its
- * list of files), and refuses the rollback if several stored versions have that digest.
+ * Identifies the directory version that a rollback restores, and lists the members from which it can be downloaded.
  *
  * @param content content ID of the version, a SHA-256 digest that, unlike the manifest's digest, also covers the
  *     contents of the files; empty if no member knows it

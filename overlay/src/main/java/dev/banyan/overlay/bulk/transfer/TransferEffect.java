@@ -166,12 +166,8 @@ public sealed interface TransferEffect {
     /**
      * Reports this node's data rates over the last measurement window of at least one second. It is emitted only if
      * data was sent or received.
-     *
-     * @param hasOlderPeer whether a peer runs a release that does not support {@link BulkFrame.Pull}. It is always
-     *     false if the chunks follow the group's tree instead of a {@linkplain TransferHeader#isPlanned plan made for
-     *     this transfer}, because the transfer then uses no pulls.
      */
-    record Measured(AccessRate rate, boolean hasOlderPeer) implements TransferEffect {
+    record Measured(AccessRate rate) implements TransferEffect {
         @Override
         public void accept(Visitor visitor) {
             visitor.measured(this);

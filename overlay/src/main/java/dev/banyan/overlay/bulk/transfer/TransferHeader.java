@@ -245,14 +245,9 @@ public record TransferHeader(
         return kind.resumeKey(id.source() + "/" + fileName, fileBytes);
     }
 
-    /**
-     * Whether both describe the same transfer, ignoring the fields that nodes of older releases drop when they relay a
-     * header.
-     */
+    /** Whether both describe the same transfer, as it is announced. */
     public boolean agreesWith(TransferHeader other) {
-        return announced()
-                .as(fileName, kind.essentials())
-                .equals(other.announced().as(other.fileName, other.kind.essentials()));
+        return announced().equals(other.announced());
     }
 
     /**

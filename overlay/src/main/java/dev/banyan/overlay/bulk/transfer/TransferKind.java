@@ -16,19 +16,10 @@ public sealed interface TransferKind {
 
     /**
      * Returns the sender's clock reading, which orders the transfers of one file or directory name (see {@link
-     * ReleaseStamp}). It is 0 if transfers of this kind are not ordered, or if a source or relay that runs an older
-     * version of Banyan omitted it.
+     * ReleaseStamp}). It is 0 if transfers of this kind are not ordered.
      */
     default long sentMillis() {
         return 0;
-    }
-
-    /**
-     * Returns this kind with another {@link #sentMillis}, or this kind itself if transfers of this kind are not
-     * ordered.
-     */
-    default TransferKind sentAt(long millis) {
-        return this;
     }
 
     /** Returns the rule by which members become recipients. */
@@ -102,11 +93,6 @@ public sealed interface TransferKind {
         return name + "/" + fileBytes;
     }
 
-    /** Returns this kind without the fields that nodes with older versions of Banyan drop when they relay a header. */
-    default TransferKind essentials() {
-        return sentAt(0);
-    }
-
     /** Throws {@link IllegalArgumentException} if this kind contradicts the name or the size in its header. */
     default void validate(String fileName, long fileBytes) {}
 
@@ -118,11 +104,6 @@ public sealed interface TransferKind {
         @Override
         public <R> R accept(Visitor<R> visitor) {
             return visitor.file(this);
-        }
-
-        @Override
-        public TransferKind sentAt(long millis) {
-            return new File(millis);
         }
     }
 
@@ -150,11 +131,6 @@ public sealed interface TransferKind {
         @Override
         public String resumeKey(String name, long fileBytes) {
             return name + "/stream";
-        }
-
-        @Override
-        public TransferKind sentAt(long millis) {
-            return new Piped(bytesMax, millis);
         }
 
         @Override
@@ -270,11 +246,6 @@ public sealed interface TransferKind {
         public <R> R acceptDirectory(DirectoryVisitor<R> visitor) {
             return visitor.release(this);
         }
-
-        @Override
-        public TransferKind sentAt(long millis) {
-            return new Release(directory, millis);
-        }
     }
 
     /**
@@ -306,13 +277,12 @@ public sealed interface TransferKind {
      * An instruction to make a stored version current. It has no content, not even a manifest (the list of the
      * version's files).
      *
-     * @param target identifies the version and the members that can supply it; empty if the source or a relay runs an
-     *     older version of Banyan
+     * @param target identifies the version and the members that can supply it
      */
-    record Rollback(DirectoryHeader directory, long sentMillis, Optional<RollbackTarget> target) implements Directory {
+    record Rollback(DirectoryHeader directory, long sentMillis, RollbackTarget target) implements Directory {
         /** Returns a rollback to the version whose manifest has the digest {@code version}. */
         public static Rollback to(String version, RollbackTarget target, long sentMillis) {
-            return new Rollback(DirectoryHeader.of(version, 0, 0, false), sentMillis, Optional.of(target));
+            return new Rollback(DirectoryHeader.of(version, 0, 0, false), sentMillis, target);
         }
 
         /** Returns the header's kind, which must be {@code Rollback}. */
@@ -323,16 +293,6 @@ public sealed interface TransferKind {
         @Override
         public <R> R acceptDirectory(DirectoryVisitor<R> visitor) {
             return visitor.rollback(this);
-        }
-
-        @Override
-        public TransferKind sentAt(long millis) {
-            return new Rollback(directory, millis, target);
-        }
-
-        @Override
-        public TransferKind essentials() {
-            return new Rollback(directory, 0, Optional.empty());
         }
     }
 

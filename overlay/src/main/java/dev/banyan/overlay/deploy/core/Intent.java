@@ -123,7 +123,7 @@ public record Intent(
                 selector, desired, details.map(Details::fingerprint).orElse(""));
     }
 
-    /** Whether it names a version with hooks or images. Earlier releases cannot read a record that contains it. */
+    /** Whether it names a version with hooks or images. */
     public boolean hasApplication() {
         return desired.hasApplication()
                 || stable.filter(Content::hasApplication).isPresent()

@@ -119,11 +119,6 @@ public record Ledger(List<Generation> generations) {
                 .anyMatch(one -> one.content().files().version().equals(version));
     }
 
-    /** Whether the history has a version with hooks or images, so that earlier releases ignore its record. */
-    public boolean hasApplication() {
-        return generations.stream().anyMatch(one -> one.intent().hasApplication());
-    }
-
     /** The hooks and images that the members within a scope run, which a deployment to them inherits. */
     public Application application(Survey survey, String scope) {
         return live().map(head -> {

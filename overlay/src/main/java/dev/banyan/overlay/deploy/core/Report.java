@@ -61,7 +61,7 @@ public record Report(State state, String token, String version, String detail, L
         AHEAD,
         /** The node has not learned of the driver in the {@link Position} of the survey, and would still obey an earlier one. */
         FORMER_DRIVER,
-        /** The node reads format 2 of the records. */
+        /** Always set: without it, a deployer of 0.3.0 refuses deployments that use format 2 of the records. */
         FORMAT_2,
         /** The member has passed its health gate, and its health check has failed since. The state is {@code FAILED}. */
         UNHEALTHY,
@@ -73,7 +73,7 @@ public record Report(State state, String token, String version, String detail, L
         STRANDED,
         /** The member matches another environment too. */
         OVERLAP,
-        /** The node reads records with hooks and images. */
+        /** Always set: without it, a deployer of 0.3.0 refuses deployments with hooks or images. */
         APPLICATIONS,
         /** The member runs the hooks that the versions of this name bring. */
         APPLICATION_HOOKS,
@@ -124,19 +124,6 @@ public record Report(State state, String token, String version, String detail, L
                 ? with(Flag.CHECKED, isChecked)
                         .with(Flag.MIGRATES, application.defines(Follower.Program.BEFORE_ROLLOUT))
                 : this;
-    }
-
-    /** Fails a target that cannot read a record with hooks or images, and would otherwise appear to be merely late. */
-    Report requiringApplications(String expected) {
-        return !state.follows() || is(Flag.APPLICATIONS)
-                ? this
-                : new Report(
-                        State.FAILED,
-                        expected,
-                        version,
-                        "it runs an earlier release of Banyan, which ignores deployments with hooks or images; upgrade it",
-                        List.of(),
-                        flags);
     }
 
     /** This report as a reader sees it that knows another token. */

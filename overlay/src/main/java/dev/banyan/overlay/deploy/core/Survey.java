@@ -22,20 +22,10 @@ public record Survey(
         BiPredicate<String, String> matches) {
     /** Marks the members whose reports refer to another generation or attempt as behind. */
     public Survey relativeTo(Generation head) {
-        return relativeTo(head, head.intent().hasApplication());
-    }
-
-    /** The same for the head of a ledger, whose history may keep members of earlier releases from following it. */
-    public Survey relativeTo(Ledger ledger) {
-        return relativeTo(ledger.head().orElseThrow(), ledger.hasApplication());
-    }
-
-    private Survey relativeTo(Generation head, boolean hasApplication) {
         String token = head.token();
         SortedMap<String, Report> relative = new TreeMap<>(reports);
 
-        relative.replaceAll(
-                (member, report) -> (hasApplication ? report.requiringApplications(token) : report).relativeTo(token));
+        relative.replaceAll((member, report) -> report.relativeTo(token));
         return new Survey(relative, silent, sites, matches)
                 .running(head.intent().desired());
     }

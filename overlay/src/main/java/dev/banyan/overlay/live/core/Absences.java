@@ -43,10 +43,7 @@ final class Absences {
      */
     private static final long CATCH_UP_NANOS = 30_000_000_000L;
 
-    /**
-     * The maximum time that a leaving root waits for its children to confirm that they know it is leaving. Children
-     * that run an older version never confirm.
-     */
+    /** The maximum time that a leaving root waits for its children to confirm that they know it is leaving. */
     private static final long FAREWELL_NANOS = 300_000_000;
 
     private static final int ROOTS_MAX = 64;
@@ -188,11 +185,6 @@ final class Absences {
      * subscriptions to the stream's topic in its own subtree.
      */
     void refused(PeerLink link, LiveFrame.StreamAnnounced stream) {
-        if (TopicFilter.isInternal(stream.stream().topic())) {
-            // This topic is used only between nodes. Its sender retransmits lost messages, so no application has missed
-            // anything.
-            return;
-        }
         if (link.isChild() && link.refusedStreams.size() < state.settings.streamLimit()) {
             link.refusedStreams.add(stream.stream());
         }

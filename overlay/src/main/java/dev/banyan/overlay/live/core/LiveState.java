@@ -271,25 +271,11 @@ final class LiveState {
      */
     @Nullable
     TopicState admit(StreamId id, boolean fromBelow) {
-        if (streams.size() >= settings.streamLimit()
-                || (fromBelow && crowdsOutOthers(id.topic()))
-                || exceedsInternalShare(id.topic())) {
+        if (streams.size() >= settings.streamLimit() || (fromBelow && crowdsOutOthers(id.topic()))) {
             refuse("stream " + id, "stream-limit");
             return null;
         }
         return topic(id.topic());
-    }
-
-    /**
-     * Whether the topic is one that nodes use among themselves ({@link TopicFilter#isInternal}), and the streams of
-     * such topics already fill half of the stream table. The other half is reserved for applications.
-     */
-    private boolean exceedsInternalShare(String name) {
-        return TopicFilter.isInternal(name)
-                && streams.keySet().stream()
-                                .filter(id -> TopicFilter.isInternal(id.topic()))
-                                .count()
-                        >= Math.max(1, settings.streamLimit() / 2);
     }
 
     /**

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A message that neighbours in the group's tree exchange so that subscriptions catch up after an outage. Nodes of older
- * versions skip these messages. Times are sent as ages, so clocks need not agree.
+ * A message that neighbours in the group's tree exchange so that subscriptions catch up after an outage. Times are sent
+ * as ages, so clocks need not agree.
  *
  * <p>A <em>stream</em> is a numbered sequence of messages from one publisher on one topic. A node keeps ended streams
  * in its <em>archive</em> for the duration of the setting {@code banyan.live.retain}, and neighbours can request them

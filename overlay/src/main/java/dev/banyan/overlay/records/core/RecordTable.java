@@ -19,7 +19,7 @@ public final class RecordTable {
     /** The prefix of the keys of pushed images. */
     public static final String IMAGES = "images/";
 
-    /** Maximum number of such records of one node. Releases up to 0.2.0 count them towards {@link #QUOTA}. */
+    /** Maximum number of such records of one node. */
     public static final int IMAGE_QUOTA = 64;
 
     /** A CA writes one record per revocation. */

@@ -51,7 +51,7 @@ public final class FileOrder {
      * A transfer that addresses this member is on offer.
      *
      * @param group only senders in one group hear of each other
-     * @param millis its clock reading; 0 if an earlier release has omitted it, in which case the order of the announcements decides
+     * @param millis its clock reading; 0 if it has none, in which case the order of the announcements decides
      * @return the transfers that are superseded from now on, which may include this one
      */
     public List<Key> announced(Key key, String group, long millis) {

@@ -16,16 +16,8 @@ import java.util.function.Predicate;
  * @param offer what the members are told besides the manifest digest
  * @param unaffected selected members that do not have the directory; their failures do not count
  * @param unchanged selected members on which the version is already current
- * @param older selected members that neither verify their copy nor report a skipped hook
- * @param mistaken selected members that may take another version with the same manifest for this one; their success does not count
  */
-public record RollbackPlan(
-        VersionId version,
-        RollbackTarget offer,
-        List<String> unaffected,
-        List<String> unchanged,
-        List<String> older,
-        List<String> mistaken) {
+public record RollbackPlan(VersionId version, RollbackTarget offer, List<String> unaffected, List<String> unchanged) {
     /**
      * Plans a rollback.
      *
@@ -51,9 +43,7 @@ public record RollbackPlan(
                 running.isEmpty()
                         ? List.of()
                         : those(selected, member -> survey.of(member).current().isEmpty()),
-                those(running, member -> currentOf(survey.of(member)).id().equals(version)),
-                those(running, survey::isOlder),
-                those(running, member -> mayMistake(survey, member, version)));
+                those(running, member -> currentOf(survey.of(member)).id().equals(version)));
     }
 
     /** Whether the latest release of the selected members is current on none of them, so that a rollback without a version would undo an earlier one. */
@@ -74,14 +64,9 @@ public record RollbackPlan(
 
     /** The result of a member as it counts for this rollback; empty if it does not count. */
     public Optional<MemberState> count(String member, MemberState reported) {
-        if (!(reported instanceof MemberState.Verified)) {
-            return unaffected.contains(member) ? Optional.empty() : Optional.of(reported);
-        }
-        return Optional.of(
-                mistaken.contains(member)
-                        ? new MemberState.Failed(
-                                "not verified: an older Banyan cannot tell apart versions that differ only in their contents; send the directory again")
-                        : reported);
+        return reported instanceof MemberState.Verified || !unaffected.contains(member)
+                ? Optional.of(reported)
+                : Optional.empty();
     }
 
     private static List<String> those(List<String> members, Predicate<String> test) {
@@ -131,7 +116,7 @@ public record RollbackPlan(
                         + "' lists the versions, and --version-id selects one"));
     }
 
-    /** Older members report no stamps; a version that another running version replaced is then known to be the earlier one. */
+    /** Versions that an earlier release stored have no stamps; a version that another running version replaced is then known to be the earlier one. */
     private static VersionId latest(VersionSurvey survey, List<History> running) {
         List<VersionId> current =
                 running.stream().map(history -> currentOf(history).id()).toList();
@@ -165,9 +150,7 @@ public record RollbackPlan(
     private static RollbackTarget offer(
             VersionSurvey survey, VersionId version, boolean isSelective, boolean isCatchUp) {
         List<String> holders = those(
-                survey.members(),
-                member -> !survey.isOlder(member)
-                        && survey.of(member).find(version).isPresent());
+                survey.members(), member -> survey.of(member).find(version).isPresent());
         List<String> senders = survey.versions()
                 .map(other -> other.released().sender())
                 .distinct()
@@ -175,20 +158,5 @@ public record RollbackPlan(
                 .toList();
         return new RollbackTarget(
                 version.content(), holders, isSelective || survey.versions().anyMatch(Version::forAll), senders);
-    }
-
-    /** An older member activates its newest copy with the manifest; an older relay hides the content ID from the members behind it. */
-    private static boolean mayMistake(VersionSurvey survey, String member, VersionId version) {
-        History history = survey.of(member);
-        List<Version> alike = history.versions().stream()
-                .filter(other -> other.id().manifest().equals(version.manifest()))
-                .toList();
-        if (alike.isEmpty()) {
-            return false;
-        }
-        if (!survey.isOlder(member)) {
-            return survey.hasOlder() && history.find(version).isEmpty();
-        }
-        return alike.stream().anyMatch(other -> !other.id().matches(version));
     }
 }

@@ -1,26 +1,18 @@
 package dev.banyan.overlay.release.core;
 
-import java.util.Collection;
 import java.util.List;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /** What the members of a group report about one directory name. Immutable. */
 public final class VersionSurvey {
     private final SortedMap<String, History> members = new TreeMap<>();
-    private final SortedSet<String> older;
     /** Content IDs by the transfer that delivered them. */
     private final SortedMap<String, VersionId> delivered = new TreeMap<>();
 
-    /**
-     * @param reported the history of every member that answered
-     * @param older members that run a Banyan without content IDs
-     */
-    public VersionSurvey(SortedMap<String, History> reported, Collection<String> older) {
-        this.older = new TreeSet<>(older);
+    /** @param reported the history of every member that answered */
+    public VersionSurvey(SortedMap<String, History> reported) {
         reported.values().stream()
                 .flatMap(history -> history.versions().stream())
                 .filter(version -> version.id().isExact())
@@ -46,14 +38,6 @@ public final class VersionSurvey {
 
     List<String> members() {
         return List.copyOf(members.keySet());
-    }
-
-    boolean isOlder(String member) {
-        return older.contains(member);
-    }
-
-    boolean hasOlder() {
-        return !older.isEmpty();
     }
 
     Stream<Version> versions() {

@@ -3,7 +3,6 @@ package dev.banyan.overlay.release.receive;
 import dev.banyan.overlay.bulk.disk.FileOpener;
 import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.disk.StoreException.Kind;
-import dev.banyan.overlay.bulk.transfer.RollbackTarget;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferKind;
 import dev.banyan.overlay.release.core.History;
@@ -34,9 +33,7 @@ record Activations(
     /** The version that a rollback names. */
     static VersionId targetOf(TransferHeader rollback) {
         TransferKind.Rollback kind = TransferKind.Rollback.of(rollback);
-        return new VersionId(
-                kind.directory().version(),
-                kind.target().map(RollbackTarget::content).orElse(""));
+        return new VersionId(kind.directory().version(), kind.target().content());
     }
 
     /**
@@ -151,8 +148,8 @@ record Activations(
         if (versions.history().isAmbiguous(id)) {
             throw new StoreException(
                     Kind.NAME_REFUSED,
-                    "several versions differ only in their contents, which an older sender or relay cannot tell apart;"
-                            + " upgrade all nodes, or send the directory again");
+                    "several versions differ only in their contents, and the rollback does not tell them apart;"
+                            + " send the directory again");
         }
         return versions.take(id);
     }

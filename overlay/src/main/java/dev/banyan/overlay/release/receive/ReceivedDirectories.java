@@ -250,8 +250,7 @@ public final class ReceivedDirectories implements DirectoryStore {
         History history = activations.versions().history();
         boolean isOffered = TransferKind.Rollback.of(rollback)
                 .target()
-                .filter(target -> target.isOfferedTo(member, history.current().isPresent()))
-                .isPresent();
+                .isOfferedTo(member, history.current().isPresent());
         return isOffered
                 && Links.system().canLink(receiveDirectory)
                 && history.judge(rollback.stamp()) == History.Verdict.APPLY

@@ -9,15 +9,13 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
- * What a member reports about one of its versions. The fields are those of {@link VersionMetadata}; answers of older nodes end with {@code sinceMillis}.
+ * What a member reports about one of its versions. The fields are those of {@link VersionMetadata}.
  *
  * @param sinceMillis when it arrived or was replaced, in milliseconds since 1970
- * @param content null if the member runs an older Banyan; the same for {@code beforeContent}
+ * @param content empty if unknown; the same for {@code beforeContent}
  */
 public record HeldVersion(
         String name,
@@ -30,8 +28,8 @@ public record HeldVersion(
         int names,
         boolean owners,
         long sinceMillis,
-        @Nullable String content,
-        @Nullable String beforeContent,
+        String content,
+        String beforeContent,
         long sentMillis,
         boolean forAll) {
     /**
@@ -81,10 +79,9 @@ public record HeldVersion(
     }
 
     private Version asVersion(int number) {
-        Optional<VersionId> replaced = before.isEmpty()
-                ? Optional.empty()
-                : Optional.of(new VersionId(before, Objects.requireNonNullElse(beforeContent, "")));
-        VersionId id = new VersionId(version, Objects.requireNonNullElse(content, ""));
+        Optional<VersionId> replaced =
+                before.isEmpty() ? Optional.empty() : Optional.of(new VersionId(before, beforeContent));
+        VersionId id = new VersionId(version, content);
         return new Version(number, id, replaced, new ReleaseStamp(sentMillis, transfer), forAll, 0, sinceMillis);
     }
 }

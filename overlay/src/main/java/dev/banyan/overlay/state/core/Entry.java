@@ -12,7 +12,7 @@ import java.util.Optional;
  * @param number grows with each value
  * @param writtenMillis when it was written by the owner's clock, since 1970
  * @param value empty if the owner has removed it
- * @param seal empty if the owner has no certificate; older nodes neither send nor relay it
+ * @param seal empty if the owner has no certificate
  */
 public record Entry(
         String owner,

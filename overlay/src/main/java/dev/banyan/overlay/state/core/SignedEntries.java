@@ -197,19 +197,4 @@ final class SignedEntries {
         }
         return chains;
     }
-
-    /** The entries of others that this node has without a signature. Takes time in proportion to all entries. */
-    List<Entry> unsigned() {
-        List<Entry> unsigned = new ArrayList<>();
-        entries.forEach(entry -> {
-            if (entry.seal().isEmpty() && !entry.owner().equals(self)) {
-                unsigned.add(entry);
-            }
-        });
-        return unsigned;
-    }
-
-    static long digestOf(List<Entry> some) {
-        return some.stream().mapToLong(Entry::digest).reduce(0, (one, other) -> one ^ other);
-    }
 }

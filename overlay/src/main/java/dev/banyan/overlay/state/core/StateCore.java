@@ -302,9 +302,7 @@ public final class StateCore {
         neighbour.toldBuckets = false;
         long whole = whole();
         if (whole != 0) {
-            Optional<Long> unsigned =
-                    Optional.ofNullable(signed).map(SignedEntries::unsigned).map(SignedEntries::digestOf);
-            actions.send(neighbour.link, new StateMessage.Whole(whole, unsigned));
+            actions.send(neighbour.link, new StateMessage.Whole(whole));
         }
     }
 
@@ -675,13 +673,6 @@ public final class StateCore {
             sender.toldBuckets = false;
             if (message.digest() != StateCore.this.whole()) {
                 tellBuckets(sender);
-            }
-            if (signed != null && message.unsigned().isPresent()) {
-                // An older relay has dropped signatures that the neighbour may have. It responds with those.
-                List<Entry> unsigned = signed.unsigned();
-                if (SignedEntries.digestOf(unsigned) != message.unsigned().get()) {
-                    unsigned.forEach(entry -> sender.due.add(entry.key()));
-                }
             }
         }
 

@@ -12,17 +12,8 @@ public sealed interface StateMessage {
     /** Dispatches on the kind; a new kind does not compile until every visitor has an answer to it. */
     void accept(Visitor visitor);
 
-    /**
-     * Digest of all that the sender has.
-     *
-     * @param unsigned digest of the entries of others that it has without a signature; empty if it does not verify signatures
-     */
-    record Whole(long digest, Optional<Long> unsigned) implements StateMessage {
-        /** Of a node that does not verify signatures. */
-        public Whole(long digest) {
-            this(digest, Optional.empty());
-        }
-
+    /** Digest of all that the sender has. */
+    record Whole(long digest) implements StateMessage {
         @Override
         public void accept(Visitor visitor) {
             visitor.whole(this);
@@ -123,7 +114,7 @@ public sealed interface StateMessage {
         /** A query whose topic starts with this travels only towards the root. Nodes of protocol version 4 pass it to all neighbours. */
         public static final String TO_ROOT = "banyan.root.";
 
-        /** The waves of a query for signed responses are numbered from here. Unlike a new field, the number passes through relays of earlier releases. */
+        /** The waves of a query for signed responses are numbered from here. */
         private static final int FIRST_SIGNED_WAVE = 1 << 15;
 
         public Asked {
@@ -181,7 +172,7 @@ public sealed interface StateMessage {
      * One member's response.
      *
      * @param value empty if the member has no responder for the topic, or its responder failed
-     * @param failure why its responder failed; older nodes neither send nor relay it
+     * @param failure why its responder failed
      */
     record Answer(String member, Optional<Value> value, Optional<String> failure) {
         /** A response that is no failure. */

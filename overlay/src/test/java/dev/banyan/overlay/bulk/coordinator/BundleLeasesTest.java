@@ -43,8 +43,7 @@ class BundleLeasesTest extends OneDirectory {
 
     /** CHILD claims the bundle, and all members except X confirm that they lack its parts. Returns X's confirmation. */
     private CachesSearched lookUp(String key) {
-        long number =
-                claim(key, CHILD).sentTo(X, ContentSought.class).get(0).lookup().orElseThrow();
+        long number = claim(key, CHILD).sentTo(X, ContentSought.class).get(0).lookup();
         CachesSearched response = new CachesSearched(key, number, YES);
         told(directory.lacksAllParts(nowNanos, key)).from(CHILD, response);
         return response;
@@ -109,7 +108,7 @@ class BundleLeasesTest extends OneDirectory {
     }
 
     @Test
-    void aMemberThatHasAPartOrRunsAnEarlierReleasePreventsTheLease() {
+    void aMemberThatHasAPartPreventsTheLease() {
         becomeRoot();
         from(X, new CachesSearched(KEY, lookUp(KEY).lookup()));
         assertThat(sentTo(CHILD)).containsExactly(DENIAL);
@@ -128,7 +127,7 @@ class BundleLeasesTest extends OneDirectory {
     void aRelayConfirmsOnlyWhatItsWholeSubtreeHasConfirmed() {
         neighbours();
         for (CachesSearched response : List.of(new CachesSearched(KEY, 1), new CachesSearched(KEY, 2, YES))) {
-            from(PARENT, new ContentSought(KEY, Optional.of(response.lookup())));
+            from(PARENT, new ContentSought(KEY, response.lookup()));
             told(directory.lacksAllParts(nowNanos, KEY));
             assertThat(from(CHILD, response).sentTo(PARENT)).containsExactly(response);
         }

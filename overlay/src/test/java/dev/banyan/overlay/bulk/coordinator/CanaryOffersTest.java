@@ -137,28 +137,4 @@ class CanaryOffersTest extends OneDirectory {
 
         assertThat(running.values()).containsExactly(file(SELF, 2, "x"));
     }
-
-    @Test
-    void allMembersEndTheOfferOnceAnEarlierReleaseHasEndedIt() {
-        TransferHeader canary = file(BUILD, 2, "x");
-        neighbours().from(PARENT, announce(file(BUILD, 1), false)).from(PARENT, sparing(canary));
-        assertThat(running.values()).containsExactly(file(BUILD, 1));
-
-        from(CHILD, announce(canary, false));
-
-        assertThat(running).isEmpty();
-        assertThat(sentTo(PARENT)).containsExactly(announce(canary, false));
-        assertThat(from(PARENT, announce(canary, false)).sentTo(CHILD)).isEmpty();
-    }
-
-    @Test
-    void theSourceAcceptsThatAnEarlierReleaseHasEndedItsSparedOffer() {
-        TransferHeader stable = deliverToAll();
-        send(file(SELF, 2, "x"));
-
-        from(CHILD, new TransferMessage.Ended(stable.id(), "superseded by a newer app", false));
-
-        assertThat(running).doesNotContainKey(stable.id());
-        assertThat(sentTo(CHILD, TransferMessage.Announce.class)).isEmpty();
-    }
 }

@@ -16,7 +16,6 @@ import dev.banyan.overlay.bulk.transfer.TransferKind;
 import dev.banyan.tree.protocol.LinkRole;
 import dev.banyan.tree.protocol.NodeId;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -36,8 +35,8 @@ class FetchLeasesTest extends OneDirectory {
     private CachesSearched lookUp(String key) {
         claim(key);
         assertThat(grantees()).isEmpty();
-        CachesSearched response = new CachesSearched(
-                key, sentTo(X, ContentSought.class).get(0).lookup().orElseThrow());
+        CachesSearched response =
+                new CachesSearched(key, sentTo(X, ContentSought.class).get(0).lookup());
         told(directory.lookedUp(nowNanos, key, false)).from(CHILD, response);
         return response;
     }
@@ -157,14 +156,14 @@ class FetchLeasesTest extends OneDirectory {
     }
 
     @Test
-    void aChildOfAnEarlierReleaseDelaysOnlyTheFirstLookupAndCanStillTakeOver() {
+    void aSilentChildDelaysOnlyTheFirstLookupAndCanStillTakeOver() {
         becomeRoot();
         lookUp("first");
         after(99);
         assertThat(grantees()).isEmpty();
         after(1);
         assertThat(grantees()).containsExactly(CHILD);
-        after(1900);
+        after(FetchLeases.STALL.toMillis() - 100);
         lookUp(KEY);
         assertThat(grantees()).containsExactly(CHILD);
         from(X, new ContentKept(KEY, X));
@@ -233,17 +232,10 @@ class FetchLeasesTest extends OneDirectory {
 
     @Test
     void aRelayRespondsAfterItsSubtree() {
-        neighbours().from(PARENT, new ContentSought(KEY, Optional.of(7L)));
+        neighbours().from(PARENT, new ContentSought(KEY, 7));
         assertThat(told(directory.lookedUp(nowNanos, KEY, false)).sentTo(PARENT))
                 .isEmpty();
         assertThat(from(CHILD, new CachesSearched(KEY, 7)).sentTo(PARENT)).containsExactly(new CachesSearched(KEY, 7));
-    }
-
-    @Test
-    void aParentOfAnEarlierReleaseGetsOnlyMessagesThatItKnows() {
-        neighbourUp(PARENT, LinkRole.PARENT).from(PARENT, new ContentSought(KEY, Optional.empty()));
-        assertThat(told(directory.lookedUp(nowNanos, KEY, true)).sentTo(PARENT))
-                .containsExactly(new ContentKept(KEY, SELF));
     }
 
     @Test

@@ -7,15 +7,14 @@ import dev.banyan.overlay.bulk.transfer.FileMetadata;
 import dev.banyan.overlay.bulk.transfer.Fixtures;
 import dev.banyan.overlay.bulk.transfer.MemberState;
 import dev.banyan.overlay.bulk.transfer.RecipientSet;
+import dev.banyan.overlay.bulk.transfer.RollbackTarget;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.overlay.bulk.transfer.TransferKind;
-import dev.banyan.tree.protocol.LinkRole;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeEvent;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -128,7 +127,9 @@ class ReleaseOffersTest extends OneDirectory {
                 .as(
                         "app",
                         new TransferKind.Rollback(
-                                DirectoryHeader.of("0".repeat(64), 0, 0, false), 1, Optional.empty()));
+                                DirectoryHeader.of("0".repeat(64), 0, 0, false),
+                                1,
+                                new RollbackTarget("", List.of(), false, List.of())));
         neighbours();
         membersAttached(members(SELF, BUILD, X));
         from(CHILD, announce(rollback, true));
@@ -218,26 +219,6 @@ class ReleaseOffersTest extends OneDirectory {
     }
 
     @Test
-    void aSenderEndsItsFileForOneThatAnOlderRelayAnnouncesAfterwards() {
-        TransferHeader own = file(SELF, 1, 5);
-        neighbours().send(own);
-
-        from(PARENT, announce(file(BUILD, 1, 0), false));
-
-        assertThat(ended()).containsExactly(own.id());
-    }
-
-    @Test
-    void aSenderEndsItsReleaseForOneThatAnOlderRelayAnnouncesAfterwards() {
-        TransferHeader own = release(SELF, "app", 5);
-        neighbours().send(own);
-
-        from(PARENT, announce(release(BUILD, "app", 0), false));
-
-        assertThat(ended()).containsExactly(own.id());
-    }
-
-    @Test
     void afterAPartitionOnlyTheOfferWithTheLowerReadingEnds() {
         TransferHeader own = file(SELF, 1, 5);
         membersAttached(members(SELF)).neighbours().send(own);
@@ -304,32 +285,6 @@ class ReleaseOffersTest extends OneDirectory {
         }
 
         assertThat(send(piped(1, 5)).running).hasSize(1);
-    }
-
-    @Test
-    void theClockReadingSurvivesAnOlderRelayAlsoAfterTheLimitHasChanged() {
-        long millis = 1_800_000_000_000L;
-        for (TransferHeader own : List.of(file(SELF, 1, millis), release(SELF, "site", millis))) {
-            send(own).limit(own.id(), 8_000).neighbourUp(PARENT, LinkRole.PARENT);
-            TransferLimit limit = sentTo(PARENT, TransferMessage.Announce.class).stream()
-                    .filter(sent -> sent.header().equals(own))
-                    .findFirst()
-                    .orElseThrow()
-                    .limit();
-            TransferHeader stripped = own.as(own.fileName(), own.kind().essentials());
-
-            assertThat(new TransferMessage.Announce(stripped, true, false, limit, Optional.empty()).header())
-                    .isEqualTo(own);
-        }
-    }
-
-    @Test
-    void aFileIsTheSameTransferAfterAnOlderRelayHasDroppedItsClockReading() {
-        neighbours().from(PARENT, announce(file(BUILD, 1, 6), false));
-
-        from(CHILD, announce(file(BUILD, 1, 0), false));
-
-        assertThat(effects(CoordinatorEffect.Refused.class)).isEmpty();
     }
 
     @Test

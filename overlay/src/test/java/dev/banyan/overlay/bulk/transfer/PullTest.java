@@ -125,19 +125,6 @@ class PullTest {
     }
 
     @Test
-    void ratesStateWhetherAPeerCannotPull() {
-        open(UP, "p", false, map());
-        assertThat(node.take(UP, 0).after(1000).effects(TransferEffect.Measured.class))
-                .extracting(TransferEffect.Measured::hasOlderPeer)
-                .containsExactly(false);
-        node.linkOpened(DOWN, Fixtures.node("c"), LinkRole.CHILD)
-                .frame(DOWN, new BulkFrame.HaveMap(map(), Bitmap.none(CoreProbe.PAGES), false));
-        assertThat(node.take(UP, 2).after(1000).effects(TransferEffect.Measured.class))
-                .extracting(TransferEffect.Measured::hasOlderPeer)
-                .containsExactly(true);
-    }
-
-    @Test
     void anUnsolicitedDeclineClosesTheLink() {
         open(DOWN, "c", false, map());
 

@@ -467,20 +467,6 @@ class LiveCoreTest extends OneNode {
     }
 
     @Test
-    void internalStreamsLeaveHalfOfTheTableToApplications() {
-        core = withSettings("banyan.live.stream-limit = 4");
-        following();
-        List<LiveEffect> effects = List.of();
-        for (int i = 2; i <= 4; i++) {
-            StreamId internal = new StreamId(TopicFilter.INTERNAL_PREFIX + i, PEER, i);
-            effects = says(new LiveFrame.StreamAnnounced(i, internal, StreamPosition.START, LAST, 0, 1, true));
-        }
-        assertThat(only(LiveFrame.Ignored.class, effects)).containsExactly(new LiveFrame.Ignored(4));
-        assertThat(only(LiveEffect.PublisherFailed.class, core.publisherOpened(++now, new StreamId(TOPIC, ME, 1))))
-                .isEmpty();
-    }
-
-    @Test
     void tellsAStreamAgainAfterAWhileToWhoHadNoRoomForIt() {
         core.linkOpened(++now, LINK, PEER, LinkRole.PARENT);
         core.publisherOpened(++now, new StreamId(TOPIC, ME, 1));

@@ -200,7 +200,7 @@ final class ReleaseSimulation {
         nodes.stream().filter(node -> node.up).forEach(node -> answers.put(node.name, node.history));
         RollbackPlan plan;
         try {
-            plan = RollbackPlan.of("app", new VersionSurvey(answers, List.of()), selection, digits);
+            plan = RollbackPlan.of("app", new VersionSurvey(answers), selection, digits);
         } catch (RollbackRefusedException e) {
             return;
         }

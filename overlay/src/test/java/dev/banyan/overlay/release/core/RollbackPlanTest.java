@@ -20,7 +20,7 @@ class RollbackPlanTest {
     private static final List<String> WEB = List.of("a", "b", "c");
 
     private final SortedMap<String, History> members = new TreeMap<>();
-    private final List<String> older = new ArrayList<>();
+    private final List<String> unstamped = new ArrayList<>();
     private int time;
 
     private static VersionId id(char manifest, char content) {
@@ -31,13 +31,13 @@ class RollbackPlanTest {
     private void release(VersionId id, List<String> to) {
         ReleaseStamp stamp = new ReleaseStamp(++time, "build/1/" + time);
         for (String member : to) {
-            boolean isOlder = older.contains(member);
+            boolean isUnstamped = unstamped.contains(member);
             History history = members.getOrDefault(member, History.EMPTY);
             History next = history.release(new Version(
                     time,
-                    isOlder ? new VersionId(id.manifest(), "") : id,
+                    isUnstamped ? new VersionId(id.manifest(), "") : id,
                     Optional.empty(),
-                    isOlder ? new ReleaseStamp(0, stamp.transfer()) : stamp,
+                    isUnstamped ? new ReleaseStamp(0, stamp.transfer()) : stamp,
                     to.equals(WEB),
                     5,
                     time));
@@ -46,11 +46,11 @@ class RollbackPlanTest {
     }
 
     private RollbackPlan plan(String... selection) throws RollbackRefusedException {
-        return RollbackPlan.of("app", new VersionSurvey(members, older), List.of(selection), Optional.empty());
+        return RollbackPlan.of("app", new VersionSurvey(members), List.of(selection), Optional.empty());
     }
 
     private RollbackPlan planTo(String digits) throws RollbackRefusedException {
-        return RollbackPlan.of("app", new VersionSurvey(members, older), List.of(), Optional.of(digits));
+        return RollbackPlan.of("app", new VersionSurvey(members), List.of(), Optional.of(digits));
     }
 
     private void releaseACanary() {
@@ -70,13 +70,11 @@ class RollbackPlanTest {
     }
 
     @Test
-    void aCanaryOnAnOlderMemberIsUndoneToo() throws Exception {
-        older.add("a");
+    void aCanaryThatWasStoredWithoutAStampIsUndoneToo() throws Exception {
+        unstamped.add("a");
         releaseACanary();
 
         assertThat(plan().version()).isEqualTo(GOOD);
-        assertThat(plan().older()).containsExactly("a");
-        assertThat(plan().offer().holders()).containsExactly("b", "c");
     }
 
     @Test
@@ -96,15 +94,15 @@ class RollbackPlanTest {
     @Test
     void aFinishedRollbackIsRecognisedAlsoIfOnlyACanaryHadTheRelease() {
         releaseACanary();
-        assertThat(RollbackPlan.isRolledBack(new VersionSurvey(members, older), List.of()))
+        assertThat(RollbackPlan.isRolledBack(new VersionSurvey(members), List.of()))
                 .isFalse();
 
         History canary = members.get("a");
         members.put("a", canary.rollBack(canary.find(GOOD).orElseThrow(), new ReleaseStamp(99, "build/1/99"), 99));
 
-        assertThat(RollbackPlan.isRolledBack(new VersionSurvey(members, older), List.of()))
+        assertThat(RollbackPlan.isRolledBack(new VersionSurvey(members), List.of()))
                 .isTrue();
-        assertThat(RollbackPlan.isRolledBack(new VersionSurvey(members, older), List.of("b")))
+        assertThat(RollbackPlan.isRolledBack(new VersionSurvey(members), List.of("b")))
                 .isFalse();
     }
 
@@ -134,8 +132,7 @@ class RollbackPlanTest {
         release(GOOD, List.of("a"));
         members.put("build", History.EMPTY);
 
-        RollbackPlan plan =
-                RollbackPlan.of("app", new VersionSurvey(members, older), List.of("build"), Optional.of("bb"));
+        RollbackPlan plan = RollbackPlan.of("app", new VersionSurvey(members), List.of("build"), Optional.of("bb"));
 
         assertThat(plan.offer().isOfferedTo("build", false)).isTrue();
         assertThat(plan.count("build", FAILED)).contains(FAILED);
@@ -150,17 +147,6 @@ class RollbackPlanTest {
         assertThat(planTo("AAA").version()).isEqualTo(OLD);
         assertThat(planTo("111").version()).isEqualTo(OLD);
         assertThatThrownBy(() -> planTo("222")).hasMessageContaining("2 versions of app begin with '222'");
-    }
-
-    @Test
-    void anOlderMemberThatCannotTellTwoVersionsApartIsNotVerified() throws Exception {
-        older.add("a");
-        release(GOOD, WEB);
-        release(id('2', 'd'), WEB);
-
-        assertThat(plan().version()).isEqualTo(GOOD);
-        assertThat(plan().count("a", new MemberState.Verified())).containsInstanceOf(MemberState.Failed.class);
-        assertThat(plan().count("b", new MemberState.Verified())).containsInstanceOf(MemberState.Verified.class);
     }
 
     @Test

@@ -25,8 +25,8 @@ class SignedEntriesTest {
     private static final int THIEF = 0;
 
     private enum Mode {
-        /** Like 0.2.0, it drops the fields that it does not know. */
-        OLD,
+        /** It neither signs nor relays signatures. */
+        STRIPS,
         SIGNS,
         REQUIRES
     }
@@ -72,14 +72,14 @@ class SignedEntriesTest {
 
         @Override
         public Optional<StateSignatures> signatures() {
-            return mode == Mode.OLD ? Optional.empty() : Optional.of(signatures);
+            return mode == Mode.STRIPS ? Optional.empty() : Optional.of(signatures);
         }
 
         @Override
         public void send(int link, StateMessage message) {
             if (link != THIEF) {
                 Member to = peers.get(link);
-                sent.add(new Sent(to, link, to.mode == Mode.OLD ? withoutSeals(message) : message));
+                sent.add(new Sent(to, link, to.mode == Mode.STRIPS ? withoutSeals(message) : message));
                 history.add(message);
             }
         }
@@ -191,35 +191,14 @@ class SignedEntriesTest {
     }
 
     @Test
-    void rejectingTheValuesOfAnOlderNodeCausesNoFurtherTraffic() {
-        Member a = new Member("a", Mode.OLD);
+    void rejectingUnsignedValuesCausesNoFurtherTraffic() {
+        Member a = new Member("a", Mode.STRIPS);
         Member b = new Member("b", Mode.REQUIRES);
         a.put("1");
         connect(a, b);
         assertSilent();
         assertThat(b.seen).isEmpty();
         assertThat(b.signatures.rejected).containsExactly("a");
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void aValueThatAnOlderRelayHasStrippedRegainsItsSignature(boolean ownerIsParent) {
-        Member a = new Member("a", Mode.SIGNS);
-        Member old = new Member("old", Mode.OLD);
-        Member b = new Member("b", Mode.SIGNS);
-        Member c = new Member("c", Mode.SIGNS);
-        List<Integer> relayed = List.of(connect(old, a), connect(old, b));
-        connect(b, c);
-        a.put("1");
-        relayed.forEach(this::cut);
-        connect(ownerIsParent ? a : b, ownerIsParent ? b : a);
-
-        Member strict = new Member("d", Mode.REQUIRES);
-        connect(c, strict);
-        assertThat(strict.seen).containsExactly("1");
-        assertThat(strict.signatures.rejected).isEmpty();
-        assertThat(c.seen).containsExactly("1");
-        assertSilent();
     }
 
     @Test
