@@ -43,7 +43,8 @@ public final class MemberVersions {
                     + "; 'banyan member list --except-version VERSION' lists those that remain to be upgraded"));
         }
         if (!unknown.isEmpty()) {
-            findings.add(note("this node does not know the version of " + NameList.abbreviated(unknown, NAMES_MAX)));
+            findings.add(note("this node does not know the version of " + NameList.abbreviated(unknown, NAMES_MAX)
+                    + "; a member reports it once it is attached to the tree"));
         }
         return findings;
     }
