@@ -27,9 +27,7 @@ public interface Deployments {
      * @param environment 1 to 63 letters, digits, '.', '_' or '-', in any case; {@code default} is that of deployments that name none
      * @throws IllegalArgumentException if it is malformed
      */
-    default Deployments environment(String environment) {
-        throw unsupported();
-    }
+    Deployments environment(String environment);
 
     /**
      * Returns a view whose commands are executed for a client.
@@ -43,30 +41,22 @@ public interface Deployments {
      *       admitted in the order of their arrival.
      * </ul>
      */
-    default Deployments onBehalfOf(Requester requester) {
-        throw unsupported();
-    }
+    Deployments onBehalfOf(Requester requester);
 
     /** Returns the environments of a name, from this node's records. Removed ones are listed only if no other remains. */
-    default List<String> environments(String name) {
-        throw unsupported();
-    }
+    List<String> environments(String name);
 
     /**
      * Deploys the bytes that another environment runs to this one. Members supply them, so the build is not needed.
      *
      * @param version a prefix of the ID of a version that was stable there; empty for its current version, which must have succeeded and be healthy
      */
-    default CompletionStage<DeploymentStatus> promote(
-            String name, String from, Optional<String> version, DeployOptions options) {
-        throw unsupported();
-    }
+    CompletionStage<DeploymentStatus> promote(
+            String name, String from, Optional<String> version, DeployOptions options);
 
     /** Checks a promotion as {@link #promote} does and returns its plan, without changing anything. */
-    default CompletionStage<DeploymentPlan> planPromotion(
-            String name, String from, Optional<String> version, DeployOptions options) {
-        throw unsupported();
-    }
+    CompletionStage<DeploymentPlan> planPromotion(
+            String name, String from, Optional<String> version, DeployOptions options);
 
     /**
      * Copies a file or directory into this node's versions, and starts a rollout that this node drives.
@@ -137,9 +127,7 @@ public interface Deployments {
     CompletionStage<DeploymentStatus> resume(String name, boolean ignoreOffline);
 
     /** As {@link #resume(String, boolean)}, for a rollout whose migration has failed or has an unknown outcome. */
-    default CompletionStage<DeploymentStatus> resume(String name, boolean ignoreOffline, MigrationDecision migration) {
-        throw unsupported();
-    }
+    CompletionStage<DeploymentStatus> resume(String name, boolean ignoreOffline, MigrationDecision migration);
 
     /**
      * Returns each target to the last stable version that was deployed to it, in batches; a member without one stays as it is. Ends a rollout in progress.
@@ -150,9 +138,7 @@ public interface Deployments {
     CompletionStage<DeploymentStatus> rollback(String name, Optional<String> version);
 
     /** As {@link #rollback(String, Optional)}, with further options. */
-    default CompletionStage<DeploymentStatus> rollback(String name, RollbackOptions options) {
-        throw unsupported();
-    }
+    CompletionStage<DeploymentStatus> rollback(String name, RollbackOptions options);
 
     /**
      * Has the members compare their files with the version ID. The stage completes when they have; modified copies are {@code DRIFTED}. Members
@@ -174,12 +160,5 @@ public interface Deployments {
      * Asks the members that are current in a status how many bytes they saved when they received its version. A member remembers
      * that for as long as {@link Group#transfers} lists the transfer.
      */
-    default CompletionStage<Savings> savings(DeploymentStatus status) {
-        throw unsupported();
-    }
-
-    /** The default methods keep an application's own implementations, such as test doubles, compiling. */
-    private UnsupportedOperationException unsupported() {
-        return new UnsupportedOperationException(getClass().getName() + " does not implement this method");
-    }
+    CompletionStage<Savings> savings(DeploymentStatus status);
 }

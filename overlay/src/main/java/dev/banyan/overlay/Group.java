@@ -44,22 +44,16 @@ public interface Group {
     }
 
     /** Returns the members that this node currently knows, including itself, sorted by name. */
-    default List<MemberInfo> members() {
-        throw new UnsupportedOperationException("Group.members is not implemented");
-    }
+    List<MemberInfo> members();
 
     /** Returns the roles of the members that this node currently knows, by member name. */
-    default SortedMap<String, NodeRole> roles() {
-        throw new UnsupportedOperationException("Group.roles is not implemented");
-    }
+    SortedMap<String, NodeRole> roles();
 
     /**
      * Returns the sites of the members, by member name: the value of the label that {@code banyan.site-label} names, a name such as
      * {@code near-web-1} for a site that was inferred from round-trip times, or an empty string. Omits a member until its site is known.
      */
-    default SortedMap<String, String> sites() {
-        throw new UnsupportedOperationException("Group.sites is not implemented");
-    }
+    SortedMap<String, String> sites();
 
     /**
      * Asks all members from whom they have received the content of a transfer. Works on any member, during and after the transfer. The stage
@@ -68,9 +62,7 @@ public interface Group {
      * @param transferId as in {@link Transfer#id}; a transfer that no member knows has no links
      * @throws OverlayException if the ID is malformed, or this node has left the group
      */
-    default CompletionStage<TransferTraffic> traffic(String transferId) {
-        throw new UnsupportedOperationException("Group.traffic is not implemented");
-    }
+    CompletionStage<TransferTraffic> traffic(String transferId);
 
     /**
      * Returns the bytes that compression, reuse and patches have saved in a transfer: on its source, for all recipients that have the file;
@@ -78,9 +70,7 @@ public interface Group {
      *
      * @throws OverlayException if the ID is malformed
      */
-    default Optional<Savings> savings(String transferId) {
-        throw new UnsupportedOperationException("Group.savings is not implemented");
-    }
+    Optional<Savings> savings(String transferId);
 
     /**
      * Returns the round-trip times from this node to the other members, by member name. Members whose time is unknown
@@ -89,9 +79,7 @@ public interface Group {
      * @return a stage that completes within 1 s, or fails with an {@link OverlayException} if this node has left the
      *     group
      */
-    default CompletionStage<SortedMap<String, RoundTrip>> roundTrips() {
-        throw new UnsupportedOperationException("Group.roundTrips is not implemented");
-    }
+    CompletionStage<SortedMap<String, RoundTrip>> roundTrips();
 
     /**
      * Sends a file or directory to all other members with the default options; see {@link #send(Path, SendOptions)}.
@@ -121,9 +109,7 @@ public interface Group {
      * @param name the name under which the recipients store it, without a directory; at most 255 bytes of UTF-8
      * @throws OverlayException if the file or directory cannot be read, or the name is invalid
      */
-    default Transfer send(Path file, String name, SendOptions options) {
-        throw new UnsupportedOperationException("Group.send is not implemented");
-    }
+    Transfer send(Path file, String name, SendOptions options);
 
     /**
      * Sends the bytes of a stream of unknown length as a file. The transfer starts with the first chunk. The bytes are
@@ -146,9 +132,7 @@ public interface Group {
      * @return the transfer, which is usually still running
      * @throws OverlayException if the stream fails, exceeds {@code banyan.bulk.spool.limit} or cannot be spooled, in which case no member stores a file; if the name is invalid; or if this node has left the group
      */
-    default Transfer send(String fileName, InputStream content, SendOptions options) {
-        throw new UnsupportedOperationException("Group.send is not implemented");
-    }
+    Transfer send(String fileName, InputStream content, SendOptions options);
 
     /**
      * Queries all members for the versions of their received directories. A member whose list does not fit into one
@@ -157,9 +141,7 @@ public interface Group {
      * @param directory the name of one directory; empty for all
      * @return a stage that completes within 2 s
      */
-    default CompletionStage<GatheredAnswers<List<ReleaseVersion>>> releases(Optional<String> directory) {
-        throw new UnsupportedOperationException("Group.releases is not implemented");
-    }
+    CompletionStage<GatheredAnswers<List<ReleaseVersion>>> releases(Optional<String> directory);
 
     /**
      * Rolls a directory back on the selected members, including this node. Members that do not have the directory are
@@ -171,14 +153,10 @@ public interface Group {
      * @return a stage that completes when the rollback has started, or fails with an {@link OverlayException} if no
      *     member has such a version
      */
-    default CompletionStage<Transfer> rollback(String directory, Optional<String> version, SendOptions options) {
-        throw new UnsupportedOperationException("Group.rollback is not implemented");
-    }
+    CompletionStage<Transfer> rollback(String directory, Optional<String> version, SendOptions options);
 
     /** Returns the group's deployments. */
-    default Deployments deployments() {
-        throw new UnsupportedOperationException("Group.deployments is not implemented");
-    }
+    Deployments deployments();
 
     /**
      * Downloads an HTTP or HTTPS URL through the group's shared pull-through cache. One member downloads the content
@@ -192,9 +170,7 @@ public interface Group {
      *     {@link OverlayException} if the origin refuses the request or the content cannot be obtained
      * @throws OverlayException if this node has no cache directory
      */
-    default CompletionStage<FetchedContent> fetch(URI uri, FetchOptions options) {
-        throw new UnsupportedOperationException("Group.fetch is not implemented");
-    }
+    CompletionStage<FetchedContent> fetch(URI uri, FetchOptions options);
 
     /**
      * Loads the content of a URL into the caches of other members, where a later {@link #fetch} finds it.
@@ -204,9 +180,7 @@ public interface Group {
      *     {@link #fetch}
      * @throws OverlayException if this node has no cache directory
      */
-    default CompletionStage<Transfer> preload(URI uri, FetchOptions options, SendOptions to) {
-        throw new UnsupportedOperationException("Group.preload is not implemented");
-    }
+    CompletionStage<Transfer> preload(URI uri, FetchOptions options, SendOptions to);
 
     /**
      * Stores the transfers that are announced from now on in a directory, each under the name that its source gave it.
@@ -237,9 +211,7 @@ public interface Group {
      *
      * <p>The listener is called for one file at a time, on a thread where it may block. If it throws, the exception is logged and the subscription ends. It also ends when this node leaves the group.
      */
-    default Subscription onReceived(Consumer<? super ReceivedFile> listener) {
-        throw new UnsupportedOperationException("Group.onReceived is not implemented");
-    }
+    Subscription onReceived(Consumer<? super ReceivedFile> listener);
 
     /** Returns the current status of all transfers in which this node takes part, oldest first. */
     List<TransferStatus> transfers();
@@ -261,9 +233,7 @@ public interface Group {
      * @param codec the codec of all matching topics
      * @throws OverlayException if the pattern is invalid
      */
-    default <T> TopicPattern<T> topics(String pattern, TopicCodec<T> codec) {
-        throw new UnsupportedOperationException("Group.topics is not implemented");
-    }
+    <T> TopicPattern<T> topics(String pattern, TopicCodec<T> codec);
 
     /**
      * Returns a handle for a replicated table with one value per member. It uses no resources until a value is written.
@@ -271,9 +241,7 @@ public interface Group {
      * @param name 1 to 200 characters, not blank; the prefix {@code banyan.} is reserved
      * @throws OverlayException if the name is invalid
      */
-    default <T> StateTable<T> state(String name, TopicCodec<T> codec) {
-        throw new UnsupportedOperationException("Group.state is not implemented");
-    }
+    <T> StateTable<T> state(String name, TopicCodec<T> codec);
 
     /**
      * Returns a handle for sending and responding to queries of one kind.
@@ -284,9 +252,7 @@ public interface Group {
      * @param answers the codec of the responses
      * @throws OverlayException if the name is invalid
      */
-    default <Q, A> Questions<Q, A> questions(String name, TopicCodec<Q> questions, TopicCodec<A> answers) {
-        throw new UnsupportedOperationException("Group.questions is not implemented");
-    }
+    <Q, A> Questions<Q, A> questions(String name, TopicCodec<Q> questions, TopicCodec<A> answers);
 
     /** Returns the resource use and counters of the group's topics on this node. */
     CompletionStage<TopicStats> topicStats();
@@ -315,9 +281,7 @@ public interface Group {
     /**
      * Calls a listener for each event that occurs on this node after this method returns. If {@code banyan.event-buffer} events are pending, it receives {@link OverlayEvent.Missed} in place of further ones. Threads and errors are as for {@link #onReceived}.
      */
-    default Subscription onEvent(Consumer<? super OverlayEvent> listener) {
-        throw new UnsupportedOperationException("Group.onEvent is not implemented");
-    }
+    Subscription onEvent(Consumer<? super OverlayEvent> listener);
 
     /** Returns the event log: the last 500 events, oldest first. */
     List<OverlayEvent> journal();
@@ -340,7 +304,5 @@ public interface Group {
      *
      * @return whether the name existed; fails with an {@link OverlayException} while a subscription uses it
      */
-    default CompletionStage<Boolean> deleteDurableName(String durableName) {
-        throw new UnsupportedOperationException("Group.deleteDurableName is not implemented");
-    }
+    CompletionStage<Boolean> deleteDurableName(String durableName);
 }

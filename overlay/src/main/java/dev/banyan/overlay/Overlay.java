@@ -55,9 +55,7 @@ public interface Overlay extends AutoCloseable {
     void limits(NodeLimits limits);
 
     /** Returns the rate at which transfers may enter and leave this node's site, in bits per second; 0 for no limit. */
-    default long crossSiteLimit() {
-        throw new UnsupportedOperationException("Overlay.crossSiteLimit is not implemented");
-    }
+    long crossSiteLimit();
 
     /**
      * Limits the rate at which transfers enter this node's site, and the rate at which they leave it, also for running transfers. The nodes of the
@@ -66,9 +64,7 @@ public interface Overlay extends AutoCloseable {
      * @param bitsPerSecond 0 for no limit; the initial value is {@code banyan.bulk.cross-site-limit}
      * @throws IllegalArgumentException if the rate is negative or above 1 Tbit/s
      */
-    default void crossSiteLimit(long bitsPerSecond) {
-        throw new UnsupportedOperationException("Overlay.crossSiteLimit is not implemented");
-    }
+    void crossSiteLimit(long bitsPerSecond);
 
     /**
      * Returns the node's current metrics, with the same names and meanings as in {@code GET /metrics} of a standalone
@@ -76,9 +72,7 @@ public interface Overlay extends AutoCloseable {
      *
      * @return the metrics; only the uptime while the node is in no group
      */
-    default CompletionStage<List<Metric>> metrics() {
-        throw new UnsupportedOperationException("Overlay.metrics is not implemented");
-    }
+    CompletionStage<List<Metric>> metrics();
 
     /**
      * Traces the transfers that start on this node from now on, in all its groups. If the source traces a transfer,
@@ -86,9 +80,7 @@ public interface Overlay extends AutoCloseable {
      *
      * @see OpenTelemetryTracer
      */
-    default void trace(TransferTracer tracer) {
-        throw new UnsupportedOperationException("Overlay.trace is not implemented");
-    }
+    void trace(TransferTracer tracer);
 
     /** Returns this node's current view of the cluster. */
     CompletionStage<ClusterView> cluster();

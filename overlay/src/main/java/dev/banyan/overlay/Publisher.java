@@ -71,9 +71,7 @@ public interface Publisher<T> {
     /**
      * Returns a {@link java.util.concurrent.Flow.Subscriber} that publishes its items with back-pressure. It accepts one subscription, and closes this publisher when that ends. If a value cannot be published, it cancels the subscription.
      */
-    default PublishingSubscriber<T> flowSubscriber() {
-        throw new UnsupportedOperationException("Publisher.flowSubscriber is not implemented");
-    }
+    PublishingSubscriber<T> flowSubscriber();
 
     /**
      * Waits until at least {@code count} members subscribe to the topic, including this node if it does.

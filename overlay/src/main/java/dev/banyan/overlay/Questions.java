@@ -74,12 +74,8 @@ public interface Questions<Q, A> {
      * @param from node names, in which {@code *} stands for any characters; this node may ask only if it is listed too
      * @throws OverlayException also if the list is empty or invalid, or this node has no certificate
      */
-    default AutoCloseable answer(List<String> from, Function<Q, A> how) {
-        throw new UnsupportedOperationException("this implementation cannot verify askers");
-    }
+    AutoCloseable answer(List<String> from, Function<Q, A> how);
 
     /** Like {@link #answer(List, Function)}, but for asynchronous responders. */
-    default AutoCloseable answerLater(List<String> from, Function<Q, CompletionStage<A>> how) {
-        throw new UnsupportedOperationException("this implementation cannot verify askers");
-    }
+    AutoCloseable answerLater(List<String> from, Function<Q, CompletionStage<A>> how);
 }

@@ -78,7 +78,5 @@ public interface StateTable<T> {
     /**
      * Calls a listener with the existing values and then with every change, as described for {@link #changes}. Threads and errors are as for {@link Group#onReceived}.
      */
-    default Subscription onChange(Consumer<? super StateChange<T>> listener) {
-        throw new UnsupportedOperationException("StateTable.onChange is not implemented");
-    }
+    Subscription onChange(Consumer<? super StateChange<T>> listener);
 }

@@ -30,9 +30,7 @@ public interface Subscription extends AutoCloseable {
      * Returns a stage that completes when the subscription is cancelled or this node leaves the group. The stage fails
      * if the subscription or its listener fails. No call of the listener runs after it has completed.
      */
-    default CompletionStage<Done> ended() {
-        throw new UnsupportedOperationException("Subscription.ended is not implemented");
-    }
+    CompletionStage<Done> ended();
 
     /**
      * Ends the subscription after it has delivered the messages that this node has already received. For anything but a topic, it is {@link #cancel}.

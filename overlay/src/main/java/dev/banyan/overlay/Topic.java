@@ -45,9 +45,7 @@ public interface Topic<T> {
     }
 
     /** Opens a publisher whose methods block; otherwise like {@link #publisher(PublisherOptions)}. */
-    default BlockingPublisher<T> blockingPublisher(PublisherOptions options) {
-        throw new UnsupportedOperationException("Topic.blockingPublisher is not implemented");
-    }
+    BlockingPublisher<T> blockingPublisher(PublisherOptions options);
 
     /**
      * Subscribes to new messages; see {@link #subscribe(SubscribeOptions)}. Use {@link Subscription#ready} or
@@ -71,9 +69,7 @@ public interface Topic<T> {
      *
      * <p>After {@code onSubscribe}, a subscriber is called on a thread where it may block. At most {@code banyan.topic.subscriber-buffer} bytes are buffered ahead of its demand. It receives a {@link Delivery.Gap} for a value that cannot be decoded, {@code onComplete} when this node leaves the group, and {@code onError} if the subscription fails.
      */
-    default Flow.Publisher<Delivery<T>> flowPublisher(SubscribeOptions options) {
-        throw new UnsupportedOperationException("Topic.flowPublisher is not implemented");
-    }
+    Flow.Publisher<Delivery<T>> flowPublisher(SubscribeOptions options);
 
     /**
      * Subscribes with a callback. This uses less CPU than a stream and needs no ActorSystem in the application.
@@ -83,28 +79,22 @@ public interface Topic<T> {
      * value that cannot be decoded. If it throws, the exception is logged and the subscription ends.
      * {@link Subscription#ended} reports the end, whatever its cause.
      */
-    default Subscription listen(SubscribeOptions options, Consumer<? super Delivery<T>> listener) {
-        throw new UnsupportedOperationException("Topic.listen is not implemented");
-    }
+    Subscription listen(SubscribeOptions options, Consumer<? super Delivery<T>> listener);
 
     /**
      * Subscribes to new messages with a callback, and logs a warning if messages are missing. See {@link #onMessage(SubscribeOptions, Consumer, Consumer)}.
      */
-    default Subscription onMessage(Consumer<? super Delivery.Message<T>> onMessage) {
-        throw new UnsupportedOperationException("Topic.onMessage is not implemented");
-    }
+    Subscription onMessage(Consumer<? super Delivery.Message<T>> onMessage);
 
     /**
      * Subscribes with one callback for messages and one for gaps. They are called in the order of delivery, one call at a time, as described for {@link #listen}. Only {@code listen} also reports the end of a publisher.
      *
      * <p>Messages that other members publish before the subscription is established may be skipped; see {@link Subscription#ready}.
      */
-    default Subscription onMessage(
+    Subscription onMessage(
             SubscribeOptions options,
             Consumer<? super Delivery.Message<T>> onMessage,
-            Consumer<? super Delivery.Gap<T>> onGap) {
-        throw new UnsupportedOperationException("Topic.onMessage is not implemented");
-    }
+            Consumer<? super Delivery.Gap<T>> onGap);
 
     /**
      * Like {@link #onMessage(SubscribeOptions, Consumer, Consumer)}, but runs the codec and the callbacks on the group's event loop. This saves a thread hand-off, and so latency and CPU time.
@@ -113,37 +103,25 @@ public interface Topic<T> {
      *
      * <p>A callback may publish with {@link Publisher#tryPublish} or {@link Publisher#publish}, cancel subscriptions, and call other methods that return a stage. {@link Await#result}, the other methods that block with a timeout, and {@link Overlay#close} throw {@link IllegalStateException} there. Other ways of blocking, such as {@code CompletableFuture.join}, are not detected and can deadlock the node.
      */
-    default Subscription onMessageInEventLoop(
+    Subscription onMessageInEventLoop(
             SubscribeOptions options,
             Consumer<? super Delivery.Message<T>> onMessage,
-            Consumer<? super Delivery.Gap<T>> onGap) {
-        throw new UnsupportedOperationException("Topic.onMessageInEventLoop is not implemented");
-    }
+            Consumer<? super Delivery.Gap<T>> onGap);
 
     /** Opens a publisher whose acknowledgements fail unless they meet a requirement; otherwise like {@link #publisher(PublisherOptions)}. */
-    default Publisher<T> publisher(PublisherOptions options, AckRequirement requirement) {
-        throw new UnsupportedOperationException("Topic.publisher is not implemented");
-    }
+    Publisher<T> publisher(PublisherOptions options, AckRequirement requirement);
 
     /** Opens a publisher whose methods block; otherwise like {@link #publisher(PublisherOptions, AckRequirement)}. */
-    default BlockingPublisher<T> blockingPublisher(PublisherOptions options, AckRequirement requirement) {
-        throw new UnsupportedOperationException("Topic.blockingPublisher is not implemented");
-    }
+    BlockingPublisher<T> blockingPublisher(PublisherOptions options, AckRequirement requirement);
 
     /** As {@link #subscribe(SubscribeOptions)}, with further options. */
-    default Source<Delivery<T>, Subscription> subscribe(ListenOptions options) {
-        throw new UnsupportedOperationException("Topic.subscribe is not implemented");
-    }
+    Source<Delivery<T>, Subscription> subscribe(ListenOptions options);
 
     /** As {@link #listen(SubscribeOptions, Consumer)}, with further options, such as an error handler. */
-    default Subscription listen(ListenOptions options, Consumer<? super Delivery<T>> listener) {
-        throw new UnsupportedOperationException("Topic.listen is not implemented");
-    }
+    Subscription listen(ListenOptions options, Consumer<? super Delivery<T>> listener);
 
     /** As {@link #onMessage(Consumer)}, with options, such as an error handler. */
-    default Subscription onMessage(ListenOptions options, Consumer<? super Delivery.Message<T>> onMessage) {
-        throw new UnsupportedOperationException("Topic.onMessage is not implemented");
-    }
+    Subscription onMessage(ListenOptions options, Consumer<? super Delivery.Message<T>> onMessage);
 
     /**
      * Deletes the messages that are stored so far, on all stores of this durable topic. A store that is offline does so when it returns. Durable names get a
@@ -152,7 +130,5 @@ public interface Topic<T> {
      * @return a stage that completes when the online stores have finished, or after 8 s with the unfinished ones as pending; it fails with an
      *     {@link OverlayException} if no node stores the topic, or no store has recorded the purge
      */
-    default CompletionStage<PurgeResult> purge() {
-        throw new UnsupportedOperationException("Topic.purge is not implemented");
-    }
+    CompletionStage<PurgeResult> purge();
 }

@@ -59,17 +59,11 @@ public interface TopicPattern<T> {
             BiConsumer<? super String, ? super Delivery.Gap<T>> onGap);
 
     /** As {@link #subscribe(SubscribeOptions)}, with further options. */
-    default Source<TopicDelivery<T>, Subscription> subscribe(ListenOptions options) {
-        throw new UnsupportedOperationException("TopicPattern.subscribe is not implemented");
-    }
+    Source<TopicDelivery<T>, Subscription> subscribe(ListenOptions options);
 
     /** As {@link #listen(SubscribeOptions, Consumer)}, with further options. The topic of a notice is the pattern. */
-    default Subscription listen(ListenOptions options, Consumer<? super TopicDelivery<T>> listener) {
-        throw new UnsupportedOperationException("TopicPattern.listen is not implemented");
-    }
+    Subscription listen(ListenOptions options, Consumer<? super TopicDelivery<T>> listener);
 
     /** As {@link Topic#purge}, for all matching topics. */
-    default CompletionStage<PurgeResult> purge() {
-        throw new UnsupportedOperationException("TopicPattern.purge is not implemented");
-    }
+    CompletionStage<PurgeResult> purge();
 }

@@ -44,9 +44,7 @@ public interface Transfer {
     /**
      * Calls a listener with the current progress, and then every 200 ms if it has changed. A slow listener receives only the latest value. The subscription ends after the value that is {@link TransferProgress#done}. Threads and errors are as for {@link Group#onReceived}.
      */
-    default Subscription onProgress(Consumer<? super TransferProgress> listener) {
-        throw new UnsupportedOperationException("Transfer.onProgress is not implemented");
-    }
+    Subscription onProgress(Consumer<? super TransferProgress> listener);
 
     /** Returns up to {@code atMost} recipients that are still receiving, least advanced first. */
     List<MemberProgress> unfinished(int atMost);

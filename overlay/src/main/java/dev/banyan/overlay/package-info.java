@@ -3,9 +3,8 @@
  * with {@link dev.banyan.overlay.Overlay#start}. Subpackages are internal and may change in any release.
  *
  * <p>Results are returned as completion stages and immutable snapshots; {@link dev.banyan.overlay.Await} blocks for a
- * stage. Sequences are available through listeners and as Pekko Streams sources. Some interface methods have a default
- * implementation that throws {@link java.lang.UnsupportedOperationException}. These defaults keep existing
- * implementations of the interfaces compiling; Banyan's own implementations override them.
+ * stage. Sequences are available through listeners and as Pekko Streams sources. Applications use the interfaces, but do not
+ * implement them: any release may add methods.
  *
  * <p>This package contains no actors, sockets or protocol logic. The implementation is loaded as an
  * {@link dev.banyan.overlay.OverlayProvider}.

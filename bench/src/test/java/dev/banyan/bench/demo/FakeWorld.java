@@ -1,7 +1,6 @@
 package dev.banyan.bench.demo;
 
 import com.typesafe.config.Config;
-import dev.banyan.overlay.ClusterView;
 import dev.banyan.overlay.Group;
 import dev.banyan.overlay.MemberProgress;
 import dev.banyan.overlay.MemberResult;
@@ -10,19 +9,16 @@ import dev.banyan.overlay.Overlay;
 import dev.banyan.overlay.OverlayEvent;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.OverlaySettings;
+import dev.banyan.overlay.PartialFake;
 import dev.banyan.overlay.ReceivedFile;
 import dev.banyan.overlay.SendOptions;
-import dev.banyan.overlay.SlowReceiver;
-import dev.banyan.overlay.Topic;
-import dev.banyan.overlay.TopicCodec;
-import dev.banyan.overlay.TopicStats;
+import dev.banyan.overlay.Subscription;
 import dev.banyan.overlay.Transfer;
 import dev.banyan.overlay.TransferProgress;
 import dev.banyan.overlay.TransferResult;
 import dev.banyan.overlay.TransferStatus;
 import dev.banyan.overlay.TransferStatus.State;
 import dev.banyan.overlay.TreeSnapshot;
-import dev.banyan.overlay.TreeSurvey;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -39,11 +35,11 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.SubmissionPublisher;
+import java.util.function.Consumer;
 import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.JavaFlowSupport;
 import org.apache.pekko.stream.javadsl.Source;
-import org.apache.pekko.util.ByteString;
 
 /**
  * Overlays in memory: a tree filled from the top, receivers that get a piece of the file each time somebody asks how far they
@@ -109,7 +105,7 @@ public final class FakeWorld {
         }
         FakeNode node = new FakeNode(index, settings.config());
         nodes.put(node.name, node);
-        return node;
+        return PartialFake.of(Overlay.class, node);
     }
 
     /** The settings of all nodes in the order of their start. */
@@ -184,7 +180,7 @@ public final class FakeWorld {
         }
     }
 
-    private final class FakeNode implements Overlay, Group {
+    final class FakeNode {
         private final int index;
         private final String name;
         private final int fanOut;
@@ -207,73 +203,48 @@ public final class FakeWorld {
             events.submit(event);
         }
 
-        @Override
         public String name() {
             return name;
         }
 
-        @Override
         public String controlAddress() {
             return "127.0.0.1:" + (20_000 + index);
         }
 
-        @Override
         public String dataAddress() {
             return "127.0.0.1:" + (30_000 + index);
         }
 
-        @Override
         public NodeLimits limits() {
             return NodeLimits.none();
         }
 
-        @Override
-        public void limits(NodeLimits limits) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public CompletionStage<ClusterView> cluster() {
-            throw new UnsupportedOperationException("the demo looks at trees only");
-        }
-
-        @Override
         public CompletionStage<Done> ended() {
             return new CompletableFuture<>();
         }
 
-        @Override
-        public CompletionStage<TreeSurvey> survey() {
-            throw new UnsupportedOperationException("the demo looks at trees only");
-        }
-
-        @Override
         public List<OverlayEvent> journal() {
             return List.of();
         }
 
-        @Override
         public CompletionStage<Group> join(String group) {
             synchronized (FakeWorld.this) {
                 if (homeless.contains(index)) {
                     return new CompletableFuture<>();
                 }
                 attach(this);
-                return CompletableFuture.completedFuture(this);
+                return CompletableFuture.completedFuture(PartialFake.of(Group.class, this));
             }
         }
 
-        @Override
         public void close() {
             stop(this);
         }
 
-        @Override
         public void crash() {
             die(this);
         }
 
-        @Override
         public Transfer send(Path file, SendOptions options) {
             onSend.run();
             synchronized (FakeWorld.this) {
@@ -283,22 +254,14 @@ public final class FakeWorld {
             }
         }
 
-        @Override
-        public CompletionStage<Transfer> send(String fileName, Source<ByteString, ?> content, SendOptions options) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
         public void receiveInto(Path into) {
             directory = into;
         }
 
-        @Override
         public Source<ReceivedFile, NotUsed> received() {
             return Source.empty();
         }
 
-        @Override
         public List<TransferStatus> transfers() {
             synchronized (FakeWorld.this) {
                 if (transfer == null) {
@@ -342,7 +305,6 @@ public final class FakeWorld {
             }
         }
 
-        @Override
         public CompletionStage<TreeSnapshot> tree() {
             synchronized (FakeWorld.this) {
                 List<TreeSnapshot.Node> subtree = FakeWorld.this.members().stream()
@@ -366,32 +328,10 @@ public final class FakeWorld {
             }
         }
 
-        @Override
         public Source<OverlayEvent, NotUsed> events() {
             return JavaFlowSupport.Source.fromPublisher(events);
         }
 
-        @Override
-        public CompletionStage<Done> awaitMembers(int count, Duration atMost) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public <T> Topic<T> topic(String topic, TopicCodec<T> codec) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public CompletionStage<TopicStats> topicStats() {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public List<SlowReceiver> slowReceivers() {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
         public CompletionStage<Done> leave() {
             return CompletableFuture.completedFuture(Done.getInstance());
         }
@@ -471,6 +411,11 @@ public final class FakeWorld {
         @Override
         public CompletionStage<TransferResult> completion() {
             return completion;
+        }
+
+        @Override
+        public Subscription onProgress(Consumer<? super TransferProgress> listener) {
+            throw new AssertionError("the demo polls the progress");
         }
 
         @Override

@@ -46,7 +46,8 @@ import java.util.stream.Stream;
 final class ClassArchiveWarmup {
     private static final long STEP_SECONDS = 30;
     private static final String LOOPBACK = "127.0.0.1";
-    private static final List<String> COMMANDS = List.of("status", "members", "tree", "transfers", "limits", "journal");
+    private static final List<String> COMMANDS =
+            List.of("status", "member list", "tree", "transfer list", "limits", "journal");
     private static final int FILE_BYTES = 3 << 20;
 
     private ClassArchiveWarmup() {}
@@ -108,8 +109,8 @@ final class ClassArchiveWarmup {
                     .publisher(PublisherOptions.defaults().withAck(Ack.ALL))
                     .publish("hello"));
             for (String command : COMMANDS) {
-                command(core, command);
-                command(edge, command, "--json");
+                command(core, command.split(" "));
+                command(edge, (command + " --json").split(" "));
             }
             await(issuer.group().send(directory).completion());
             command(core, "send", file.toString(), "--timeout", STEP_SECONDS + "s");

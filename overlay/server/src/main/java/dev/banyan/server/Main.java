@@ -10,7 +10,6 @@ import dev.banyan.server.cli.OwnLogging;
 import dev.banyan.server.cli.access.AccessCommand;
 import dev.banyan.server.cli.deploy.DeployCommand;
 import dev.banyan.server.cli.deploy.DeploymentCommand;
-import dev.banyan.server.cli.deploy.DeploymentsCommand;
 import dev.banyan.server.cli.download.GetCommand;
 import dev.banyan.server.cli.download.MirrorCommand;
 import dev.banyan.server.cli.download.PreloadCommand;
@@ -29,11 +28,9 @@ import dev.banyan.server.cli.inspect.ConsoleCommand;
 import dev.banyan.server.cli.inspect.DoctorCommand;
 import dev.banyan.server.cli.inspect.JournalCommand;
 import dev.banyan.server.cli.inspect.MemberCommand;
-import dev.banyan.server.cli.inspect.MembersCommand;
 import dev.banyan.server.cli.inspect.StatusCommand;
 import dev.banyan.server.cli.inspect.SubscriberCommand;
 import dev.banyan.server.cli.inspect.TopicCommand;
-import dev.banyan.server.cli.inspect.TopicsCommand;
 import dev.banyan.server.cli.inspect.TreeCommand;
 import dev.banyan.server.cli.inspect.WhyCommand;
 import dev.banyan.server.cli.login.LoginCommand;
@@ -53,17 +50,13 @@ import dev.banyan.server.cli.node.ResetEdgesCommand;
 import dev.banyan.server.cli.node.VersionCommand;
 import dev.banyan.server.cli.transfer.ReceiveCommand;
 import dev.banyan.server.cli.transfer.ReleaseCommand;
-import dev.banyan.server.cli.transfer.ReleasesCommand;
 import dev.banyan.server.cli.transfer.RollbackCommand;
 import dev.banyan.server.cli.transfer.SendCommand;
 import dev.banyan.server.cli.transfer.TransferCommand;
-import dev.banyan.server.cli.transfer.TransfersCommand;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.ServiceLoader;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -85,14 +78,6 @@ import picocli.CommandLine.Spec;
 public final class Main implements Runnable {
     /** The commands of this module, in the order of the help. */
     private static final List<CommandGroup> GROUPS = ownGroups();
-
-    /** Released commands that a noun with verbs has replaced. Scripts rely on them, but the help and the completion omit them. */
-    private static final Map<String, Class<?>> EARLIER_FORMS = Map.of(
-            "deployments", DeploymentsCommand.class,
-            "transfers", TransfersCommand.class,
-            "releases", ReleasesCommand.class,
-            "members", MembersCommand.class,
-            "topics", TopicsCommand.class);
 
     @Option(
             names = "--log-level",
@@ -176,7 +161,7 @@ public final class Main implements Runnable {
     public static int run(Console console, String... args) {
         Main main = new Main();
         CommandLine commandLine = needed(args)
-                .map(group -> commandLine(console, main, List.of(group), earlierForm(args[0])))
+                .map(group -> commandLine(console, main, List.of(group)))
                 .orElseGet(() -> commandLine(console, main));
         return main.run(console, commandLine, args);
     }
@@ -211,14 +196,7 @@ public final class Main implements Runnable {
         if (args.length == 0 || args[0].equals("completion") || args[0].equals("help")) {
             return Optional.empty();
         }
-        // A usage error of an earlier form can suggest a verb of its singular.
-        String name = EARLIER_FORMS.containsKey(args[0]) ? args[0].replaceFirst("s$", "") : args[0];
-        return only(name, GROUPS).or(() -> only(name, groups()));
-    }
-
-    private static Map<String, Class<?>> earlierForm(String name) {
-        Class<?> type = EARLIER_FORMS.get(name);
-        return type == null ? Map.of() : Map.of(name, type);
+        return only(args[0], GROUPS).or(() -> only(args[0], groups()));
     }
 
     private static Optional<CommandGroup> only(String name, List<CommandGroup> groups) {
@@ -233,20 +211,16 @@ public final class Main implements Runnable {
 
     /** Returns the command line with all commands, which write to {@code console}. */
     public static CommandLine commandLine(Console console, Main main) {
-        return commandLine(console, main, groups(), EARLIER_FORMS);
+        return commandLine(console, main, groups());
     }
 
-    private static CommandLine commandLine(
-            Console console, Main main, List<CommandGroup> groups, Map<String, Class<?>> earlierForms) {
+    private static CommandLine commandLine(Console console, Main main, List<CommandGroup> groups) {
         CommandLine commandLine = new CommandLine(main, new ConsoleFactory(console));
         for (CommandGroup group : groups) {
             group.commands().forEach(commandLine::addSubcommand);
         }
-        new TreeMap<>(earlierForms).forEach((name, type) -> {
-            CommandLine earlier = new CommandLine(type, commandLine.getFactory());
-            earlier.getCommandSpec().name(name).usageMessage().hidden(true);
-            commandLine.addSubcommand(name, earlier);
-        });
+        // Otherwise a later word could be taken for the command, and its errors would hide the unknown one.
+        commandLine.getCommandSpec().parser().stopAtUnmatched(true);
         HelpText.install(commandLine, console, groups);
         commandLine
                 // Topics and files may begin with @.

@@ -15,7 +15,6 @@ import dev.banyan.server.admin.json.ConsoleCode;
 import dev.banyan.server.admin.json.DeploymentEnvironments;
 import dev.banyan.server.admin.json.DeploymentHistory;
 import dev.banyan.server.admin.json.DeploymentReport;
-import dev.banyan.server.admin.json.EdgeResetReport;
 import dev.banyan.server.admin.json.Health;
 import dev.banyan.server.admin.json.ImageLine;
 import dev.banyan.server.admin.json.LimitsReport;
@@ -58,7 +57,6 @@ class ReleasedJsonTest {
                 entry("deployment environments", DeploymentEnvironments.class),
                 entry("deployment history", DeploymentHistory.class),
                 entry("doctor", cliRecord("inspect.DoctorCommand$Report")),
-                entry("edge reset", EdgeResetReport.class),
                 entry("get", cliRecord("download.GetCommand$Result")),
                 entry("health", Health.class),
                 entry("image", ImageLine.class),

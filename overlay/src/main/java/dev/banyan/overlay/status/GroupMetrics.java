@@ -22,37 +22,27 @@ final class GroupMetrics {
                 "banyan_node",
                 "Names of the node, its cluster and its group.",
                 Map.of("name", status.name(), "cluster", status.cluster(), "group", status.group()));
-        if (status.groupMembers() != null) {
-            all.gauges(
-                    "banyan_group_members",
-                    "Members of the group known to the node, including itself, by role (core, edge).",
-                    "role",
-                    status.groupMembers());
-        }
+        all.gauges(
+                "banyan_group_members",
+                "Members of the group known to the node, including itself, by role (core, edge).",
+                "role",
+                status.groupMembers());
         add(status.place());
         add(status.topics());
         addSlow(status.slow());
         addTransfers(status);
-        if (status.deployments() != null) {
-            addDeployments(status.deployments());
-        }
-        if (status.durable() != null) {
-            add(status.durable());
-        }
-        if (status.progress() != null) {
-            add(status.progress());
-        }
-        if (status.site() != null) {
-            all.counters(
-                    "banyan_transfer_cross_site_bytes",
-                    "File bytes exchanged with members in other sites, by direction (sent, received).",
-                    "direction",
-                    Map.of(
-                            "sent",
-                            status.site().crossSiteBytesSent(),
-                            "received",
-                            status.site().crossSiteBytesReceived()));
-        }
+        addDeployments(status.deployments());
+        add(status.durable());
+        add(status.progress());
+        all.counters(
+                "banyan_transfer_cross_site_bytes",
+                "File bytes exchanged with members in other sites, by direction (sent, received).",
+                "direction",
+                Map.of(
+                        "sent",
+                        status.site().crossSiteBytesSent(),
+                        "received",
+                        status.site().crossSiteBytesReceived()));
     }
 
     private void add(NodeStatus.Place place) {
@@ -96,16 +86,14 @@ final class GroupMetrics {
                 "Completed transfers that the node still serves to members that join late.",
                 status.transfersKept());
         NodeStatus.TransferEnds ends = status.transferEnds();
-        if (ends != null) {
-            Map<Map<String, String>, Long> counts = new LinkedHashMap<>();
-            ends.sent().forEach((how, count) -> counts.put(ended("source", how), count));
-            ends.received().forEach((how, count) -> counts.put(ended("receiver", how), count));
-            all.counters(
-                    "banyan_transfers_ended",
-                    "Finished transfers, by role (source, receiver) and outcome: complete, partial (some"
-                            + " recipients did not receive the file), nobody (no recipients), cancelled or failed.",
-                    counts);
-        }
+        Map<Map<String, String>, Long> counts = new LinkedHashMap<>();
+        ends.sent().forEach((how, count) -> counts.put(ended("source", how), count));
+        ends.received().forEach((how, count) -> counts.put(ended("receiver", how), count));
+        all.counters(
+                "banyan_transfers_ended",
+                "Finished transfers, by role (source, receiver) and outcome: complete, partial (some"
+                        + " recipients did not receive the file), nobody (no recipients), cancelled or failed.",
+                counts);
     }
 
     private void addDeployments(List<NodeStatus.Deployment> deployments) {

@@ -4,7 +4,6 @@ import dev.banyan.overlay.Metric;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -58,12 +57,10 @@ public final class NodeMetrics {
                 status.pauses().seconds());
         add(status.membership());
         add(status.traffic());
-        if (status.site() != null) {
-            all.gauge(
-                    "banyan_cross_site_limit_bits_per_second",
-                    "Limit on file data into and out of the node's site. 0 means no limit.",
-                    status.site().limitBitsPerSecond());
-        }
+        all.gauge(
+                "banyan_cross_site_limit_bits_per_second",
+                "Limit on file data into and out of the node's site. 0 means no limit.",
+                status.site().limitBitsPerSecond());
         if (status.certificate() != null) {
             add(status.certificate());
         }
@@ -75,12 +72,8 @@ public final class NodeMetrics {
                     "kind",
                     status.signatures().rejected());
         }
-        if (status.fetched() != null) {
-            add(status.fetched());
-        }
-        if (status.resources() != null) {
-            add(status.resources());
-        }
+        add(status.fetched());
+        add(status.resources());
     }
 
     private void add(NodeStatus.Certificate certificate) {
@@ -173,7 +166,7 @@ public final class NodeMetrics {
             Map<String, String> labels = Map.of("use", disk.use(), "directory", disk.directory());
             free.put(labels, disk.freeBytes());
             size.put(labels, disk.sizeBytes());
-            reserve.put(labels, Objects.requireNonNullElse(disk.reserveBytes(), 0L));
+            reserve.put(labels, disk.reserveBytes());
         });
         all.gauges(
                 "banyan_disk_free_bytes",
@@ -186,8 +179,7 @@ public final class NodeMetrics {
                 "Free space that the node leaves on the file system of a directory.",
                 reserve);
         Map<Map<String, String>, Long> stored = new LinkedHashMap<>();
-        Objects.requireNonNullElse(resources.storedBytes(), Map.<String, Long>of())
-                .forEach((kind, bytes) -> stored.put(Map.of("kind", kind), bytes));
+        resources.storedBytes().forEach((kind, bytes) -> stored.put(Map.of("kind", kind), bytes));
         all.gauges(
                 "banyan_stored_bytes",
                 "Disk space that the node uses, by kind. It is measured at most once a minute.",
@@ -225,6 +217,6 @@ public final class NodeMetrics {
                 "Start of validity, in seconds since the Unix epoch, of the node's certificate (node) and of"
                         + " its CA's (authority). The lifetime is the expiry time minus this value.",
                 "of",
-                Objects.requireNonNullElseGet(resources.certificateStarts(), TreeMap::new));
+                resources.certificateStarts());
     }
 }

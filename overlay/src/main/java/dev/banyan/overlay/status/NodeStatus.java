@@ -3,7 +3,6 @@ package dev.banyan.overlay.status;
 import dev.banyan.overlay.TopicStats;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
@@ -17,18 +16,12 @@ import org.jspecify.annotations.Nullable;
  * @param slow slow neighbours and subscribers, in the order of their first occurrence
  * @param transfersRunning transfers that are incomplete on this node or, if it is the source, on a recipient
  * @param transfersKept completed transfers that are still served to members that join late
- * @param transferEnds null from an older node
- * @param fetched null from an older node
- * @param progress null from an older node
- * @param resources null from an older node
  * @param certificate null without TLS
- * @param role {@code core} or {@code edge}; null from an older node
- * @param groupMembers the number of known members of the group by role, including this node; null from an older node
- * @param site null from an older node
- * @param deployments those that the node follows, by name; null from an older node
- * @param unreachablePeers the members that the node could not dial for a transfer in the last hour, sorted; null from an older node
- * @param durable null from an older node
- * @param signatures null without TLS, and from an older node
+ * @param role {@code core} or {@code edge}
+ * @param groupMembers the number of known members of the group by role, including this node
+ * @param deployments those that the node follows, by name
+ * @param unreachablePeers the members that the node could not dial for a transfer in the last hour, sorted
+ * @param signatures null without TLS
  */
 public record NodeStatus(
         String name,
@@ -47,17 +40,17 @@ public record NodeStatus(
         List<Slow> slow,
         int transfersRunning,
         int transfersKept,
-        @Nullable TransferEnds transferEnds,
-        @Nullable Fetched fetched,
-        @Nullable Progress progress,
-        @Nullable Resources resources,
+        TransferEnds transferEnds,
+        Fetched fetched,
+        Progress progress,
+        Resources resources,
         @Nullable Certificate certificate,
-        @Nullable String role,
-        @Nullable SortedMap<String, Integer> groupMembers,
-        @Nullable SiteStatus site,
-        @Nullable List<Deployment> deployments,
-        @Nullable List<String> unreachablePeers,
-        @Nullable DurableStatus durable,
+        String role,
+        SortedMap<String, Integer> groupMembers,
+        SiteStatus site,
+        List<Deployment> deployments,
+        List<String> unreachablePeers,
+        DurableStatus durable,
         @Nullable Signatures signatures) {
     public NodeStatus {
         slow = List.copyOf(slow);
@@ -97,7 +90,7 @@ public record NodeStatus(
      * @param version the ID of the version that the node has activated; empty if there is none
      * @param behind whether the node is neither current nor waiting for its wave
      * @param unfinished whether the rollout is running or paused
-     * @param environment empty for the default environment; null from an older node
+     * @param environment empty for the default environment
      * @param unhealthy whether the health check has been failing since the node passed its health gate
      */
     public record Deployment(
@@ -107,7 +100,7 @@ public record NodeStatus(
             String version,
             boolean behind,
             boolean unfinished,
-            @Nullable String environment,
+            String environment,
             boolean unhealthy) {}
 
     /**
@@ -131,13 +124,7 @@ public record NodeStatus(
             long duplicateBytes,
             long rejectedChunks,
             Map<String, Long> savedBytes,
-            Map<String, Long> notPatched) {
-        public Progress {
-            // Absent in the responses of earlier releases.
-            savedBytes = Objects.requireNonNullElse(savedBytes, Map.of());
-            notPatched = Objects.requireNonNullElse(notPatched, Map.of());
-        }
-    }
+            Map<String, Long> notPatched) {}
 
     /**
      * Resource usage.
@@ -150,8 +137,8 @@ public record NodeStatus(
      * @param loopStallSeconds total duration of those stalls
      * @param certificateEnds expiry of the node's certificate ({@code node}) and its CA's ({@code authority}), in
      *     seconds since the Unix epoch; empty without TLS
-     * @param certificateStarts start of validity of the same certificates; null from an older node
-     * @param storedBytes disk usage by kind, as last measured; empty before the first measurement, and null from an older node
+     * @param certificateStarts start of validity of the same certificates
+     * @param storedBytes disk usage by kind, as last measured; empty before the first measurement
      */
     public record Resources(
             List<Disk> disks,
@@ -161,8 +148,8 @@ public record NodeStatus(
             long loopStalls,
             double loopStallSeconds,
             SortedMap<String, Long> certificateEnds,
-            @Nullable SortedMap<String, Long> certificateStarts,
-            @Nullable SortedMap<String, Long> storedBytes) {
+            SortedMap<String, Long> certificateStarts,
+            SortedMap<String, Long> storedBytes) {
         public Resources {
             disks = List.copyOf(disks);
         }
@@ -173,14 +160,9 @@ public record NodeStatus(
      *
      * @param use {@code received}, {@code state}, {@code fetched} or {@code spool}
      * @param freeBytes space available to the node's user
-     * @param reserveBytes the part of it that the node leaves free; null from an older node
+     * @param reserveBytes the part of it that the node leaves free
      */
-    public record Disk(
-            String use,
-            String directory,
-            long freeBytes,
-            long sizeBytes,
-            @Nullable Long reserveBytes) {}
+    public record Disk(String use, String directory, long freeBytes, long sizeBytes, long reserveBytes) {}
 
     /**
      * The certificate that expires first: the node's own or one in its chain.
@@ -271,14 +253,9 @@ public record NodeStatus(
      * A member of the cluster.
      *
      * @param status its Pekko Cluster status: Joining, WeaklyUp, Up, Leaving, Exiting or Down; Edge for an edge node
-     * @param version its version of Banyan; null from an older node
+     * @param version its version of Banyan
      */
-    public record Member(
-            String name,
-            String address,
-            String status,
-            boolean reachable,
-            @Nullable String version) {}
+    public record Member(String name, String address, String status, boolean reachable, String version) {}
 
     /**
      * The node's position in the tree.

@@ -2,12 +2,9 @@ package dev.banyan.dist.architecture;
 
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
-import com.tngtech.archunit.core.domain.JavaMember;
-import com.tngtech.archunit.core.domain.JavaMethod;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
-import com.typesafe.config.ConfigFactory;
 import dev.banyan.overlay.Recording;
 import java.io.IOException;
 import java.util.Arrays;
@@ -41,39 +38,6 @@ class ReleasedTypesTest {
         Recording.of("types").verify(shapes);
     }
 
-    /** A quick subset of what japicmp checks; it needs no build of the release. */
-    @Test
-    void releasedMembersRemainAndInterfacesGainNoAbstractMethod() throws IOException {
-        List<String> signatures = API.stream()
-                .filter(type -> type.getModifiers().contains(JavaModifier.PUBLIC))
-                .flatMap(ReleasedTypesTest::signatures)
-                .map(signature -> signature.replaceAll("\\b([a-z]\\w*\\.)+(?=[A-Z])", ""))
-                .sorted()
-                .toList();
-        Recording.of("signatures").verify(signatures);
-    }
-
-    private static Stream<String> signatures(JavaClass type) {
-        List<JavaMember> members = type.getMembers().stream()
-                .filter(member -> member.getModifiers().contains(JavaModifier.PUBLIC))
-                .filter(member -> !member.getModifiers().contains(JavaModifier.SYNTHETIC))
-                .toList();
-        List<String> required = members.stream()
-                .filter(member -> member.getModifiers().contains(JavaModifier.ABSTRACT))
-                .map(member -> member.getFullName().substring(type.getName().length() + 1))
-                .sorted()
-                .toList();
-        return Stream.concat(
-                members.stream().map(ReleasedTypesTest::signature),
-                required.isEmpty() ? Stream.empty() : Stream.of(type.getName() + " requires " + required));
-    }
-
-    private static String signature(JavaMember member) {
-        return member instanceof JavaMethod method
-                ? method.getFullName() + " " + method.getReturnType().getName()
-                : member.getFullName();
-    }
-
     private static Optional<Stream<String>> parts(Class<?> type) {
         if (type.isEnum()) {
             return Optional.of(Arrays.stream(type.getEnumConstants()).map(constant -> ((Enum<?>) constant).name()));
@@ -83,14 +47,5 @@ class ReleasedTypesTest {
         }
         return Optional.ofNullable(type.getPermittedSubclasses())
                 .map(cases -> Arrays.stream(cases).map(Class::getSimpleName).sorted());
-    }
-
-    @Test
-    void everySettingThatAReleaseListedIsStillListed() throws IOException {
-        List<String> keys = ConfigFactory.parseResources("reference.conf").withOnlyPath("banyan").entrySet().stream()
-                .map(setting -> setting.getKey())
-                .sorted()
-                .toList();
-        Recording.of("settings").verify(keys);
     }
 }

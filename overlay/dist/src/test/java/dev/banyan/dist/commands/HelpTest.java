@@ -10,7 +10,6 @@ import dev.banyan.server.cli.RecordedConsole;
 import dev.banyan.server.cli.help.CommandGroup;
 import dev.banyan.server.cli.help.CommandGroup.Prominence;
 import dev.banyan.server.cli.help.CommandHelp;
-import dev.banyan.server.cli.help.CompletionScript;
 import dev.banyan.server.cli.help.ManualPage;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -77,17 +76,6 @@ class HelpTest {
         assertThat(Main.run(recorded.console(), "help", "deployment", "status")).isEqualTo(ExitCode.OK);
         assertThat(recorded.out()).startsWith("Usage: banyan deployment status ");
         assertThat(Main.run(recorded.console(), "help", "deployment", "shop")).isEqualTo(ExitCode.USAGE);
-    }
-
-    @Test
-    void theHelpAndTheCompletionOmitTheEarlierForms() {
-        assertThat(ManualPage.of(BANYAN, "1.0").replace("\\-", "-").replaceAll("\\s+", " "))
-                .doesNotContainPattern("banyan (deployments|transfers|releases|members|topics|token delete)")
-                .doesNotContain("--list");
-        assertThat(CompletionScript.of(BANYAN))
-                .contains("_banyan_deployment_status")
-                .doesNotContainPattern(
-                        "\\b(deployments|transfers|releases|topics|delete)[ \"]|_banyan_members|--list\\b");
     }
 
     private static List<String> summaries(List<String> names) {

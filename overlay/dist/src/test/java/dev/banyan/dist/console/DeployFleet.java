@@ -66,7 +66,7 @@ final class DeployFleet implements AutoCloseable {
             members.add(member);
             member.join("main");
         }
-        await().until(() -> run("members", "--json").json().findValuesAsText("role").stream()
+        await().until(() -> run("member", "list", "--json").json().findValuesAsText("role").stream()
                         .filter("edge"::equals)
                         .count()
                 == count);

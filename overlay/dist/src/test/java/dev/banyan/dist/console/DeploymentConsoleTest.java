@@ -106,7 +106,8 @@ class DeploymentConsoleTest {
     /** Waits for a state, and compares the page with the command's JSON. */
     private void assertShown(DeployFleet fleet, String state) {
         await().untilAsserted(() -> {
-            JsonNode report = fleet.run("deployments", "shop", "--json").json();
+            JsonNode report =
+                    fleet.run("deployment", "status", "shop", "--json").json();
             assertThat(report.at("/generation/state").asText()).isEqualTo(state);
             assertThat(texts(".state")).containsExactly(word(state));
             assertThat(texts(".counts b"))

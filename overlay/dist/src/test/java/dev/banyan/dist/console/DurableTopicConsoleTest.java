@@ -67,6 +67,6 @@ class DurableTopicConsoleTest {
                         browser.findElement(By.tagName("body")).getText().replaceAll("\\s+", " "))
                 .contains(rows));
         assertThat(browser.manage().logs().get(LogType.BROWSER).getAll()).isEmpty();
-        assertThat(run("topics").replaceAll("\\s+", " ")).contains(rows);
+        assertThat(run("topic list").replaceAll("\\s+", " ")).contains(rows);
     }
 }

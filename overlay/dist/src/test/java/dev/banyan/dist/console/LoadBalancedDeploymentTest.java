@@ -259,8 +259,9 @@ class LoadBalancedDeploymentTest {
         try (DeployFleet fleet = drainedFleet()) {
             serveWithoutRetries(fleet);
             NodeProcess driver = fleet.startDeployerProcess();
-            await().until(() ->
-                    DeployFleet.runOn(driver.config, "deployments", "shop").exitCode() == 0);
+            await().until(() -> DeployFleet.runOn(driver.config, "deployment", "status", "shop")
+                            .exitCode()
+                    == 0);
             Path slow = Files.createFile(directory.resolve("slow-migration"));
             DeployFleet.deployFrom(driver.config, drainedBuild("good"), WAVES + " --detach")
                     .assertSucceeded();
@@ -268,14 +269,15 @@ class LoadBalancedDeploymentTest {
                     Files.readAllLines(directory.resolve("migrations")).contains("good"));
 
             driver.kill();
-            await().until(() -> fleet.run("deployments", "shop").out().contains("its driver ci has stopped"));
-            fleet.run("deployments", "resume", "shop", "--detach").assertSucceeded();
-            assertThat(fleet.run("deployments", "shop").out()).contains("migrating on web-");
+            await().until(() -> fleet.run("deployment", "status", "shop").out().contains("its driver ci has stopped"));
+            fleet.run("deployment", "resume", "shop", "--detach").assertSucceeded();
+            assertThat(fleet.run("deployment", "status", "shop").out()).contains("migrating on web-");
             assertAllServe(fleet, "first");
             Files.delete(slow);
 
             JsonNode report = await().until(
-                            () -> fleet.run("deployments", "shop", "--json").json(),
+                            () -> fleet.run("deployment", "status", "shop", "--json")
+                                    .json(),
                             status -> status.path("finished").asBoolean());
             assertThat(report.path("succeeded").asBoolean())
                     .as(report.toString())

@@ -82,14 +82,14 @@ class ClusterGuidesTest {
             enrolWeb7(first.run("banyan token create"));
             page.run(first, "revoke web-7");
             awaitDeparture("web-7");
-            assertThat(web.run("banyan revoke --list")).contains("web-7");
+            assertThat(web.run("banyan revocation list")).contains("web-7");
 
             enrolWeb7(page.run(first, "token create"));
 
             restartWithoutIssuer();
             page.run(first, "--import");
             awaitDeparture("web-8");
-            assertThat(first.run("banyan revoke --list")).contains("web-8");
+            assertThat(first.run("banyan revocation list")).contains("web-8");
         }
     }
 
@@ -129,6 +129,6 @@ class ClusterGuidesTest {
     }
 
     private void awaitDeparture(String name) {
-        first.awaitSuccess("banyan members >members && ! grep " + name + " members");
+        first.awaitSuccess("banyan member list >members && ! grep " + name + " members");
     }
 }

@@ -90,7 +90,7 @@ class ContainerRuntimesTest {
                 machine,
                 "node",
                 "setpriv --reuid banyan --regid banyan --clear-groups env -C / banyan node --config /etc/banyan/node.conf");
-        machine.awaitSuccess("banyan members || { cat node.log; false; }");
+        machine.awaitSuccess("banyan member list || { cat node.log; false; }");
         if (machine.equals(first)) {
             machine.run("banyan token create -q >/share/token");
         }

@@ -239,7 +239,7 @@ class KubernetesTest {
         cluster.kubectl("rollout restart statefulset/banyan-seed");
         cluster.kubectl("rollout status statefulset/banyan-seed --timeout 10m");
 
-        assertThat(cluster.kubectl("exec ds/banyan -- banyan members"))
+        assertThat(cluster.kubectl("exec ds/banyan -- banyan member list"))
                 .contains("banyan-seed-0", "banyan-seed-1", "banyan-seed-2");
         assertThat(cluster.logs()).doesNotContain("another partition");
     }
@@ -290,7 +290,7 @@ class KubernetesTest {
     }
 
     private static String members() {
-        return cluster.kubectl("exec ds/banyan-edge -- banyan members");
+        return cluster.kubectl("exec ds/banyan-edge -- banyan member list");
     }
 
     private static void assertOneCluster(int cores) {

@@ -73,17 +73,17 @@ class RpmInstallationTest {
             first.run("banyan init --address 10.29.0.1 && systemctl enable --now banyan");
             second.run("banyan join " + first.run("banyan token create -q 2>/dev/null")
                     + " && systemctl enable --now banyan");
-            first.awaitSuccess("banyan members | grep second");
+            first.awaitSuccess("banyan member list | grep second");
             send(first, second, "before");
 
             upgrade(second);
             updateJava(second);
             second.run("systemctl restart banyan");
-            first.awaitSuccess("banyan members | grep second");
+            first.awaitSuccess("banyan member list | grep second");
             send(first, second, "after");
 
             removeAndInstall(second);
-            first.awaitSuccess("banyan members | grep second");
+            first.awaitSuccess("banyan member list | grep second");
             send(first, second, "again");
         }
     }

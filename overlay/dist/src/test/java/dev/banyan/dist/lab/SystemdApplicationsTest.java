@@ -45,7 +45,7 @@ class SystemdApplicationsTest {
             web.run(install.formatted("join --label role=web --application-hooks '*' "
                     + first.run("banyan token create -q 2>/dev/null")));
             web.run("set -e; " + GuideText.block("hooks", "enable-linger"));
-            first.awaitSuccess("banyan members | grep role=web");
+            first.awaitSuccess("banyan member list | grep role=web");
             String configured = web.run(CONFIGURATION);
 
             first.run(deployment(first, "shop", 8080, "shop 1", ""));

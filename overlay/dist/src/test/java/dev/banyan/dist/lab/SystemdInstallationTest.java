@@ -46,7 +46,7 @@ class SystemdInstallationTest {
             first.run(install.formatted("banyan init --address 10.29.0.1"));
             first.awaitSuccess(HEALTH);
             second.run(install.formatted("banyan join " + first.run("banyan token create -q 2>/dev/null")));
-            first.awaitSuccess("banyan members | grep second");
+            first.awaitSuccess("banyan member list | grep second");
             first.run("head -c 5M /dev/urandom >/share/file; banyan send /share/file");
             first.run(deployment("banyan", "1"));
             first.run(deployment("banyan", "2"));
@@ -58,20 +58,20 @@ class SystemdInstallationTest {
             // Stdin is empty, so a question would fail the installation.
             String upgrade = "set -e; cd /packages; " + GuideText.block("upgrade", "apt install ./");
             first.run(upgrade);
-            first.awaitSuccess("banyan members | grep 'second.* " + Release.VERSION + "'");
+            first.awaitSuccess("banyan member list | grep 'second.* " + Release.VERSION + "'");
             second.run(upgrade);
 
             assertThat(second.run("banyan version")).startsWith("banyan " + BuildVersion.get());
             assertThat(second.run(kept)).isEqualTo(before);
             assertThat(second.run(deployed)).isEqualTo("2");
-            first.run("banyan deployments shop --verify && banyan rollback shop");
+            first.run("banyan deployment status shop --verify && banyan rollback shop");
             assertThat(second.run(deployed)).isEqualTo("1");
 
             for (Machine machine : List.of(second, first)) {
                 machine.run("set -e; cd /share; " + GuideText.block("upgrade", "--allow-downgrades"));
                 machine.awaitSuccess(HEALTH);
             }
-            first.awaitSuccess("banyan members | grep second");
+            first.awaitSuccess("banyan member list | grep second");
             assertThat(second.run(kept)).isEqualTo(before);
             assertThat(second.run(deployed)).isEqualTo("1");
             first.run(deployment("banyan", "3"));

@@ -267,7 +267,7 @@ class TaskGuidesTest {
                     .containsExactly("order 17", "order 18");
             assertThat(page.run(db, "topic purge")).contains("purged orders.eu on", "web-1", "web-2");
             assertThat(page.run(db, "subscriber remove")).contains("web-1", "web-2", "billing");
-            assertThat(db.run("banyan topics")).doesNotContain("billing");
+            assertThat(db.run("banyan topic list")).doesNotContain("billing");
         }
     }
 

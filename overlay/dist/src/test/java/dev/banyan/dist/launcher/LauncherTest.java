@@ -315,17 +315,6 @@ class LauncherTest {
     }
 
     @Test
-    void aNodeThatAnEarlierLauncherStartedKeepsItsClasses() throws Exception {
-        checkout.run();
-        Path ofNode = checkout.runs().get(0);
-        Files.createFile(Files.createDirectory(ofNode.resolve("users")).resolve("4711"));
-        checkout.write("bench/src/main/java/A.java", "class B {}");
-        checkout.run();
-
-        assertThat(ofNode.resolve("lib/a.jar")).hasContent("class A {}");
-    }
-
-    @Test
     void buildsWithoutFlockToo() throws Exception {
         checkout.removeTool("flock");
         checkout.run();

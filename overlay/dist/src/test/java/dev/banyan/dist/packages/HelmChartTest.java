@@ -78,10 +78,11 @@ class HelmChartTest {
             edge.awaitReady();
 
             await().pollInterval(Duration.ofSeconds(1))
-                    .untilAsserted(() -> assertThat(edge.exec("banyan members").output())
-                            .containsPattern("banyan-core-0 +core .*zone-a")
-                            .containsPattern("banyan-core-1 +core")
-                            .containsPattern("m1.example.com +edge .*zone-a"));
+                    .untilAsserted(
+                            () -> assertThat(edge.exec("banyan member list").output())
+                                    .containsPattern("banyan-core-0 +core .*zone-a")
+                                    .containsPattern("banyan-core-1 +core")
+                                    .containsPattern("m1.example.com +edge .*zone-a"));
             issuer.exec("echo hello >/tmp/greeting && banyan send /tmp/greeting")
                     .output();
             assertThat(List.of(core, edge))

@@ -75,7 +75,8 @@ class RuntimeArchiveTest {
         String status = run(launcher, "status", "--node", first.toString());
         String seed = status.replaceFirst("(?s).*control (localhost:\\d+),.*", "$1");
         start("node-2", "[\"" + seed + "\"]");
-        await().until(() -> run(launcher, "members", "--node", first.toString()).contains("node-2"));
+        await().until(() ->
+                run(launcher, "member", "list", "--node", first.toString()).contains("node-2"));
 
         Path file = Files.writeString(directory.resolve("file"), "content");
         run(launcher, "send", file.toString(), "--wait", "1", "--node", first.toString());

@@ -92,7 +92,7 @@ final class Sandbox implements AutoCloseable {
                     .as(run("cat " + name + ".log"))
                     .doesNotExist();
             return Files.exists(directory.resolve(name + "/state/admin.address"))
-                    && attempt("banyan members --node first/node.conf | grep -w " + name)
+                    && attempt("banyan member list --node first/node.conf | grep -w " + name)
                                     .exitCode()
                             == 0;
         });

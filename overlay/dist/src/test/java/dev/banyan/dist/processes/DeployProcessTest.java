@@ -65,7 +65,7 @@ class DeployProcessTest {
             for (NodeProcess node : fleet.without(driver)) {
                 assertThat(hookRuns(node)).as(node.name).containsExactly("ran");
             }
-            assertThat(successor.run("deployments shop")).contains("n1, which has taken over from n2");
+            assertThat(successor.run("deployment status shop")).contains("n1, which has taken over from n2");
             assertThat(successor.run("journal")).contains("n1 took over a rollout from n2 (generation 1 of shop)");
         }
     }

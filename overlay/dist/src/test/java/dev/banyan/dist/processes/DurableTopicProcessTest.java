@@ -98,7 +98,8 @@ class DurableTopicProcessTest {
         RecordedConsole console = RecordedConsole.piped();
         assertThat(Main.run(
                         console.console(),
-                        "topics",
+                        "topic",
+                        "list",
                         "--node",
                         fleet.node("n4").config.toString()))
                 .as(console.err())

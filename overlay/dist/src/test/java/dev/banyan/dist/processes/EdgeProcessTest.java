@@ -66,7 +66,7 @@ class EdgeProcessTest {
             edge.startBy(List.of("env", "JAVA_TOOL_OPTIONS=-Xlog:class+load:file=" + classLog));
             edge.start().awaitTreeOf(2);
 
-            await().untilAsserted(() -> assertThat(command(edge, "members"))
+            await().untilAsserted(() -> assertThat(command(edge, "member", "list"))
                     .containsPattern("e1 +edge")
                     .containsPattern("n1 +core"));
             await().untilAsserted(() -> assertThat(command(core, "why", "e1")).contains("a child of n1"));

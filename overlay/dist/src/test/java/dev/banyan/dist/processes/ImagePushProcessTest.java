@@ -189,7 +189,7 @@ class ImagePushProcessTest {
                     new String[] {"send", file, "--name", "copy.txt"},
                     new String[] {"deploy", file, "--dry-run"},
                     new String[] {"deploy", file},
-                    new String[] {"deployments", "app.txt", "--verify"})) {
+                    new String[] {"deployment", "status", "app.txt", "--verify"})) {
                 assertThat(at(pusher, command).succeeds().err())
                         .as(String.join(" ", command))
                         .containsOnlyOnce(note);
@@ -202,7 +202,8 @@ class ImagePushProcessTest {
             fleet.node("n4").start().awaitTreeOf(4);
             await().untilAsserted(() ->
                     assertThat(fleet.node("n4").received("app.txt")).hasContent("1"));
-            assertThat(at(pusher, "deployments", "app.txt").succeeds().err()).doesNotContain(note);
+            assertThat(at(pusher, "deployment", "status", "app.txt").succeeds().err())
+                    .doesNotContain(note);
         }
     }
 }

@@ -88,7 +88,7 @@ class RegistryClientsTest {
     }
 
     private static void awaitMember(String name) {
-        await().untilAsserted(() -> assertThat(json("members", "--json"))
+        await().untilAsserted(() -> assertThat(json("member", "list", "--json"))
                 .anyMatch(member -> member.path("name").asText().equals(name)
                         && member.path("labelsKnown").asBoolean()));
     }

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real nodes and commands still provide the paths, statuses, JSON fields and metrics of every release. */
+/** Real nodes and commands still provide the paths, statuses, JSON fields and metrics of the last release. */
 @Tag("long")
 class ReleasedAdminApiTest {
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -67,7 +67,7 @@ class ReleasedAdminApiTest {
         Files.writeString(site.resolve("index"), "22");
         run("send --dry-run", "send", site.toString(), "--dry-run");
         run("send DIRECTORY", "send", site.toString());
-        run("releases", "releases", "site");
+        run("release list", "release", "list", "site");
         run("rollback", "rollback", "site", "--to", "n2");
         run("send FILE", "send", site.resolve("index").toString());
         try (WebServer origin = new WebServer().file("/a", new byte[100], "1").file("/b", new byte[200], "2")) {

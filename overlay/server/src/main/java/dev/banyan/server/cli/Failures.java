@@ -8,6 +8,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.stream.Collectors;
 import picocli.CommandLine;
@@ -18,7 +19,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
 
 /** Reports a failure in one line on stderr, and returns its exit code. */
 public final class Failures {
-    /** The commands for verbs that users guess. The verb with the most similar spelling does something else. */
+    /** The commands for words that users guess. The word with the most similar spelling does something else. */
     private static final Map<String, String> GUESSES = Map.ofEntries(
             Map.entry("banyan deployment rollback", "'banyan rollback'"),
             Map.entry("banyan deployment cancel", "'banyan rollback' or 'banyan deployment pause'"),
@@ -27,7 +28,13 @@ public final class Failures {
             Map.entry("banyan image pull", "'docker pull localhost:PORT/IMAGE', with a member's banyan.mirror.port"),
             Map.entry("banyan member remove", "'banyan leave' or 'banyan revoke'"),
             Map.entry("banyan transfer remove", "'banyan transfer cancel'"),
-            Map.entry("banyan topic remove", "'banyan topic purge'"));
+            Map.entry("banyan topic remove", "'banyan topic purge'"),
+            Map.entry("banyan deployments", "'banyan deployment list' or 'banyan deployment status'"),
+            Map.entry("banyan transfers show", "'banyan transfer status'"),
+            Map.entry("banyan topics --delete", "'banyan subscriber remove'"),
+            Map.entry("banyan token delete", "'banyan token remove'"),
+            Map.entry("banyan revoke --list", "'banyan revocation list'"),
+            Map.entry("banyan ask --within", "'--timeout'"));
 
     private Failures() {}
 
@@ -42,9 +49,7 @@ public final class Failures {
                 .map(file -> " An argument that starts with a dash is an option; to name the file, write "
                         + ShellWord.of("./" + file) + ".")
                 .or(() -> listWithoutCommas(error, arguments))
-                .or(() -> singularForm(error, arguments)
-                        .or(() -> suggestion(error))
-                        .map(s -> " Did you mean " + s + "?"))
+                .or(() -> singularForm(error).or(() -> suggestion(error)).map(s -> " Did you mean " + s + "?"))
                 .or(() -> verbs(error))
                 .orElse("");
         String message = withDocumentedValues(error);
@@ -129,16 +134,30 @@ public final class Failures {
                         .map(option -> " Separate the values of " + option.longestName() + " with commas.");
     }
 
-    /** Recognises a verb after the hidden plural of its noun, as in {@code transfers list}. */
-    private static Optional<String> singularForm(ParameterException error, String... arguments) {
-        CommandSpec plural = error.getCommandLine().getCommandSpec();
-        int verb = Arrays.asList(arguments).indexOf(plural.name()) + 1;
-        if (!plural.usageMessage().hidden() || verb == arguments.length) {
+    /** Recognises the plural of a noun, as in {@code members} or {@code transfers cancel}. */
+    private static Optional<String> singularForm(ParameterException error) {
+        CommandLine root = error.getCommandLine();
+        if (!(error instanceof UnmatchedArgumentException unmatched) || root.getParent() != null) {
             return Optional.empty();
         }
-        return Optional.ofNullable(plural.root().subcommands().get(plural.name().replaceFirst("s$", "")))
-                .map(singular -> singular.getSubcommands().get(arguments[verb]))
-                .map(command -> "'" + command.getCommandSpec().qualifiedName() + "'");
+        List<String> words = unmatched.getUnmatched();
+        CommandLine noun = root.getSubcommands().get(words.get(0).replaceFirst("s$", ""));
+        if (noun == null) {
+            return Optional.empty();
+        }
+        Function<String, Optional<String>> verb =
+                word -> Optional.ofNullable(noun.getSubcommands().get(word))
+                        .map(command -> "'" + command.getCommandSpec().qualifiedName() + "'");
+        String plural = root.getCommandName() + " " + words.get(0);
+        return words.stream()
+                .flatMap(word -> guess(plural, word).or(() -> verb.apply(word)).stream())
+                .findFirst()
+                .or(() -> guess(root.getCommandName(), words.get(0)))
+                .or(() -> verb.apply("list"));
+    }
+
+    private static Optional<String> guess(String command, String word) {
+        return Optional.ofNullable(GUESSES.get(command + " " + word.replaceFirst("=.*", "")));
     }
 
     /** Lists the subcommands of a noun that was typed without one. */
@@ -160,13 +179,10 @@ public final class Failures {
         if (!(error instanceof UnmatchedArgumentException unmatched)) {
             return Optional.empty();
         }
-        String guess = GUESSES.get(error.getCommandLine().getCommandSpec().qualifiedName() + " "
-                + unmatched.getUnmatched().get(0));
-        if (guess != null) {
-            return Optional.of(guess);
-        }
-        List<String> suggestions = unmatched.getSuggestions();
-        return suggestions.isEmpty() ? similarOption(unmatched) : Optional.of("'" + suggestions.get(0) + "'");
+        String command = error.getCommandLine().getCommandSpec().qualifiedName();
+        return guess(command, unmatched.getUnmatched().get(0))
+                .or(() -> unmatched.getSuggestions().stream().findFirst().map(name -> "'" + name + "'"))
+                .or(() -> similarOption(unmatched));
     }
 
     /** Suggests an option with the same prefix if picocli has no suggestion. */

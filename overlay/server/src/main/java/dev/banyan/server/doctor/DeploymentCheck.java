@@ -2,7 +2,6 @@ package dev.banyan.server.doctor;
 
 import dev.banyan.overlay.status.NodeStatus;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 
 /** Reports the deployments that this node does not run as desired. */
@@ -22,7 +21,7 @@ final class DeploymentCheck {
     }
 
     private static String environmentOption(NodeStatus.Deployment deployment) {
-        String environment = Objects.requireNonNullElse(deployment.environment(), "");
+        String environment = deployment.environment();
         return environment.isEmpty() ? "" : " --environment " + environment;
     }
 

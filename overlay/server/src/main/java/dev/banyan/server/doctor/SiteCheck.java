@@ -21,7 +21,7 @@ public final class SiteCheck {
     public static List<Finding> examine(List<MemberLine> members) {
         SortedMap<String, List<MemberLine>> sites = new TreeMap<>();
         members.stream()
-                .filter(member -> !Boolean.FALSE.equals(member.labelsKnown()))
+                .filter(MemberLine::labelsKnown)
                 // These sites need no labels, and are no reason to label the other members.
                 .filter(member -> !member.hasNatSite())
                 .forEach(member -> sites.computeIfAbsent(

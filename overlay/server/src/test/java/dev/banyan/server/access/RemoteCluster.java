@@ -60,9 +60,10 @@ final class RemoteCluster implements AutoCloseable {
                 "banyan.labels.role=web",
                 "banyan.storage.limit=1536KiB",
                 "banyan.mirror.port=" + FreePorts.next());
-        await().untilAsserted(() -> assertThat(parse(run("members", "--json").out()))
-                .filteredOn(member -> member.path("labelsKnown").asBoolean())
-                .hasSize(2));
+        await().untilAsserted(
+                        () -> assertThat(parse(run("member", "list", "--json").out()))
+                                .filteredOn(member -> member.path("labelsKnown").asBoolean())
+                                .hasSize(2));
         this.http = HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_1_1)
                 .sslContext(AccessToken.parse(grant("pin", "--names=x", "--can=read", "--all-members"))

@@ -145,7 +145,7 @@ class RemotePortTest {
         String token = cluster.grant("tester", "--names=wiki*", "--environments=test", WEB, ALL_VERBS);
         cluster.deploy("wiki", "live", "1");
         String generation = RemoteCluster.parse(
-                        cluster.run("deployments", "wiki", "--json").out())
+                        cluster.run("deployment", "status", "wiki", "--json").out())
                 .findValue("generation")
                 .get("id")
                 .asText();
@@ -279,7 +279,7 @@ class RemotePortTest {
         Files.write(directory.resolve("key"), CONTENT);
         cluster.run("send", directory.toString(), "--where", "role=web");
         String version = RemoteCluster.parse(
-                        cluster.run("releases", "vault", "--json").out())
+                        cluster.run("release", "list", "vault", "--json").out())
                 .findValue("version")
                 .asText();
 
@@ -555,7 +555,7 @@ class RemotePortTest {
             assertThat(Main.run(job.console(), "login", "--print"))
                     .as(job.err())
                     .isZero();
-            assertThat(Main.run(other.console(), "members")).isOne();
+            assertThat(Main.run(other.console(), "member", "list")).isOne();
 
             assertThat(cluster.call(job.out().strip(), "GET /v1/access", "").status())
                     .isEqualTo(200);

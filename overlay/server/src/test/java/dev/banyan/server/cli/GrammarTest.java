@@ -8,49 +8,70 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Each noun and verb does what its earlier form does. */
+/** Nouns and verbs lead to the right request, and wrong words to the right command. */
 class GrammarTest extends AdminCommandTest {
     private record Outcome(int exitCode, List<String> requests, String out, String err) {}
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            deployment list --json                  | deployments --json                     | GET /v1/deployments
-            deployment list --verify                | deployments --verify                   | GET /v1/deployments
-            deployment status shop --environment a  | deployments shop --environment a       | GET /v1/deployments/shop
-            deployment status list --environment a  | deployments list --environment a       | GET /v1/deployments/list
-            deployment status status --environment a | deployments status --environment a    | GET /v1/deployments/status
-            deployment history shop --json          | deployments history shop --json        | GET /v1/deployments/shop/history
-            deployment pause shop                   | deployments pause shop                 | POST /v1/deployments/shop/pause
-            deployment resume shop --ignore-offline | deployments resume shop --ignore-offline | POST /v1/deployments/shop/resume
-            deployment remove list                  | deployments remove list                | POST /v1/deployments/list/remove
-            deployment promote shop --from a --to b | deployments promote shop --from a --to b | POST /v1/deployments/shop/promote
-            transfer list --json                    | transfers --json                       | GET /v1/transfers
-            transfer status n/1/2                   | transfers show n/1/2                   | GET /v1/transfers/n/1/2/members
-            transfer limit n/1/2 1mbit              | transfers limit n/1/2 1mbit            | /v1/transfers/n/1/2/limit
-            transfer cancel n/1/2                   | transfers cancel n/1/2                 | /v1/transfers/n/1/2
-            release list remove                     | releases remove                        | GET /v1/releases
-            member list list --json                 | members list --json                    | GET /v1/members
-            topic list                              | topics                                 | GET /v1/topics
-            subscriber remove list                  | topics --delete list                   | POST /v1/durable/list/delete
-            revocation list --json                  | revoke --list --json                   | GET /v1/revocations
-            send /a --detach                        | send /a --wait none                    | POST /v1/send
-            rollback app --to b --detach            | rollback app --to b --wait none        | POST /v1/releases/app/rollback
-            ask free --timeout 7s                   | ask free --within 7s                   | 7000
+            deployment list --json                   | GET /v1/deployments
+            deployment list --verify                 | GET /v1/deployments
+            deployment status shop --environment a   | GET /v1/deployments/shop
+            deployment status list --environment a   | GET /v1/deployments/list
+            deployment status status --environment a | GET /v1/deployments/status
+            deployment history shop --json           | GET /v1/deployments/shop/history
+            deployment pause shop                    | POST /v1/deployments/shop/pause
+            deployment resume shop --ignore-offline  | POST /v1/deployments/shop/resume
+            deployment remove list                   | POST /v1/deployments/list/remove
+            deployment promote shop --from a --to b  | POST /v1/deployments/shop/promote
+            transfer list --json                     | GET /v1/transfers
+            transfer status n/1/2                    | GET /v1/transfers/n/1/2/members
+            transfer limit n/1/2 1mbit               | /v1/transfers/n/1/2/limit
+            transfer cancel n/1/2                    | /v1/transfers/n/1/2
+            release list remove                      | GET /v1/releases
+            member list list --json                  | GET /v1/members
+            topic list                               | GET /v1/topics
+            subscriber remove list                   | POST /v1/durable/list/delete
+            revocation list --json                   | GET /v1/revocations
+            send /a --detach                         | POST /v1/send
+            rollback app --to b --detach             | POST /v1/releases/app/rollback
+            ask free --timeout 7s                    | 7000
             """)
-    void bothFormsMakeTheSameRequestsAndPrintTheSame(String current, String earlier, String request) {
+    void aCommandMakesItsRequest(String line, String request) {
         admin.answers("GET /v1/transfers", 200, "[]").answers("GET /v1/members", 200, "[]");
 
-        Outcome outcome = outcome(current);
+        Outcome outcome = outcome(line);
 
         assertThat(outcome.requests()).as("%s", outcome).anyMatch(made -> made.contains(request));
-        assertThat(outcome(earlier)).isEqualTo(outcome);
     }
 
-    @Test
-    void theEarlierFormWithoutItsNameRemovesNothing() {
-        assertThat(outcome("deployments remove").exitCode()).isEqualTo(ExitCode.USAGE);
-        assertThat(outcome("topics remove billing").exitCode()).isEqualTo(ExitCode.USAGE);
-        assertThat(admin.requests()).isEmpty();
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            deployments --json              | mean 'banyan deployment list' or 'banyan deployment status'?
+            deployments shop --verify       | mean 'banyan deployment list' or 'banyan deployment status'?
+            deployments status shop         | mean 'banyan deployment status'?
+            deployments remove shop         | mean 'banyan deployment remove'?
+            deployments --json history shop | mean 'banyan deployment history'?
+            transfers                       | mean 'banyan transfer list'?
+            transfers show n/1/2            | mean 'banyan transfer status'?
+            transfers cancel n/1/2          | mean 'banyan transfer cancel'?
+            releases leave                  | mean 'banyan release list'?
+            members --help                  | mean 'banyan member list'?
+            topics                          | mean 'banyan topic list'?
+            topics --delete purge           | mean 'banyan subscriber remove'?
+            topics --delete=billing         | mean 'banyan subscriber remove'?
+            revoke --list                   | mean 'banyan revocation list'?
+            token delete 3f2a91c07b5e       | mean 'banyan token remove'?
+            ask free --within 7s            | mean '--timeout'?
+            send /a --wait none             | use --detach
+            rollback app --wait none        | use --detach
+            """)
+    void aWrongFormDoesNothingAndNamesTheRightOne(String line, String hint) {
+        Outcome outcome = outcome(line);
+
+        assertThat(outcome.exitCode()).isEqualTo(ExitCode.USAGE);
+        assertThat(outcome.err()).contains(hint);
+        assertThat(outcome.requests()).isEmpty();
     }
 
     @Test
@@ -64,12 +85,6 @@ class GrammarTest extends AdminCommandTest {
         assertThat(outcome.out()).containsPattern("billing +a +orders +active +3\\+");
         assertThat(outcome.err()).contains("entries may be missing for db");
         assertThat(outcome("subscriber list --json").out()).startsWith("[").contains("billing");
-    }
-
-    @Test
-    void aNewVerbAfterAnEarlierFormGetsASuggestion() {
-        assertThat(outcome("transfers list").err()).contains("Did you mean 'banyan transfer list'?");
-        assertThat(outcome("deployments status shop").err()).contains("Did you mean 'banyan deployment status'?");
     }
 
     @ParameterizedTest

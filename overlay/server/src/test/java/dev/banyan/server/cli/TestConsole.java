@@ -8,11 +8,10 @@ import dev.banyan.server.cli.download.StoreCommand;
 import dev.banyan.server.cli.inspect.ConsoleCommand;
 import dev.banyan.server.cli.inspect.DoctorCommand;
 import dev.banyan.server.cli.inspect.JournalCommand;
-import dev.banyan.server.cli.inspect.MembersCommand;
+import dev.banyan.server.cli.inspect.MemberCommand;
 import dev.banyan.server.cli.inspect.StatusCommand;
 import dev.banyan.server.cli.inspect.SubscriberCommand;
 import dev.banyan.server.cli.inspect.TopicCommand;
-import dev.banyan.server.cli.inspect.TopicsCommand;
 import dev.banyan.server.cli.inspect.TreeCommand;
 import dev.banyan.server.cli.inspect.WhyCommand;
 import dev.banyan.server.cli.messaging.AnswerCommand;
@@ -28,10 +27,10 @@ import dev.banyan.server.cli.node.NodeCommand;
 import dev.banyan.server.cli.node.ReloadCommand;
 import dev.banyan.server.cli.node.ResetEdgesCommand;
 import dev.banyan.server.cli.transfer.ReceiveCommand;
-import dev.banyan.server.cli.transfer.ReleasesCommand;
+import dev.banyan.server.cli.transfer.ReleaseCommand;
 import dev.banyan.server.cli.transfer.RollbackCommand;
 import dev.banyan.server.cli.transfer.SendCommand;
-import dev.banyan.server.cli.transfer.TransfersCommand;
+import dev.banyan.server.cli.transfer.TransferCommand;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import picocli.CommandLine;
@@ -64,14 +63,15 @@ public final class TestConsole {
                 MirrorCommand.class,
                 PublishCommand.class,
                 SubscribeCommand.class,
-                TopicsCommand.class,
                 TopicCommand.class,
                 SubscriberCommand.class,
                 ConsoleCommand.class,
                 WhyCommand.class,
                 StatusCommand.class,
                 TreeCommand.class,
-                TransfersCommand.class,
+                TransferCommand.class,
+                MemberCommand.class,
+                ReleaseCommand.class,
                 LimitsCommand.class,
                 JournalCommand.class,
                 LeaveCommand.class,
@@ -112,9 +112,7 @@ public final class TestConsole {
 
     /** Runs the command that the first argument names. @return the exit code */
     public int run(String... arguments) {
-        CommandLine commands = new CommandLine(new Commands(), new ConsoleFactory(console))
-                .addSubcommand("members", MembersCommand.class)
-                .addSubcommand("releases", ReleasesCommand.class);
+        CommandLine commands = new CommandLine(new Commands(), new ConsoleFactory(console));
         return run(commands, arguments);
     }
 

@@ -65,7 +65,7 @@ class PushRegistryTest {
         ci = grant("ci", "shop*", "role=web", "push,remove");
         rival = grant("rival", "bank*", "role=web", "push,remove");
         reader = grant("reader", "shop*", "role=web", "read");
-        await().untilAsserted(() -> assertThat(run("members", "--json"))
+        await().untilAsserted(() -> assertThat(run("member", "list", "--json"))
                 .filteredOn(member -> member.path("labelsKnown").asBoolean())
                 .hasSize(2));
     }

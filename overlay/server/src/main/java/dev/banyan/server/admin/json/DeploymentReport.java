@@ -42,8 +42,7 @@ public record DeploymentReport(
         @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, List<String>> hooks,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> images) {
     public DeploymentReport {
-        // Absent in the responses of earlier releases.
-        environment = Objects.requireNonNullElse(environment, "");
+        // The JSON omits them if they are empty.
         hooks = Objects.requireNonNullElse(hooks, Map.of());
         images = Objects.requireNonNullElse(images, List.of());
     }

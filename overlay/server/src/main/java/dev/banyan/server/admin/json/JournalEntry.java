@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param rttMillis round-trip time to the new parent
  * @param delayToRootMillis estimated one-way delay from the root along the tree
  * @param detachedMillis time spent without a parent, or outside the cluster
- * @param reason how the parent was chosen; omitted for other kinds and by older nodes
+ * @param reason how the parent was chosen; omitted for other kinds
  */
 public record JournalEntry(
         String at,

@@ -3,7 +3,6 @@ package dev.banyan.server.admin.json;
 import dev.banyan.overlay.MemberInfo;
 import dev.banyan.overlay.NodeRole;
 import dev.banyan.overlay.RoundTrip;
-import dev.banyan.overlay.status.NodeStatus;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -22,12 +21,11 @@ import org.jspecify.annotations.Nullable;
  * @param runsSeconds its uptime; accurate only if the clocks of both machines agree
  * @param rttMillis round-trip time from this node; null if unknown, and for this node itself
  * @param rttEstimated whether that time is predicted from network coordinates, not measured
- * @param labelsKnown whether the node has received this member's labels, so that a selector can match it; null from an
- *     older node
- * @param role {@code core} or {@code edge}; null from an older node, whose members are all core nodes
+ * @param labelsKnown whether the node has received this member's labels, so that a selector can match it
+ * @param role {@code core} or {@code edge}; null for a member that has just joined
  * @param site null if the member has none, or the node does not know it
- * @param version the version of Banyan that it runs; null if the node does not know it, and from an older node
- * @param reachability null from an older node
+ * @param version the version of Banyan that it runs; null if the node does not know it
+ * @param reachability null for a member that has just joined
  */
 public record MemberLine(
         String name,
@@ -36,7 +34,7 @@ public record MemberLine(
         SortedMap<String, String> labels,
         @Nullable Double rttMillis,
         boolean rttEstimated,
-        @Nullable Boolean labelsKnown,
+        boolean labelsKnown,
         @Nullable String role,
         @Nullable String site,
         @Nullable String version,
@@ -95,44 +93,19 @@ public record MemberLine(
     }
 
     private MemberLine withRelay(@Nullable String relay) {
-        return reachability == null ? this : with(version, reachability.through(relay));
-    }
-
-    private MemberLine with(@Nullable String newVersion, @Nullable Reachability newReachability) {
-        return new MemberLine(
-                name,
-                address,
-                runsSeconds,
-                labels,
-                rttMillis,
-                rttEstimated,
-                labelsKnown,
-                role,
-                site,
-                newVersion,
-                newReachability);
-    }
-
-    /** Whether the version of every member is known. */
-    public static boolean haveVersions(List<MemberLine> members) {
-        return members.stream().allMatch(member -> member.version() != null);
-    }
-
-    /** Fills in missing versions from a node's status, which has those of the node itself and of its cluster. */
-    public static List<MemberLine> withVersionsFrom(NodeStatus.Membership cluster, List<MemberLine> members) {
-        return members.stream()
-                .map(member -> member.version() == null ? member.withVersionFrom(cluster) : member)
-                .toList();
-    }
-
-    private MemberLine withVersionFrom(NodeStatus.Membership cluster) {
-        // An unreachable member may have been restarted with another version.
-        return cluster.members().stream()
-                .filter(peer -> peer.reachable()
-                        && peer.name().equals(name)
-                        && peer.address().equals(address))
-                .findFirst()
-                .map(peer -> with(peer.version(), reachability))
-                .orElse(this);
+        return reachability == null
+                ? this
+                : new MemberLine(
+                        name,
+                        address,
+                        runsSeconds,
+                        labels,
+                        rttMillis,
+                        rttEstimated,
+                        labelsKnown,
+                        role,
+                        site,
+                        version,
+                        reachability.through(relay));
     }
 }

@@ -4,7 +4,6 @@ import dev.banyan.overlay.GatheredAnswers;
 import dev.banyan.overlay.ReleaseVersion;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 
 /**
  * The versions of received directories on all members.
@@ -17,8 +16,7 @@ public record ReleasesReport(List<Version> versions, List<String> silent, List<S
     public ReleasesReport {
         versions = List.copyOf(versions);
         silent = List.copyOf(silent);
-        // An older node does not send them.
-        members = List.copyOf(Objects.requireNonNullElse(members, List.of()));
+        members = List.copyOf(members);
     }
 
     /**

@@ -1,9 +1,7 @@
 package dev.banyan.server.admin.json;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.banyan.overlay.Savings;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param rehearsal the result of a dry run, once {@code done}; otherwise null
  * @param rollbackVersion the target version of a rollback; otherwise null
  * @param crossSite null unless the group has several sites; the estimate of a dry run, once {@code done}
- * @param savings summed over the recipients that have the file; null from an earlier release
+ * @param savings summed over the recipients that have the file
  */
 public record SendReport(
         String id,
@@ -47,12 +45,11 @@ public record SendReport(
         @Nullable DryRun rehearsal,
         @Nullable String rollbackVersion,
         @Nullable CrossSite crossSite,
-        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Savings savings) {
+        Savings savings) {
     public SendReport {
         unfinished = List.copyOf(unfinished);
         missing = List.copyOf(missing);
-        // An earlier version does not send them.
-        notes = List.copyOf(Objects.requireNonNullElse(notes, List.of()));
+        notes = List.copyOf(notes);
     }
 
     /** Returns this report with the measured traffic between sites. */

@@ -8,6 +8,6 @@ import java.util.SortedMap;
  * The response of {@code GET /v1/storage}.
  *
  * @param members by name
- * @param unreported the members that have not responded, or run an earlier release
+ * @param unreported the members that have not responded
  */
 public record StorageReport(SortedMap<String, StorageUsage> members, List<String> unreported) {}

@@ -1,6 +1,5 @@
 package dev.banyan.server.admin.json;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.banyan.overlay.Savings;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param growing whether it is a stream whose length this node does not know yet
  * @param rollback whether it is a rollback, which carries no content
  * @param hook this node's own hook; null if none runs. {@code state} and {@code outcome} describe the delivery only
- * @param savings on the source, those of all recipients that have the file; otherwise this node's. Null from an earlier release
+ * @param savings on the source, those of all recipients that have the file; otherwise this node's
  */
 public record TransferReport(
         String id,
@@ -50,7 +49,7 @@ public record TransferReport(
         boolean growing,
         boolean rollback,
         @Nullable HookLine hook,
-        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Savings savings) {
+        Savings savings) {
     /**
      * Totals over all recipients, including those that joined late.
      *

@@ -1,7 +1,6 @@
 package dev.banyan.server.admin.json;
 
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,8 +15,7 @@ public record TreeReport(String group, @Nullable String root, List<Node> nodes, 
     public TreeReport {
         nodes = List.copyOf(nodes);
         silent = List.copyOf(silent);
-        // An older node does not send it.
-        lost = List.copyOf(Objects.requireNonNullElse(lost, List.of()));
+        lost = List.copyOf(lost);
     }
 
     /**
@@ -39,9 +37,9 @@ public record TreeReport(String group, @Nullable String root, List<Node> nodes, 
      *     measurement
      * @param fanOut maximum number of children
      * @param links the parent, then the children by name
-     * @param role {@code core} or {@code edge}; null from an older node, and for a member that has just joined
+     * @param role {@code core} or {@code edge}; null for a member that has just joined
      * @param site null if the member has none, or the node does not know it
-     * @param reachability null from an older node, and for a member that has just joined
+     * @param reachability null for a member that has just joined
      */
     public record Node(
             String name,

@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -17,8 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record WhyReport(String member, @Nullable JournalEntry change, SortedMap<String, String> sites) {
     public WhyReport {
-        // An older node does not send them.
-        sites = Collections.unmodifiableSortedMap(new TreeMap<>(Objects.requireNonNullElseGet(sites, TreeMap::new)));
+        sites = Collections.unmodifiableSortedMap(new TreeMap<>(sites));
     }
 
     /** Returns the report with the relevant ones of all sites, which are given by member name, with an empty string for none. */

@@ -74,8 +74,7 @@ final class RemoteTable {
 
     /** A member whose labels have not arrived would match every negated condition. */
     private static boolean isWithin(Caller caller, MemberLine member) {
-        return caller.limit().isEmpty()
-                || (Boolean.TRUE.equals(member.labelsKnown()) && caller.reaches(member.labels()));
+        return caller.limit().isEmpty() || (member.labelsKnown() && caller.reaches(member.labels()));
     }
 
     private static List<RemoteRoute> deployments(RemoteDeployments deployments) {

@@ -18,7 +18,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import org.apache.pekko.Done;
@@ -67,19 +66,8 @@ final class StateRoutes extends AllDirectives {
                             reachability.get(member.name())))
                     .filter(isShown)
                     .toList();
-            return onSuccess(
-                    withClusterVersions(members),
-                    lines -> complete(Responses.json(StatusCodes.OK, Map.of("members", lines))));
+            return complete(Responses.json(StatusCodes.OK, Map.of("members", members)));
         });
-    }
-
-    /** Nodes of protocol version 4 write no entry to the member table, but the cluster knows their version. */
-    private CompletionStage<List<MemberLine>> withClusterVersions(List<MemberLine> members) {
-        return MemberLine.haveVersions(members)
-                ? CompletableFuture.completedFuture(members)
-                : backend.status()
-                        .thenApply(status -> MemberLine.withVersionsFrom(status.membership(), members))
-                        .exceptionally(failure -> members);
     }
 
     Route tables() {

@@ -105,12 +105,6 @@ final class LocalConnection extends AdminConnection {
         try {
             return await(opening);
         } catch (WebSocketHandshakeException e) {
-            if (e.getResponse().statusCode() == HttpURLConnection.HTTP_BAD_METHOD) {
-                throw new CommandFailedException(
-                        "the node at " + address.hostAndPort()
-                                + " runs an older release that does not support this; restart it with the same release as this command",
-                        e);
-            }
             Object body = e.getResponse().body();
             throw rejection(e.getResponse().statusCode(), body instanceof String text ? text : "");
         } catch (IOException e) {

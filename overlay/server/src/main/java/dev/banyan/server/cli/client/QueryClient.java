@@ -42,7 +42,7 @@ public final class QueryClient {
     /**
      * Registers as the node's responder for a topic, and streams the queries.
      *
-     * @param from the permitted askers, which an earlier node rejects as an unknown parameter; empty for all members
+     * @param from the permitted askers; empty for all members
      */
     public LineStream listen(String topic, List<String> from) {
         String parameter = from.isEmpty() ? "" : "?from=" + UrlText.encoded(String.join(",", from));

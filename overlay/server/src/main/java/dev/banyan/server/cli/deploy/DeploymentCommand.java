@@ -1,8 +1,31 @@
 package dev.banyan.server.cli.deploy;
 
+import dev.banyan.overlay.DeploymentStatus;
+import dev.banyan.overlay.MigrationDecision;
+import dev.banyan.server.admin.json.DeploymentHistory;
+import dev.banyan.server.admin.json.DeploymentReport;
+import dev.banyan.server.admin.request.EmptyRequest;
+import dev.banyan.server.admin.request.RemoveDeploymentRequest;
+import dev.banyan.server.admin.request.ResumeRequest;
+import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
+import dev.banyan.server.cli.JvmSignals;
+import dev.banyan.server.cli.client.AdminClient;
+import dev.banyan.server.cli.client.DeploymentClient;
+import dev.banyan.server.cli.options.NodeOptions;
+import dev.banyan.server.cli.options.WaitArguments;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ScopeType;
+import picocli.CommandLine.Spec;
 
 /** {@code banyan deployment}: shows and controls deployments. */
 @Command(
@@ -11,13 +34,92 @@ import picocli.CommandLine.Mixin;
             "Show, verify and control deployments.",
             "'banyan deploy' creates or updates a deployment, and 'banyan rollback' returns it to an earlier version."
         },
-        footer = {"banyan deployment list", "banyan deployment status shop"})
-public final class DeploymentCommand extends DeploymentVerbs {
+        footer = {"banyan deployment list", "banyan deployment status shop"},
+        subcommands = PromoteCommand.class)
+public final class DeploymentCommand {
     private static final String EXIT_CODE =
             "With --verify or --repair, the exit code is 1 if a member that responds has modified files, is unhealthy or has failed, or if none responds.";
 
+    static final String NAME = "The name of the deployment.";
+
+    /** Members in these states have not read their files. */
+    private static final List<DeploymentStatus.MemberState> UNVERIFIED = List.of(
+            DeploymentStatus.MemberState.OFFLINE,
+            DeploymentStatus.MemberState.WAITING,
+            DeploymentStatus.MemberState.FETCHING,
+            DeploymentStatus.MemberState.ACTIVATING);
+
+    private final Console console;
+
+    @Option(
+            names = "--environment",
+            paramLabel = "ENV",
+            scope = ScopeType.INHERIT,
+            description = "The environment; required for a change if the name has several.")
+    private @Nullable String environment;
+
+    @Option(names = "--json", scope = ScopeType.INHERIT, description = "Print the result as a JSON object.")
+    private boolean json;
+
+    @Mixin
+    private final NodeOptions node = new NodeOptions();
+
+    /** The options that make the members check their files. */
+    static final class Checks {
+        @Option(names = "--verify", description = "Have the members compare their files with the version ID.")
+        private boolean verify;
+
+        @Option(
+                names = "--repair",
+                description =
+                        "Have the members verify their files, replace a modified copy, and activate the version again if it has failed or is unhealthy.")
+        private boolean repair;
+    }
+
+    /** The deployment that a command means. */
+    static final class Named {
+        @Parameters(
+                paramLabel = "NAME",
+                arity = "0..1",
+                description = "The name of the deployment (default: that in the project file).")
+        private @Nullable String typed;
+
+        @Mixin
+        private final ProjectFile.Locator projects = new ProjectFile.Locator();
+
+        @Spec(Spec.Target.MIXEE)
+        @SuppressWarnings("NullAway.Init") // picocli sets it before any method runs
+        private CommandSpec spec;
+
+        String name() {
+            return projects.name(typed, spec);
+        }
+    }
+
     DeploymentCommand(Console console) {
-        super(console);
+        this.console = console;
+    }
+
+    AdminClient admin() {
+        return node.localOrRemoteClient(console);
+    }
+
+    DeploymentClient client() {
+        return admin().deployments().in(environment);
+    }
+
+    boolean namesOtherEnvironmentThan(String expected) {
+        return environment != null && !environment.equalsIgnoreCase(expected);
+    }
+
+    /** The environments of a name to show one by one; none if the command means a single one. */
+    private List<String> several(String deployment) {
+        List<String> all = environment == null ? client().environments(deployment) : List.of();
+        return all.size() > 1 ? all : List.of();
+    }
+
+    RolloutMonitor monitor() {
+        return new RolloutMonitor(console, new JvmSignals(), node, json);
     }
 
     @Command(
@@ -42,5 +144,188 @@ public final class DeploymentCommand extends DeploymentVerbs {
             footer = {"banyan deployment status shop --json", "banyan deployment status shop --verify"})
     void status(@Mixin Named named, @Mixin Checks checks) {
         report(named.name(), checks);
+    }
+
+    /** Shows one deployment in detail, or without a name lists all. */
+    private void report(@Nullable String name, Checks checks) {
+        DeploymentClient client = client();
+        List<DeploymentReport> reports = (name == null ? client.list() : statuses(client, name))
+                .stream().map(report -> checked(client, report, checks)).toList();
+        if (json) {
+            // Scripts that know no environments go on seeing the default one.
+            console.printJson(
+                    name == null
+                                    || (reports.size() > 1
+                                            && !reports.get(0).environment().isEmpty())
+                            ? Map.of("deployments", reports)
+                            : reports.get(0));
+        } else if (name != null) {
+            for (DeploymentReport report : reports) {
+                if (!report.equals(reports.get(0))) {
+                    console.print("");
+                }
+                DeploymentText.details(report).forEach(console::print);
+            }
+        } else if (reports.isEmpty()) {
+            console.note("banyan: there are no deployments; start one with 'banyan deploy'");
+        } else {
+            DeploymentText.table(reports).lines(console.resultColumns()).forEach(console::print);
+        }
+        reports.stream()
+                .flatMap(report -> report.notes().stream())
+                .distinct()
+                .forEach(note -> console.note("banyan: " + note));
+        if (checks.verify || checks.repair) {
+            reports.forEach(report -> requireIntact(report, checks.repair));
+        }
+    }
+
+    private List<DeploymentReport> statuses(DeploymentClient client, String deployment) {
+        List<String> all = several(deployment);
+        return all.isEmpty()
+                ? List.of(client.status(deployment))
+                : all.stream().map(one -> client.in(one).status(deployment)).toList();
+    }
+
+    private DeploymentReport checked(DeploymentClient client, DeploymentReport report, Checks checks) {
+        if (checks.repair) {
+            return monitor()
+                    .await(client, client.command(report.name(), "repair", new EmptyRequest()), Optional.empty());
+        }
+        return checks.verify
+                ? client.in(report.environment().isEmpty() ? null : report.environment())
+                        .command(report.name(), "verify", new EmptyRequest())
+                : report;
+    }
+
+    private void requireIntact(DeploymentReport report, boolean repair) {
+        if (report.targets() > 0 && report.targets() == report.count(DeploymentStatus.MemberState.OFFLINE)) {
+            throw new CommandFailedException(report.name()
+                    + " was not verified, because no target responds; check 'banyan member list" + node.typed() + "'");
+        }
+        for (DeploymentStatus.MemberState state : UNVERIFIED) {
+            if (!report.in(state).isEmpty()) {
+                console.note("banyan: " + report.name() + " was not verified on "
+                        + DeploymentText.names(report.in(state)) + " ("
+                        + state.name().toLowerCase(Locale.ROOT) + ")");
+            }
+        }
+        List<DeploymentReport.Member> bad = DeploymentText.troubled(report);
+        if (!bad.isEmpty()) {
+            throw new CommandFailedException(DeploymentText.title(report)
+                    + (bad.stream().allMatch(DeploymentReport.Member::unhealthy)
+                            ? " is unhealthy on "
+                            : " is not intact on ")
+                    + DeploymentText.names(bad) + " ("
+                    + DeploymentText.cause(bad.get(0)) + ")"
+                    + (repair
+                            ? ""
+                            : "; 'banyan deployment status " + DeploymentText.arguments(report) + " --repair"
+                                    + node.typed() + "' restores it"));
+        }
+    }
+
+    @Command(
+            name = "pause",
+            description = {"Pause a rollout.", "The current wave finishes, and no other starts."},
+            footer = {"banyan deployment pause shop"})
+    void pause(@Mixin Named named) {
+        String deployment = named.name();
+        show(client().command(deployment, "pause", new EmptyRequest()));
+    }
+
+    @Command(
+            name = "resume",
+            description = {
+                "Continue a rollout that is paused or held.",
+                "This node takes over the rollout and follows it, as 'banyan deploy' does. After a failure, the failed members try again."
+            },
+            footer = {"banyan deployment resume shop"})
+    void resume(
+            @Mixin Named named,
+            @Option(
+                            names = "--ignore-offline",
+                            description = "Stop counting the targets that are offline now towards --min-reachable.")
+                    boolean ignoreOffline,
+            @Option(
+                            names = "--migration",
+                            paramLabel = "ACTION",
+                            description =
+                                    "If the migration has failed or its outcome is unknown: 'retry' runs it again, 'skip' counts it as done.")
+                    @Nullable
+                    MigrationDecision migration,
+            @Mixin WaitArguments wait) {
+        String deployment = named.name();
+        ResumeRequest request =
+                new ResumeRequest(ignoreOffline, Optional.ofNullable(migration).map(MigrationDecision::name));
+        DeploymentClient client = client();
+        client.waitAtMost(wait.limit());
+        DeploymentReport resumed = client.command(deployment, "resume", request);
+        monitor().follow(client, resumed, client.remaining(wait.limit()));
+    }
+
+    @Command(
+            name = "history",
+            description = {
+                "List the last 20 generations of a deployment.",
+                "Each deployment, rollback and removal is a generation. Two with the same number were started on different sides of a partition; the first one listed has won."
+            },
+            footer = {"banyan deployment history shop"})
+    void history(@Mixin Named named) {
+        String deployment = named.name();
+        if (json) {
+            console.printJson(client().history(deployment));
+            return;
+        }
+        List<String> all = several(deployment);
+        if (all.isEmpty()) {
+            print(client().history(deployment));
+        }
+        for (String one : all) {
+            console.print("environment " + one);
+            print(client().in(one).history(deployment));
+        }
+    }
+
+    private void print(DeploymentHistory history) {
+        DeploymentText.history(history).lines(console.resultColumns()).forEach(console::print);
+    }
+
+    @Command(
+            name = "remove",
+            description = {
+                "End a deployment.",
+                "Members stop following the name, also those that are offline now. No hook runs, so services keep running."
+            },
+            footer = {"banyan deployment remove shop"})
+    void remove(
+            @Parameters(paramLabel = "NAME", description = NAME) String deployment,
+            @Option(
+                            names = "--delete-files",
+                            description = "Also delete the name and its versions on the targets. Shared paths remain.")
+                    boolean deleteFiles,
+            @Mixin Confirmation confirmation) {
+        if (deleteFiles && confirmation.isNeeded(console)) {
+            DeploymentReport report = client().status(deployment);
+            confirmation.require(
+                    console,
+                    "this deletes all versions of " + DeploymentText.title(report) + ", including the running one"
+                            + (report.members().isEmpty() ? "" : ", on " + DeploymentText.names(report.members())));
+        }
+        DeploymentReport removed = client().command(deployment, "remove", new RemoveDeploymentRequest(deleteFiles));
+        String selector = removed.generation().selector();
+        if (deleteFiles && !selector.isEmpty()) {
+            console.note("banyan: the files are deleted where " + selector
+                    + " matches; members that only earlier selectors matched keep theirs");
+        }
+        show(removed);
+    }
+
+    private void show(DeploymentReport report) {
+        if (json) {
+            console.printJson(report);
+        } else {
+            console.print(DeploymentText.summary(report));
+        }
     }
 }

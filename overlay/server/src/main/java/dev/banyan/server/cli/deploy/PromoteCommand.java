@@ -67,7 +67,7 @@ final class PromoteCommand implements Runnable {
 
     @ParentCommand
     @SuppressWarnings("NullAway.Init") // picocli sets it before any method runs
-    private DeploymentVerbs parent;
+    private DeploymentCommand parent;
 
     PromoteCommand(Console console) {
         this.console = console;

@@ -95,8 +95,8 @@ public final class StoreCommand {
                             StorageText.of(usage, console.resultColumns()).forEach(console::print));
         }
         if (!report.unreported().isEmpty()) {
-            throw new CommandFailedException("no report from " + Format.names(report.unreported())
-                    + ": not responding, or running an earlier release");
+            throw new CommandFailedException(
+                    "no report from " + Format.names(report.unreported()) + ": not responding");
         }
     }
 

@@ -2,7 +2,6 @@ package dev.banyan.server.cli.identity;
 
 import dev.banyan.server.admin.json.RevocationLine;
 import dev.banyan.server.cli.Console;
-import dev.banyan.server.cli.client.AdminClient;
 import dev.banyan.server.cli.options.NodeOptions;
 import dev.banyan.server.cli.text.Table;
 import java.util.List;
@@ -31,11 +30,7 @@ public final class RevocationCommand {
             description = {"List the revocations that the node knows.", "Shows when and why each node was revoked."},
             footer = {"banyan revocation list"})
     void list(@Option(names = "--json", description = "Print the result as a JSON object.") boolean json) {
-        print(console, node.client(), json);
-    }
-
-    static void print(Console console, AdminClient client, boolean json) {
-        List<RevocationLine> lines = client.revocations();
+        List<RevocationLine> lines = node.client().revocations();
         if (json) {
             console.printJson(Map.of("revocations", lines));
         } else if (lines.isEmpty()) {

@@ -82,9 +82,6 @@ public final class RevokeCommand implements Runnable {
     @Option(names = "--import", paramLabel = "FILE", description = "Submit a revocation that --export has written.")
     private @Nullable Path imported;
 
-    @Option(names = "--list", hidden = true, description = "List the revocations that the node knows.")
-    private boolean list;
-
     @Option(names = "--force", description = "Revoke a name that is neither a member nor known to the CA.")
     private boolean force;
 
@@ -108,11 +105,7 @@ public final class RevokeCommand implements Runnable {
 
     @Override
     public void run() {
-        if (Stream.of(name != null, imported != null, list)
-                                .filter(given -> given)
-                                .count()
-                        != 1
-                || (exported != null && (caDirectory == null || name == null))) {
+        if ((name == null) == (imported == null) || (exported != null && (caDirectory == null || name == null))) {
             throw new CommandFailedException(
                     "pass either NAME or --import; --export needs NAME and --ca; 'banyan revocation list' lists the revocations",
                     ExitCode.USAGE);
@@ -135,8 +128,6 @@ public final class RevokeCommand implements Runnable {
                                 + ShellWord.of(exported) + "' on a node");
             } else if (name != null) {
                 revoke(name);
-            } else {
-                RevocationCommand.print(console, node.client(), json);
             }
         } catch (IOException e) {
             throw new CommandFailedException(
@@ -297,7 +288,6 @@ public final class RevokeCommand implements Runnable {
         }
         List<String> others = new ArrayList<>(report.unconfirmed());
         boolean listsItself = !others.isEmpty() && others.remove(client.status().name());
-        // A node of an earlier release does not report its own failed write.
         boolean stored = !listsItself && own.holds(record);
         if (json) {
             console.printJson(report);

@@ -297,15 +297,6 @@ public final class TokenCommand {
     }
 
     @Command(
-            name = "delete",
-            hidden = true,
-            description = "Remove a join token.",
-            footer = "banyan token remove 3f2a91c07b5e")
-    void delete(@Parameters(paramLabel = "ID", description = "The ID, or the token itself.") String given) {
-        remove(given);
-    }
-
-    @Command(
             name = "remove",
             description = {
                 "Remove a join token.",

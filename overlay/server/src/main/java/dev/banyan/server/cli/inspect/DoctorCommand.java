@@ -22,7 +22,6 @@ import dev.banyan.server.doctor.SignatureCheck;
 import dev.banyan.server.doctor.SiteCheck;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -116,22 +115,17 @@ public final class DoctorCommand implements Callable<Integer>, OwnLogging {
     }
 
     private List<Finding> examineMembers(NodeStatus status) {
-        boolean hasSite = status.site() != null;
         List<MemberLine> members;
         try {
-            members = MemberLine.withVersionsFrom(
-                    status.membership(), node.client().members());
+            members = node.client().members();
         } catch (CommandFailedException e) {
-            // Only the check of the sites could have found a problem.
-            return List.of(new Finding("node", hasSite, "the members were not checked: " + e.getMessage()));
+            return List.of(new Finding("node", true, "the members were not checked: " + e.getMessage()));
         }
-        List<Finding> findings = new ArrayList<>(hasSite ? SiteCheck.examine(members) : List.of());
+        List<Finding> findings = new ArrayList<>(SiteCheck.examine(members));
         boolean isRelayed =
                 members.stream().anyMatch(member -> member.name().equals(status.name()) && member.needsRelay());
         findings.addAll(ReachabilityCheck.examine(
-                status.name(),
-                isRelayed ? node.client().withRelays(members) : members,
-                Objects.requireNonNullElse(status.unreachablePeers(), List.of())));
+                status.name(), isRelayed ? node.client().withRelays(members) : members, status.unreachablePeers()));
         findings.addAll(new MemberVersions(members).findings());
         return findings;
     }

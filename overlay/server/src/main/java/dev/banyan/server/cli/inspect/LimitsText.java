@@ -4,7 +4,6 @@ import dev.banyan.server.admin.json.LimitsReport;
 import dev.banyan.server.cli.text.Format;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 
 /** Formats a node's bandwidth limits. */
 public final class LimitsText {
@@ -16,7 +15,7 @@ public final class LimitsText {
         add(words, limits.upBitsPerSecond(), "up");
         add(words, limits.downBitsPerSecond(), "down");
         add(words, limits.sourceBitsPerSecond(), "as a source");
-        add(words, Objects.requireNonNullElse(limits.crossSiteBitsPerSecond(), 0L), "between sites");
+        add(words, limits.crossSiteBitsPerSecond(), "between sites");
         return words.isEmpty() ? "no limit" : "limited to " + String.join(", ", words);
     }
 

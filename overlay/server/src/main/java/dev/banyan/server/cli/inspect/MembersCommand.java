@@ -100,13 +100,13 @@ public final class MembersCommand implements Runnable {
     @Override
     public void run() {
         Optional<Selector> selector = TargetOptions.selector(where, spec);
-        List<MemberLine> members = members(node.localOrRemoteClient(console));
+        AdminClient client = node.localOrRemoteClient(console);
+        List<MemberLine> members = client.withRelays(client.members());
         selector.ifPresent(conditions -> LabelCheck.refuseInferredSites(conditions, members));
         List<MemberLine> selected = members.stream()
                 .filter(member -> names.isEmpty() || names.stream().anyMatch(name -> matches(name, member.name())))
                 .filter(member -> role == null || role.text().equals(roleOf(member)))
-                .filter(member -> selector.map(
-                                it -> TargetOptions.hasKnownLabels(member) && it.matches(member.labels()))
+                .filter(member -> selector.map(it -> member.labelsKnown() && it.matches(member.labels()))
                         .orElse(true))
                 .toList();
         List<MemberLine> matching = selected.stream()
@@ -122,19 +122,6 @@ public final class MembersCommand implements Runnable {
         if (selected.isEmpty() && !members.isEmpty()) {
             throw new CommandFailedException("no member matches; 'banyan member list' without filters lists "
                     + Format.count(members.size(), "member", "members"));
-        }
-    }
-
-    /** A node of version 0.1.0 reports versions only in its status. */
-    private static List<MemberLine> members(AdminClient client) {
-        List<MemberLine> members = client.withRelays(client.members());
-        try {
-            return client.isRemote() || MemberLine.haveVersions(members)
-                    ? members
-                    : MemberLine.withVersionsFrom(client.status().membership(), members);
-        } catch (CommandFailedException e) {
-            // The list is still valid, and shows these versions as unknown.
-            return members;
         }
     }
 

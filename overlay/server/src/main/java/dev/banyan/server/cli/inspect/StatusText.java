@@ -15,7 +15,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -72,9 +71,9 @@ public final class StatusText {
         return Columns.lines(Columns.left(2), text.lines);
     }
 
-    private void disks(NodeStatus.@Nullable Resources resources) {
-        for (NodeStatus.Disk disk : resources == null ? List.<NodeStatus.Disk>of() : resources.disks()) {
-            if (disk.reserveBytes() != null && disk.freeBytes() < disk.reserveBytes()) {
+    private void disks(NodeStatus.Resources resources) {
+        for (NodeStatus.Disk disk : resources.disks()) {
+            if (disk.freeBytes() < disk.reserveBytes()) {
                 line(
                         "disk",
                         "FULL: " + disk.directory() + " has " + Format.bytes(disk.freeBytes())
@@ -83,8 +82,8 @@ public final class StatusText {
         }
     }
 
-    private void fetched(NodeStatus.@Nullable Fetched fetched) {
-        if (fetched != null && fetched.fromStore() + fetched.fromGroup() + fetched.fromOrigin() > 0) {
+    private void fetched(NodeStatus.Fetched fetched) {
+        if (fetched.fromStore() + fetched.fromGroup() + fetched.fromOrigin() > 0) {
             line(
                     "downloads",
                     "served " + Format.bytes(fetched.fromStore()) + " from the cache, "
@@ -93,12 +92,10 @@ public final class StatusText {
         }
     }
 
-    private static String failed(NodeStatus.@Nullable TransferEnds ends) {
-        long failed = ends == null
-                ? 0
-                : Stream.of(ends.sent(), ends.received())
-                        .mapToLong(counts -> counts.getOrDefault("FAILED", 0L))
-                        .sum();
+    private static String failed(NodeStatus.TransferEnds ends) {
+        long failed = Stream.of(ends.sent(), ends.received())
+                .mapToLong(counts -> counts.getOrDefault("FAILED", 0L))
+                .sum();
         return failed == 0 ? "" : ", " + failed + " failed since startup";
     }
 
@@ -153,7 +150,7 @@ public final class StatusText {
 
     /** Adds nothing for a group of core nodes, which the cluster's members describe. */
     private void roles(NodeStatus status) {
-        Map<String, Integer> members = Objects.requireNonNullElse(status.groupMembers(), Map.of());
+        Map<String, Integer> members = status.groupMembers();
         int edges = members.getOrDefault(NodeRole.EDGE.text(), 0);
         if (edges > 0) {
             int cores = members.getOrDefault(NodeRole.CORE.text(), 0);
@@ -247,8 +244,8 @@ public final class StatusText {
         }
     }
 
-    private void site(NodeStatus.@Nullable SiteStatus site) {
-        if (site != null && !site.name().isEmpty()) {
+    private void site(NodeStatus.SiteStatus site) {
+        if (!site.name().isEmpty()) {
             line(
                     "site",
                     site.name() + "; sent " + Format.bytes(site.crossSiteBytesSent())
@@ -256,7 +253,7 @@ public final class StatusText {
         }
     }
 
-    private void traffic(NodeStatus.Traffic traffic, NodeStatus.@Nullable SiteStatus site) {
+    private void traffic(NodeStatus.Traffic traffic, NodeStatus.SiteStatus site) {
         line(
                 "traffic",
                 "sent " + Format.bytes(traffic.bulkBytesSent()) + " of file data and "
@@ -266,7 +263,7 @@ public final class StatusText {
                                 traffic.upLimitBitsPerSecond(),
                                 traffic.downLimitBitsPerSecond(),
                                 traffic.sourceLimitBitsPerSecond(),
-                                site == null ? null : site.limitBitsPerSecond())));
+                                site.limitBitsPerSecond())));
         if (!traffic.linkEnds().isEmpty()) {
             line("links ended", LinkReasonText.of(traffic.linkEnds()));
         }

@@ -18,7 +18,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -59,10 +58,6 @@ public final class AskCommand implements Runnable {
             description = "How long to wait for responses, such as 500ms or 1m (default: ${DEFAULT-VALUE}).")
     private Duration timeout = Duration.ZERO;
 
-    /** The earlier name of {@code --timeout}. */
-    @Option(names = "--within", hidden = true, paramLabel = "TIME", converter = DurationConverter.class)
-    private @Nullable Duration within;
-
     @Mixin
     private final TargetOptions targets = new TargetOptions();
 
@@ -81,9 +76,6 @@ public final class AskCommand implements Runnable {
 
     @Override
     public void run() {
-        if (within != null) {
-            timeout = within;
-        }
         AdminClient client = node.client();
         AnswersReport report = client.queries().ask(topic, text, timeout, targets.members(console, client));
         Listing listing = new Listing(console.outIsTerminal() && !all);

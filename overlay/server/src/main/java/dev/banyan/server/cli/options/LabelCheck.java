@@ -49,7 +49,7 @@ public final class LabelCheck {
     private static boolean isMisjudged(Selector selector, MemberLine member) {
         String site = member.site();
         if (site == null
-                || !TargetOptions.hasKnownLabels(member)
+                || !member.labelsKnown()
                 || member.labels().containsKey(SITE)
                 || member.labels().containsValue(site)) {
             return false;

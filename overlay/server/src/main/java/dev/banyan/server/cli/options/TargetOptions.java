@@ -12,7 +12,6 @@ import dev.banyan.server.cli.text.ShellWord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -65,11 +64,6 @@ public final class TargetOptions {
         return selector(where, spec);
     }
 
-    /** Whether a selector can be applied to the member. */
-    public static boolean hasKnownLabels(MemberLine member) {
-        return Objects.requireNonNullElse(member.labelsKnown(), !member.labels().isEmpty());
-    }
-
     /** Parses the values of a command's {@code --where} options; empty if there are none. */
     public static Optional<Selector> selector(List<String> where, CommandSpec spec) {
         try {
@@ -118,9 +112,7 @@ public final class TargetOptions {
         List<MemberLine> members = client.members();
         selector.ifPresent(conditions -> LabelCheck.refuseInferredSites(conditions, members));
         SortedMap<String, Map<String, String>> known = new TreeMap<>();
-        members.stream()
-                .filter(TargetOptions::hasKnownLabels)
-                .forEach(member -> known.put(member.name(), member.labels()));
+        members.stream().filter(MemberLine::labelsKnown).forEach(member -> known.put(member.name(), member.labels()));
         if (looksLikeBoth) {
             console.note("banyan: --to selects members with any of these labels; to require all of them, use --where "
                     + ShellWord.of(String.join(",", labels)));
@@ -166,9 +158,8 @@ public final class TargetOptions {
                 .filter(name -> !known.containsKey(name) && (listed.isEmpty() || listed.contains(name)))
                 .toList();
         if (!unknown.isEmpty() && selector.matches(Map.of())) {
-            console.note(
-                    "banyan: skipped " + Format.names(unknown)
-                            + ": labels unknown (the member is down, has just joined, or runs an older version without labels)");
+            console.note("banyan: skipped " + Format.names(unknown)
+                    + ": labels unknown (the member is down or has just joined)");
         }
     }
 }

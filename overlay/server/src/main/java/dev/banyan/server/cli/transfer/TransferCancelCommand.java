@@ -26,7 +26,7 @@ final class TransferCancelCommand implements Runnable {
     /** Receives the options that select the node, wherever they appear on the command line. */
     @ParentCommand
     @SuppressWarnings("NullAway.Init") // picocli sets it before any method runs
-    private TransferVerbs parent;
+    private TransferCommand parent;
 
     TransferCancelCommand(Console console) {
         this.console = console;

@@ -1,7 +1,12 @@
 package dev.banyan.server.cli.transfer;
 
+import dev.banyan.server.admin.json.TransferReport;
 import dev.banyan.server.cli.Console;
+import dev.banyan.server.cli.client.TransferClient;
+import dev.banyan.server.cli.options.NodeOptions;
+import java.util.List;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code banyan transfer}: the transfers at a running node. */
@@ -12,10 +17,20 @@ import picocli.CommandLine.Option;
             "Commands such as 'banyan send' and 'banyan preload' start transfers. With --detach, they print the transfer ID."
         },
         footer = {"banyan transfer list", "banyan transfer status node-1/1700000000000/3"},
-        subcommands = TransferStatusCommand.class)
-public final class TransferCommand extends TransferVerbs {
+        subcommands = {TransferStatusCommand.class, TransferLimitCommand.class, TransferCancelCommand.class})
+public final class TransferCommand {
+    private final Console console;
+
+    @Mixin
+    private final NodeOptions node = new NodeOptions();
+
     TransferCommand(Console console) {
-        super(console);
+        this.console = console;
+    }
+
+    /** Returns a client for the node that this command or its subcommand selects. */
+    TransferClient client() {
+        return node.localOrRemoteClient(console).transfers();
     }
 
     @Command(
@@ -37,6 +52,13 @@ public final class TransferCommand extends TransferVerbs {
             },
             footer = {"banyan transfer list"})
     void list(@Option(names = "--json", description = "Print the result as a JSON array.") boolean json) {
-        printTransfers(json);
+        List<TransferReport> transfers = client().list();
+        if (json) {
+            console.printJson(transfers);
+        } else if (transfers.isEmpty()) {
+            console.print("no transfers");
+        } else {
+            TransferTable.of(transfers, console.resultColumns()).forEach(console::print);
+        }
     }
 }

@@ -1,6 +1,5 @@
 package dev.banyan.server.cli.transfer;
 
-import dev.banyan.overlay.Savings;
 import dev.banyan.overlay.release.core.VersionId;
 import dev.banyan.server.admin.json.SendReport;
 import dev.banyan.server.cli.CommandFailedException;
@@ -222,9 +221,7 @@ public final class TransferMonitor {
 
     /** An idle source proves nothing by itself: recipients supply each other, and a patch travels in a transfer of its own. */
     private static boolean hadContent(SendReport report) {
-        Savings savings = report.savings();
-        return report.bytesSent() == 0
-                && (savings == null || savings.reuseBytes() >= report.members() * report.fileBytes());
+        return report.bytesSent() == 0 && report.savings().reuseBytes() >= report.members() * report.fileBytes();
     }
 
     private static boolean complete(SendReport report) {

@@ -21,7 +21,7 @@ import picocli.CommandLine.ParentCommand;
             "For a running transfer, it measures for a few seconds what holds back the slowest recipient."
         },
         footer = {"banyan transfer status node-1/1700000000000/3"})
-class TransferStatusCommand implements Runnable {
+final class TransferStatusCommand implements Runnable {
     private final Console console;
 
     @Parameters(
@@ -41,7 +41,7 @@ class TransferStatusCommand implements Runnable {
     /** Receives the options that select the node, wherever they appear on the command line. */
     @ParentCommand
     @SuppressWarnings("NullAway.Init") // picocli sets it before any method runs
-    private TransferVerbs parent;
+    private TransferCommand parent;
 
     TransferStatusCommand(Console console) {
         this.console = console;
@@ -73,7 +73,7 @@ class TransferStatusCommand implements Runnable {
         try {
             return parent.client().bottleneck(id).bottleneck();
         } catch (CommandFailedException unavailable) {
-            // A node of an earlier release cannot measure it, but its progress report is still valid.
+            // The progress report is valid without the measurement.
             return null;
         }
     }

@@ -58,7 +58,7 @@ final class TransferTable {
     }
 
     private static long savedBytes(TransferReport transfer) {
-        return transfer.savings() == null ? 0 : transfer.savings().totalBytes();
+        return transfer.savings().totalBytes();
     }
 
     private static List<String> withNotes(List<String> table, List<TransferReport> transfers, int width) {
@@ -73,7 +73,7 @@ final class TransferTable {
         return lines;
     }
 
-    /** Returns the state or outcome in one word. Older nodes report no outcome. */
+    /** Returns the state or outcome in one word. */
     static String state(TransferReport transfer) {
         String outcome = transfer.outcome();
         if ("COMPLETE".equals(outcome) && hasFailedHook(transfer)) {

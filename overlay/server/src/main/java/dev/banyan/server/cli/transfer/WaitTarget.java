@@ -19,12 +19,12 @@ public record WaitTarget(int members) {
     public static final WaitTarget NONE = new WaitTarget(0);
     private static final Pattern NUMBER = Pattern.compile("[1-9][0-9]{0,8}");
 
-    /** Returns {@link #NONE} if the command detaches, which contradicts any other {@code --wait}. */
+    /** Returns {@link #NONE} if the command detaches, which contradicts {@code --wait}. */
     WaitTarget unlessDetached(WaitArguments waiting, CommandSpec spec) {
         if (!waiting.detaches()) {
             return this;
         }
-        if (!isNone() && spec.commandLine().getParseResult().hasMatchedOption("--wait")) {
+        if (spec.commandLine().getParseResult().hasMatchedOption("--wait")) {
             throw new ParameterException(spec.commandLine(), "--detach cannot be combined with --wait");
         }
         return NONE;
@@ -43,19 +43,16 @@ public record WaitTarget(int members) {
         return report.done() || report.succeeded() >= members;
     }
 
-    /** Reads {@code all}, {@code none} or a number of members. */
+    /** Reads {@code all} or a number of members. */
     static final class Converter implements ITypeConverter<WaitTarget> {
         @Override
         public WaitTarget convert(String text) {
             if (text.equals("all")) {
                 return FOR_ALL;
             }
-            if (text.equals("none")) {
-                return NONE;
-            }
             if (!NUMBER.matcher(text).matches()) {
                 throw new TypeConversionException(
-                        "'" + text + "' is not 'all', 'none' or a positive number of members");
+                        "'" + text + "' is not 'all' or a positive number of members; to return at once, use --detach");
             }
             return new WaitTarget(Integer.parseInt(text));
         }

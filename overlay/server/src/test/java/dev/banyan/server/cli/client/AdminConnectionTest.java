@@ -19,7 +19,7 @@ class AdminConnectionTest extends AdminCommandTest {
 
     @Test
     void aConfigurationThatIsNotThereIsNamedAndWrongUsage() {
-        assertThat(recorded.run("transfers", "--node", "no/such.conf")).isEqualTo(ExitCode.USAGE);
+        assertThat(recorded.run("transfer", "list", "--node", "no/such.conf")).isEqualTo(ExitCode.USAGE);
         assertThat(recorded.err()).hasLineCount(1).contains("no/such.conf");
         assertThat(recorded.out()).isEmpty();
     }
@@ -29,7 +29,7 @@ class AdminConnectionTest extends AdminCommandTest {
         String address = admin.address();
         admin.close();
 
-        assertThat(run("transfers")).isEqualTo(ExitCode.FAILED);
+        assertThat(run("transfer", "list")).isEqualTo(ExitCode.FAILED);
         assertThat(recorded.err())
                 .hasLineCount(1)
                 .startsWith("banyan: no response from " + address)
@@ -41,7 +41,7 @@ class AdminConnectionTest extends AdminCommandTest {
         Files.delete(admin.stateFile("admin.token"));
         admin.close();
 
-        assertThat(run("transfers")).isEqualTo(ExitCode.FAILED);
+        assertThat(run("transfer", "list")).isEqualTo(ExitCode.FAILED);
         assertThat(recorded.err()).hasLineCount(1).contains("no response from " + admin.address());
     }
 
@@ -57,7 +57,7 @@ class AdminConnectionTest extends AdminCommandTest {
     void aMissingTokenIsNamedWithItsFile() throws IOException {
         Files.delete(admin.stateFile("admin.token"));
 
-        assertThat(run("transfers")).isEqualTo(ExitCode.FAILED);
+        assertThat(run("transfer", "list")).isEqualTo(ExitCode.FAILED);
         assertThat(recorded.err())
                 .hasLineCount(1)
                 .startsWith("banyan: cannot read " + admin.stateFile("admin.token") + ": no such file");
@@ -67,7 +67,7 @@ class AdminConnectionTest extends AdminCommandTest {
     void aFileWithoutATokenIsNamed() throws IOException {
         Files.writeString(admin.stateFile("admin.token"), "\n");
 
-        assertThat(run("transfers")).isEqualTo(ExitCode.FAILED);
+        assertThat(run("transfer", "list")).isEqualTo(ExitCode.FAILED);
         assertThat(recorded.err())
                 .hasLineCount(1)
                 .contains(admin.stateFile("admin.token") + " does not contain a token");
@@ -77,7 +77,7 @@ class AdminConnectionTest extends AdminCommandTest {
     void aRejectedTokenIsAttributedToAnotherNodeOrRun() throws IOException {
         Files.writeString(admin.stateFile("admin.token"), "decaf");
 
-        assertThat(run("transfers")).isEqualTo(ExitCode.FAILED);
+        assertThat(run("transfer", "list")).isEqualTo(ExitCode.FAILED);
         assertThat(recorded.err())
                 .hasLineCount(1)
                 .contains(
@@ -92,7 +92,7 @@ class AdminConnectionTest extends AdminCommandTest {
     void whyANodeRefusesIsSaidInItsWords(int status) {
         admin.answers("GET /v1/transfers", status, "{\"error\":\"the disk is on fire\"}");
 
-        assertThat(run("transfers")).isEqualTo(ExitCode.FAILED);
+        assertThat(run("transfer", "list")).isEqualTo(ExitCode.FAILED);
         assertThat(recorded.err())
                 .isEqualTo("banyan: the node at " + admin.address() + " returned an error: the disk is on fire\n");
     }
@@ -104,7 +104,7 @@ class AdminConnectionTest extends AdminCommandTest {
     void whatAnswersOtherwiseThanANodeIsNamed(int status, String body) {
         admin.answers("GET /v1/transfers", status, body);
 
-        assertThat(run("transfers")).isEqualTo(ExitCode.FAILED);
+        assertThat(run("transfer", "list")).isEqualTo(ExitCode.FAILED);
         assertThat(recorded.err())
                 .hasLineCount(1)
                 .startsWith("banyan: " + admin.address() + " is not a Banyan admin API (unexpected response, HTTP "
@@ -118,7 +118,7 @@ class AdminConnectionTest extends AdminCommandTest {
         Files.writeString(admin.stateFile("admin.address"), admin.address() + "\n");
         admin.answers("GET /v1/transfers", 200, EMPTY);
 
-        assertThat(run("transfers", "--json")).as(recorded.err()).isEqualTo(ExitCode.OK);
+        assertThat(run("transfer", "list", "--json")).as(recorded.err()).isEqualTo(ExitCode.OK);
         assertThat(recorded.out()).isEqualTo("[]\n");
     }
 
@@ -126,7 +126,7 @@ class AdminConnectionTest extends AdminCommandTest {
     void aNodeThatHasNotToldItsAddressDoesNotRun() throws IOException {
         admin.configure("admin.port = 0");
 
-        assertThat(run("transfers")).isEqualTo(ExitCode.FAILED);
+        assertThat(run("transfer", "list")).isEqualTo(ExitCode.FAILED);
         assertThat(recorded.err())
                 .hasLineCount(1)
                 .contains(
@@ -140,7 +140,7 @@ class AdminConnectionTest extends AdminCommandTest {
         admin.configure("admin.port = 0");
         Files.writeString(admin.stateFile("admin.address"), "http://somewhere/");
 
-        assertThat(run("transfers")).isEqualTo(ExitCode.FAILED);
+        assertThat(run("transfer", "list")).isEqualTo(ExitCode.FAILED);
         assertThat(recorded.err())
                 .hasLineCount(1)
                 .contains(admin.stateFile("admin.address") + " does not contain an address");
@@ -152,20 +152,21 @@ class AdminConnectionTest extends AdminCommandTest {
         admin.configure("admin.port = 1");
         admin.answers("GET /v1/transfers", 200, EMPTY);
 
-        assertThat(run("transfers", "--set", "banyan.admin.port=" + port, "--set", "banyan.admin.host=0.0.0.0"))
+        assertThat(run("transfer", "list", "--set", "banyan.admin.port=" + port, "--set", "banyan.admin.host=0.0.0.0"))
                 .as(recorded.err())
                 .isEqualTo(ExitCode.OK);
     }
 
     @Test
     void aSettingWithoutAValueIsWrongUsage() {
-        assertThat(run("transfers", "--set", "banyan.admin.port")).isEqualTo(ExitCode.USAGE);
+        assertThat(run("transfer", "list", "--set", "banyan.admin.port")).isEqualTo(ExitCode.USAGE);
         assertThat(recorded.err()).hasLineCount(1).contains("KEY=VALUE", "'banyan.admin.port'");
     }
 
     @Test
     void aNodeWithoutAStateDirectoryTakesNoCommands() {
-        assertThat(run("transfers", "--set", "banyan.state-directory=\"\"")).isEqualTo(ExitCode.USAGE);
+        assertThat(run("transfer", "list", "--set", "banyan.state-directory=\"\""))
+                .isEqualTo(ExitCode.USAGE);
         assertThat(recorded.err()).hasLineCount(1).contains(admin.config(), "banyan.state-directory");
     }
 }

@@ -102,8 +102,8 @@ class RemoteCommandsTest {
 
     private static void awaitWeb() {
         await().atMost(SOON)
-                .untilAsserted(() ->
-                        cluster.at("deployer", "members", "--where", "role=web").succeeds());
+                .untilAsserted(() -> cluster.at("deployer", "member", "list", "--where", "role=web")
+                        .succeeds());
     }
 
     private static String grant(String name, String names, String environments) {
@@ -188,7 +188,7 @@ class RemoteCommandsTest {
 
         Run deployed = remote("deploy", jar, "--name", "shop-image", "--image", "billing:1");
         Run promoted = remote(
-                "deployments",
+                "deployment",
                 "promote",
                 "shop-image",
                 "--from",
@@ -237,7 +237,7 @@ class RemoteCommandsTest {
         assertThat(first.err()).doesNotContain(REUSED);
         assertThat(second.err()).containsPattern("uploaded [\\d.]+ kB").contains(REUSED);
         assertThat(onWeb("shop-two/a.txt")).hasContent("the-second");
-        assertThat(remote("deployments", "history", "shop-two", "--json")
+        assertThat(remote("deployment", "history", "shop-two", "--json")
                         .succeeds()
                         .out())
                 .contains("https://ci.test/7");
@@ -317,7 +317,7 @@ class RemoteCommandsTest {
 
         await().atMost(SOON).until(() -> node.client().transfers().progress(id).done());
         assertThat(onWeb("shop.sql")).hasContent("a");
-        with(grant("stranger", "shop*", "*"), "transfers", "cancel", id).fails("was not started with this grant");
+        with(grant("stranger", "shop*", "*"), "transfer", "cancel", id).fails("was not started with this grant");
     }
 
     @Test
@@ -352,7 +352,7 @@ class RemoteCommandsTest {
                 .succeeds();
 
         JsonNode listed = json(with(aliased, "image", "list", ALIAS + "/shop-tagged", "--json"));
-        JsonNode status = json(remote("deployments", "shop-tagged", "--json"));
+        JsonNode status = json(remote("deployment", "status", "shop-tagged", "--json"));
         assertThat(listed.findValuesAsText("repository")).containsExactly("shop-tagged");
         assertThat(status.at("/images/0").asText())
                 .isEqualTo("shop-tagged@" + listed.at("/0/digest").asText());
@@ -535,18 +535,18 @@ class RemoteCommandsTest {
             assertThat(proxy.requests()).isNotEmpty().allMatch(request -> request.startsWith("CONNECT " + address));
 
             variables.put("https_proxy", "ann:wrong@" + proxy.address());
-            run(console(variables), "members").fails("rejected the user and password");
+            run(console(variables), "member", "list").fails("rejected the user and password");
 
             int tunnels = proxy.requests().size();
             variables.putAll(Map.of("NO_PROXY", "0.0.0.0", AccessToken.VARIABLE, at("0.0.0.0:" + port)));
-            run(console(variables), "members").succeeds();
+            run(console(variables), "member", "list").succeeds();
             assertThat(proxy.requests()).hasSize(tunnels);
         }
     }
 
     @Test
     void theAddressesAreTriedInTurn() throws IOException {
-        assertThat(with(at("127.0.0.1:" + FreePorts.next(), "127.0.0.1:" + port), "members")
+        assertThat(with(at("127.0.0.1:" + FreePorts.next(), "127.0.0.1:" + port), "member", "list")
                         .succeeds()
                         .out())
                 .contains("web");
@@ -558,10 +558,15 @@ class RemoteCommandsTest {
         cluster.at("deployer", "access", "remove", "removed").succeeds();
 
         with(removed, "deploy", build(9, "denied"), "--name", "shop").fails("rejected the token in BANYAN_TOKEN");
-        with(cluster.token(), "members").fails("this is a join token");
-        with(token.substring(0, token.length() - 5), "members").fails("truncated");
-        with("", "members").fails("BANYAN_TOKEN is empty");
-        with("banyan-access1.x", "members", "--node", cluster.directory("web").resolve("node.conf"))
+        with(cluster.token(), "member", "list").fails("this is a join token");
+        with(token.substring(0, token.length() - 5), "member", "list").fails("truncated");
+        with("", "member", "list").fails("BANYAN_TOKEN is empty");
+        with(
+                        "banyan-access1.x",
+                        "member",
+                        "list",
+                        "--node",
+                        cluster.directory("web").resolve("node.conf"))
                 .succeeds();
     }
 
@@ -572,7 +577,7 @@ class RemoteCommandsTest {
         Path file = home.resolve(".config/banyan/login.json");
 
         assertThat(Files.getPosixFilePermissions(file)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
-        assertThat(run(console(Map.of()), "members").succeeds().out()).contains("web");
+        assertThat(run(console(Map.of()), "member", "list").succeeds().out()).contains("web");
         assertThat(run(console(Map.of()), "login", "--print").succeeds().out()).isEqualTo(token + "\n");
         run(console(Map.of()), "login", token).fails("takes no argument");
         run(console(Map.of()), "logout").succeeds();

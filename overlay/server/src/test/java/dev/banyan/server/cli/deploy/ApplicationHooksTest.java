@@ -162,7 +162,7 @@ class ApplicationHooksTest {
         assertThat(run.out())
                 .contains("exit code 7", "refused", "991", "BindException")
                 .doesNotContain("    900\n");
-        assertThat(cluster.run("deployments", "app-c").out()).contains("web: 991", "web: BindException");
+        assertThat(cluster.run("deployment", "status", "app-c").out()).contains("web: 991", "web: BindException");
         assertThat(logged("app-c")).containsExactly("read");
     }
 
@@ -194,7 +194,7 @@ class ApplicationHooksTest {
                         "test")
                 .succeeds();
         cluster.run(
-                        "deployments",
+                        "deployment",
                         "promote",
                         "app-d",
                         "--from",
@@ -232,7 +232,7 @@ class ApplicationHooksTest {
         assertThat(removal.exitCode()).isEqualTo(1);
         assertThat(removal.err()).contains("version of app-e needs team/e:main");
         assertThat(cluster.run("image", "list", "--json").out()).contains(needed, moved);
-        cluster.run("deployments", "app-e", "--verify").succeeds();
+        cluster.run("deployment", "status", "app-e", "--verify").succeeds();
 
         assertThat(cluster.deploy(cluster.build("app-e", "2")).succeeds().err()).contains("keeping the images", needed);
         cluster.deploy(cluster.build("app-e", "3"), "--image", "team/e:main").succeeds();
@@ -259,7 +259,7 @@ class ApplicationHooksTest {
             }
         }
 
-        Run verified = cluster.run("deployments", "app-f", "--verify");
+        Run verified = cluster.run("deployment", "status", "app-f", "--verify");
 
         assertThat(verified.exitCode()).isEqualTo(1);
         assertThat(verified.err()).contains("web", "the image lost@sha256:", "is missing");
@@ -274,7 +274,7 @@ class ApplicationHooksTest {
         assertThat(cluster.deploy(build, "--image", "g:1", "--where", "role=legacy")
                         .err())
                 .contains("g:1 has not been pushed to legacy");
-        assertThat(cluster.run("deployments").out()).doesNotContain("app-g");
+        assertThat(cluster.run("deployment", "list").out()).doesNotContain("app-g");
     }
 
     @Test

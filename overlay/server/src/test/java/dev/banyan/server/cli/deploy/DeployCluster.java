@@ -64,10 +64,10 @@ final class DeployCluster implements AutoCloseable {
     }
 
     void awaitMembers(String at, int count) {
-        await().untilAsserted(
-                        () -> assertThat(json(nodes.at(at, "members", "--json").succeeds()))
-                                .filteredOn(member -> member.path("labelsKnown").asBoolean())
-                                .hasSize(count));
+        await().untilAsserted(() -> assertThat(
+                        json(nodes.at(at, "member", "list", "--json").succeeds()))
+                .filteredOn(member -> member.path("labelsKnown").asBoolean())
+                .hasSize(count));
     }
 
     /** A directory with the file {@code version}, and further files given as pairs of path and content. */
@@ -102,7 +102,7 @@ final class DeployCluster implements AutoCloseable {
     }
 
     JsonNode status(String name) {
-        return json(run("deployments", name, "--json"));
+        return json(run("deployment", "status", name, "--json"));
     }
 
     static JsonNode json(Run run) {

@@ -133,7 +133,7 @@ class DeployCommandTest {
         assertRunning("api", "1");
         assertThat(cluster.hookRuns("web-4", "api")).containsExactly("1", "2", "bad", "2", "1");
         cluster.run("rollback", "api").fails("no earlier stable version");
-        JsonNode history = DeployCluster.json(cluster.run("deployments", "history", "api", "--json"))
+        JsonNode history = DeployCluster.json(cluster.run("deployment", "history", "api", "--json"))
                 .path("generations");
         assertThat(history.findValuesAsText("state"))
                 .containsExactly("ROLLED_BACK", "SUCCEEDED", "ROLLED_BACK", "SUCCEEDED", "SUCCEEDED");
@@ -169,11 +169,11 @@ class DeployCommandTest {
                 .fails("the rollout continues");
         await().until(() -> cluster.hookRuns("web-1", "held").size() == 3);
         awaitState("held", "AWAITING_PROMOTION");
-        cluster.run("deployments", "resume", "held").succeeds();
+        cluster.run("deployment", "resume", "held").succeeds();
 
         assertThat(cluster.hookRuns("web-1", "held")).containsExactly("1", "2", "3");
         assertThat(cluster.hookRuns("web-2", "held")).containsExactly("1", "3");
-        assertThat(cluster.run("deployments", "history", "held").out())
+        assertThat(cluster.run("deployment", "history", "held").out())
                 .containsPattern("2 +deploy +\\w+ +superseded +issuer");
     }
 
@@ -205,7 +205,7 @@ class DeployCommandTest {
         assertThat(cluster.received("web-1", "paused/version")).hasContent("2");
         assertThat(cluster.received("web-2", "paused/version")).hasContent("1");
         Files.createFile(database);
-        cluster.run("deployments", "resume", "paused").succeeds();
+        cluster.run("deployment", "resume", "paused").succeeds();
         assertRunning("paused", "2");
     }
 
@@ -249,7 +249,7 @@ class DeployCommandTest {
         assertThat(refused.out()).contains("sent follows a deployment; use 'banyan deploy'");
         cluster.deploy(next).succeeds();
         assertThat(cluster.run("rollback", "sent", "--to", "web-1").out()).contains("follows a deployment");
-        cluster.run("deployments", "remove", "sent").succeeds();
+        cluster.run("deployment", "remove", "sent").succeeds();
         await().until(() -> cluster.run("send", next.toString(), "--where", "role=web", "--dry-run")
                         .exitCode()
                 == 0);
@@ -257,7 +257,7 @@ class DeployCommandTest {
         cluster.run("rollback", "sent", "--where", "role=web");
         assertRunning("sent", "1");
 
-        cluster.run("deployments", "remove", "sent", "--delete-files").succeeds();
+        cluster.run("deployment", "remove", "sent", "--delete-files").succeeds();
         await().until(() -> WEB.stream().noneMatch(member -> Files.exists(cluster.received(member, "sent.versions"))));
     }
 
@@ -281,7 +281,7 @@ class DeployCommandTest {
         Files.writeString(cluster.received("web-1", "site/config.yml"), "edited");
         Files.writeString(cluster.received("web-1", "site/.env"), "secret");
         Files.writeString(cluster.received("web-1", "site/media/film"), "film");
-        cluster.run("deployments", "site", "--verify").succeeds();
+        cluster.run("deployment", "status", "site", "--verify").succeeds();
         cluster.deploy(cluster.build("site", "3", "config.yml", "default"), "--shared", shared)
                 .succeeds();
 
@@ -299,7 +299,7 @@ class DeployCommandTest {
                 .forEach((path, text) ->
                         assertThat(cluster.received("web-1", "site/" + path)).hasContent(text));
         assertThat(mount.resolve("film")).exists();
-        cluster.run("deployments", "remove", "site", "--delete-files").succeeds();
+        cluster.run("deployment", "remove", "site", "--delete-files").succeeds();
         await().until(() -> !Files.exists(cluster.received("web-1", "site.versions")));
         await().until(() -> !Files.exists(cluster.received(DeployCluster.ISSUER, "site.versions")));
         assertThat(cluster.received("web-1", "site.shared/web/uploads/photo")).exists();
@@ -377,13 +377,13 @@ class DeployCommandTest {
         Files.setLastModifiedTime(Files.writeString(file, "wrong"), modified);
         Files.delete(cluster.received("web-3", "drift"));
 
-        cluster.run("deployments", "drift", "--verify").fails("drift is not intact on web-2, web-3");
+        cluster.run("deployment", "status", "drift", "--verify").fails("drift is not intact on web-2, web-3");
         assertThat(file).hasContent("wrong");
         assertThat(first.deploymentService().summary())
                 .filteredOn(one -> one.name().equals("drift"))
                 .singleElement()
                 .matches(one -> !one.behind());
-        cluster.run("deployments", "drift", "--repair").succeeds();
+        cluster.run("deployment", "status", "drift", "--repair").succeeds();
 
         assertThat(file).hasContent("right");
         assertRunning("drift", "1");
@@ -484,7 +484,7 @@ class DeployCommandTest {
         cluster.deploy(cluster.build("mixed", "bad", "hook", "exit 1")).fails("no earlier deployment");
         await().until(() -> cluster.status("mixed").at("/counts/UNCHANGED").asInt() == 4);
         cluster.deploy(cluster.build("mixed", "2")).succeeds();
-        cluster.run("deployments", "remove", "mixed").succeeds();
+        cluster.run("deployment", "remove", "mixed").succeeds();
         await().until(() -> !Files.exists(cluster.received(DeployCluster.ISSUER, "mixed.versions")));
         Path next = cluster.build("mixed", "3");
         await().until(() ->
@@ -546,7 +546,7 @@ class DeployCommandTest {
         cluster.deploy(build, "--shared", "../etc").fails("must be relative and inside");
         cluster.deploy(build, "--shared", "storage,storage/app").fails("storage contains storage/app");
         cluster.deploy(build, "--promote", "manual").fails("add --canary");
-        cluster.run("deployments", "never").fails("there is no deployment named never");
+        cluster.run("deployment", "status", "never").fails("there is no deployment named never");
         assertThatThrownBy(() -> first.deployments()
                         .deploy(build, "never", DeployOptions.defaults())
                         .toCompletableFuture()

@@ -61,7 +61,7 @@ class DeployRecoveryTest {
             cluster.nodes.start(member, "banyan.labels.role=web");
             cluster.awaitMembers(member, 1);
 
-            Run verified = cluster.run("deployments", "shop", "--verify");
+            Run verified = cluster.run("deployment", "status", "shop", "--verify");
 
             verified.fails("shop is not intact on issuer");
             assertThat(verified.out()).containsPattern("drifted +1: issuer");

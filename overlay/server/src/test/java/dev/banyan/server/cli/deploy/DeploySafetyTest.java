@@ -114,7 +114,7 @@ class DeploySafetyTest {
 
         cluster.run("rollback", "mixed", "--where", "stage=test").succeeds();
         assertRuns("mixed", "experiment", "1");
-        assertThat(cluster.run("deployments", "history", "mixed").out()).contains("stage=live", "stage=test");
+        assertThat(cluster.run("deployment", "history", "mixed").out()).contains("stage=live", "stage=test");
     }
 
     @Test
@@ -139,18 +139,9 @@ class DeploySafetyTest {
         await().until(() -> cluster.hookRuns("spare", "shop").equals(List.of("1")));
         deploy("shop", "3", "live").fails("name one with --environment");
         cluster.run("rollback", "shop").fails("name one with --environment");
-        cluster.run("deployments", "remove", "shop").fails("name one with --environment");
+        cluster.run("deployment", "remove", "shop").fails("name one with --environment");
 
-        assertThat(cluster.run(
-                                "deployments",
-                                "promote",
-                                "shop",
-                                "--from",
-                                "test",
-                                "--to",
-                                "live",
-                                "--min-healthy",
-                                "0s")
+        assertThat(cluster.run("deployment", "promote", "shop", "--from", "test", "--to", "live", "--min-healthy", "0s")
                         .succeeds()
                         .out())
                 .contains("wave 3: activating 1 member", "shop (live): succeeded");
@@ -163,7 +154,7 @@ class DeploySafetyTest {
 
         cluster.deploy(cluster.build("shop", "bad", "hook", "exit 1"), "--where", "stage=test", "--environment", "test")
                 .fails("rolled back");
-        cluster.run("deployments", "promote", "shop", "--from", "test", "--to", "live")
+        cluster.run("deployment", "promote", "shop", "--from", "test", "--to", "live")
                 .fails("its last rollout has failed");
     }
 
@@ -178,9 +169,9 @@ class DeploySafetyTest {
 
         relabel("live", "beta");
 
-        await().untilAsserted(
-                        () -> assertThat(cluster.run("deployments", "twice").out())
-                                .contains("spare: its labels match the environments beta and live"));
+        await().untilAsserted(() -> assertThat(
+                        cluster.run("deployment", "status", "twice").out())
+                .contains("spare: its labels match the environments beta and live"));
         deploy("twice", "2", "live", "--environment", "live", "--max-failures", "1")
                 .succeeds();
         assertThat(cluster.hookRuns("spare", "twice")).containsExactly("beta");
@@ -199,7 +190,7 @@ class DeploySafetyTest {
         assertThat(cluster.run("deploy", "--project", project, "--environment", "live", "--batch", "2", "--dry-run")
                         .out())
                 .contains("wave 1: live-1, live-2");
-        assertThat(cluster.run("deployments", "promote", "--project", project, "--from", "test", "--to", "live")
+        assertThat(cluster.run("deployment", "promote", "--project", project, "--from", "test", "--to", "live")
                         .succeeds()
                         .out())
                 .contains("wave 2");
@@ -253,7 +244,7 @@ class DeploySafetyTest {
                         "uploads")
                 .fails("rolled back");
         assertThat(upload).exists();
-        cluster.run("deployments", "remove", "data").succeeds();
+        cluster.run("deployment", "remove", "data").succeeds();
         assertThat(deploy("data", "3", "test").succeeds().err()).contains("still shared");
         assertThat(upload).exists();
         cluster.deploy(cluster.build("data", "bad", "hook", "exit 1"), "--where", "stage=test", "--unshare", "uploads")
@@ -298,7 +289,7 @@ class DeploySafetyTest {
                         "rollback",
                         "steps",
                         "--version-id",
-                        DeployCluster.json(cluster.run("deployments", "history", "steps", "--json"))
+                        DeployCluster.json(cluster.run("deployment", "history", "steps", "--json"))
                                 .at("/generations/2/version")
                                 .asText())
                 .succeeds();
@@ -340,10 +331,10 @@ class DeploySafetyTest {
         deploy("schema", "1", "live", "--detach").succeeds();
         await().until(() ->
                 cluster.status("schema").path("reason").asText().contains("migration on live-1 is unknown"));
-        cluster.run("deployments", "resume", "schema").fails("--migration retry or --migration skip");
+        cluster.run("deployment", "resume", "schema").fails("--migration retry or --migration skip");
         assertThat(cluster.hookRuns("live-1", "schema")).isEmpty();
 
-        cluster.run("deployments", "resume", "schema", "--migration", "skip").succeeds();
+        cluster.run("deployment", "resume", "schema", "--migration", "skip").succeeds();
 
         assertThat(steps("live-1", "schema")).containsOnlyOnce("before-rollout 1 default false");
     }
@@ -355,10 +346,10 @@ class DeploySafetyTest {
                 .succeeds();
 
         Files.createFile(down);
-        cluster.run("deployments", "late", "--verify").fails("late is unhealthy on test-1");
-        assertThat(cluster.run("deployments", "late").out()).containsPattern("unhealthy +1: test-1");
+        cluster.run("deployment", "status", "late", "--verify").fails("late is unhealthy on test-1");
+        assertThat(cluster.run("deployment", "status", "late").out()).containsPattern("unhealthy +1: test-1");
         Files.delete(down);
-        cluster.run("deployments", "late", "--verify").succeeds();
+        cluster.run("deployment", "status", "late", "--verify").succeeds();
 
         assertThat(cluster.hookRuns("test-1", "late")).containsExactly("1");
     }

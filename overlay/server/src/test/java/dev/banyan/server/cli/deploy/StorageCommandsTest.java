@@ -37,7 +37,7 @@ class StorageCommandsTest {
 
     @AfterEach
     void removeDeployment() {
-        cluster.run("deployments", "remove", "shop", "--delete-files");
+        cluster.run("deployment", "remove", "shop", "--delete-files");
         await().until(() -> Files.notExists(cluster.received("web", "shop")));
     }
 

@@ -255,7 +255,7 @@ class IssuerBackupTest {
             live.start("issuer");
 
             await().untilAsserted(() -> assertThat(
-                            live.at("issuer", "revoke", "--list").succeeds().out())
+                            live.at("issuer", "revocation", "list").succeeds().out())
                     .contains("stolen"));
         }
     }

@@ -194,7 +194,7 @@ class JoinCommandTest {
     void expiredDeletedAndTruncatedTokensAreRefusedWithTheReason() throws IOException {
         cluster.join(cluster.token("--ttl", "1ms"), "late").fails("expired at");
         String deleted = cluster.token();
-        cluster.at("issuer", "token", "delete", JoinToken.parse(deleted).id()).succeeds();
+        cluster.at("issuer", "token", "remove", JoinToken.parse(deleted).id()).succeeds();
         cluster.join(deleted, "late").fails("unknown or has been deleted");
         cluster.join(deleted.substring(0, deleted.length() - 1), "late").fails("truncated or altered");
         TokenCluster.run("jion", deleted).fails("jion");
@@ -225,7 +225,7 @@ class JoinCommandTest {
 
         cluster.member("new-db", "main");
         cluster.join(cluster.token(), "Db-1").fails("key has been revoked");
-        assertThat(cluster.at("issuer", "revoke", "--list").succeeds().out()).containsPattern("db-1 .* replaced");
+        assertThat(cluster.at("issuer", "revocation", "list").succeeds().out()).containsPattern("db-1 .* replaced");
     }
 
     @Test
@@ -384,7 +384,7 @@ class JoinCommandTest {
 
         cluster.start(name);
 
-        await().until(() -> cluster.at("issuer", "members").out().contains(name));
+        await().until(() -> cluster.at("issuer", "member", "list").out().contains(name));
         cluster.stop(name);
     }
 

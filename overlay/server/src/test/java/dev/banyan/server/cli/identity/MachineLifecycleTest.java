@@ -68,7 +68,7 @@ class MachineLifecycleTest {
     }
 
     private void awaitTargets(String at, int count) {
-        await().until(() -> cluster.at(at, "members")
+        await().until(() -> cluster.at(at, "member", "list")
                         .out()
                         .lines()
                         .filter(line -> line.contains("role=web"))
@@ -87,8 +87,8 @@ class MachineLifecycleTest {
     private void rollBack(String at, int targets) {
         awaitTargets(at, targets);
         await().until(() -> new ObjectMapper()
-                        .readTree(
-                                cluster.at(at, "deployments", "shop", "--json").out())
+                        .readTree(cluster.at(at, "deployment", "status", "shop", "--json")
+                                .out())
                         .at("/counts/CURRENT")
                         .asInt()
                 == targets);
@@ -230,7 +230,7 @@ class MachineLifecycleTest {
                 .toCompletableFuture()
                 .join()
                 .send(file, SendOptions.defaults().withLimit(100_000));
-        await().until(() -> cluster.at("issuer", "transfers").out().contains("data"));
+        await().until(() -> cluster.at("issuer", "transfer", "list").out().contains("data"));
 
         String next = createAuthority();
         Files.writeString(cluster.identity("issuer").files().trusted(), next, StandardOpenOption.APPEND);

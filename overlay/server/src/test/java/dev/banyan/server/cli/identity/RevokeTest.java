@@ -210,7 +210,7 @@ class RevokeTest {
 
         assertThat(cluster.at("issuer", "revoke", "thief").succeeds().err()).contains("warning: ", file);
 
-        assertThat(cluster.at("issuer", "revoke", "--list").out()).contains("thief");
+        assertThat(cluster.at("issuer", "revocation", "list").out()).contains("thief");
     }
 
     @ParameterizedTest
@@ -254,7 +254,7 @@ class RevokeTest {
         TokenCluster.Run failed = cluster.at("issuer", "revoke", "thief");
 
         assertThat(failed.out()).isEmpty();
-        assertThat(cluster.at("issuer", "revoke", "--list").out()).doesNotContain("thief");
+        assertThat(cluster.at("issuer", "revocation", "list").out()).doesNotContain("thief");
         failed.fails("no revocation of thief was issued: cannot write to " + obstacle);
         Files.delete(obstacle);
         cluster.at("issuer", "revoke", "thief").succeeds();
@@ -373,7 +373,7 @@ class RevokeTest {
         OverlayNode hidden = cluster.embed("hidden", "banyan.link.inbound=off");
         Group group = join(hidden, "g");
         group.awaitMembers(3, SOON).toCompletableFuture().join();
-        await().until(() -> cluster.at("operator", "members").out().contains("hidden"));
+        await().until(() -> cluster.at("operator", "member", "list").out().contains("hidden"));
         assertThat(tree(group).parent()).hasValue("thief");
         cluster.stop("issuer");
 

@@ -80,7 +80,7 @@ class ImagePushTest {
 
     private static void awaitMembers() {
         for (String name : List.of("issuer", "ci")) {
-            await().untilAsserted(() -> assertThat(json(nodes.at(name, "members", "--json")))
+            await().untilAsserted(() -> assertThat(json(nodes.at(name, "member", "list", "--json")))
                     .filteredOn(member -> member.path("labelsKnown").asBoolean())
                     .hasSize(4));
         }

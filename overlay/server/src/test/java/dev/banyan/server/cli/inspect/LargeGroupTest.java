@@ -66,7 +66,7 @@ class LargeGroupTest extends AdminCommandTest {
 
     @Test
     void aTerminalGetsASummaryAndTheFirstMembersWithTheCoreOnTop() {
-        List<String> lines = onTerminal("members");
+        List<String> lines = onTerminal("member", "list");
 
         assertThat(terminal.err()).isEqualTo("1000 members: 997 edge, 3 core\n");
         assertThat(lines).hasSize(52).last().asString().startsWith("and 950 more; use --all");
@@ -75,12 +75,13 @@ class LargeGroupTest extends AdminCommandTest {
 
     @Test
     void allListsEveryMemberOnATerminal() {
-        assertThat(onTerminal("members", "--all")).hasSize(MEMBERS + 1);
+        assertThat(onTerminal("member", "list", "--all")).hasSize(MEMBERS + 1);
     }
 
     @Test
     void aPipeGetsEveryMember() {
-        assertThat(List.of(run("members"), run("tree"), run("ask", "version"))).containsOnly(ExitCode.OK);
+        assertThat(List.of(run("member", "list"), run("tree"), run("ask", "version")))
+                .containsOnly(ExitCode.OK);
 
         assertThat(recorded.out().lines().filter(line -> line.contains("n777"))).hasSize(3);
         assertThat(recorded.out().lines()).hasSize(3 * MEMBERS + 2);
@@ -88,7 +89,7 @@ class LargeGroupTest extends AdminCommandTest {
 
     @Test
     void filtersOfMembersCombine() throws IOException {
-        String json = onTerminal("members", "n8*", "n*9*9", "--where", "rack=r99", "--role", "edge", "--json")
+        String json = onTerminal("member", "list", "n8*", "n*9*9", "--where", "rack=r99", "--role", "edge", "--json")
                 .get(0);
 
         assertThat(Json.read(json, MemberLine[].class))
@@ -98,7 +99,7 @@ class LargeGroupTest extends AdminCommandTest {
 
     @Test
     void aFilterThatMatchesNoMemberFails() {
-        assertThat(run("members", "n1")).isEqualTo(ExitCode.FAILED);
+        assertThat(run("member", "list", "n1")).isEqualTo(ExitCode.FAILED);
         assertThat(recorded.out()).isEmpty();
         assertThat(recorded.err()).contains("no member matches", "1000 members");
     }
@@ -145,13 +146,13 @@ class LargeGroupTest extends AdminCommandTest {
         }
         String transfer = """
                 {"id":"n000/1/1","source":"n000","fileName":"app","fileBytes":100,"state":"SENDING","detail":"",\
-                "receivers":{"members":999,"verified":989,"failed":1}}""";
+                "receivers":{"members":999,"verified":989,"failed":1},"savings":{"notPatched":{}}}""";
         admin.answers(
                 "GET /v1/transfers/n000/1/1/members",
                 200,
                 "{\"transfer\":" + transfer + ",\"members\":" + Json.line(recipients) + "}");
 
-        List<String> lines = onTerminal("transfers", "show", "n000/1/1");
+        List<String> lines = onTerminal("transfer", "status", "n000/1/1");
 
         assertThat(lines.get(1)).isEqualTo("  989 verified, 9 receiving, 1 failed");
         assertThat(lines.get(2)).startsWith("  n900  failed");

@@ -2,7 +2,6 @@ package dev.banyan.server.cli.inspect;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.banyan.overlay.status.NodeStatus;
 import dev.banyan.server.admin.json.MemberLine;
 import dev.banyan.server.admin.json.Reachability;
 import dev.banyan.server.admin.json.TreeReport;
@@ -40,15 +39,14 @@ class MembersCommandTest extends AdminCommandTest {
     }
 
     private void list(MemberLine... members) {
-        admin.answers("GET /v1/members", 200, Json.line(Map.of("members", members)))
-                .answers("GET /v1/status", 409, "{\"error\":\"it is stopping\"}");
+        admin.answers("GET /v1/members", 200, Json.line(Map.of("members", members)));
     }
 
     @Test
     void aGroupOfDirectMembersHasNoReachabilityColumn() {
         list(member("a", "0.2.0"), member("b", "0.2.0"));
 
-        assertThat(run("members")).isEqualTo(ExitCode.OK);
+        assertThat(run("member", "list")).isEqualTo(ExitCode.OK);
         assertThat(recorded.out()).doesNotContain("reachability", "direct");
     }
 
@@ -64,7 +62,7 @@ class MembersCommandTest extends AdminCommandTest {
         admin.answers(
                 "GET /v1/tree", 200, Json.line(new TreeReport("main", "a", List.of(b), List.of("c", "d"), List.of())));
 
-        assertThat(run("members")).isEqualTo(ExitCode.OK);
+        assertThat(run("member", "list")).isEqualTo(ExitCode.OK);
         assertThat(recorded.out())
                 .containsPattern("a +core +direct ")
                 .containsPattern("b +edge +nat-203.0.113.7/b +nat via a ")
@@ -77,7 +75,7 @@ class MembersCommandTest extends AdminCommandTest {
         list(member("a", "0.2.0"), edge("b", null, NAT));
         admin.answers("GET /v1/tree", 409, "{\"error\":\"it is stopping\"}");
 
-        assertThat(run("members", "--json")).isEqualTo(ExitCode.OK);
+        assertThat(run("member", "list", "--json")).isEqualTo(ExitCode.OK);
         assertThat(recorded.out()).contains("\"nat\"", "\"203.0.113.7\"");
     }
 
@@ -85,7 +83,7 @@ class MembersCommandTest extends AdminCommandTest {
     void aGroupOfOneVersionHasNoVersionColumn() {
         list(member("a", "0.2.0"), member("b", "0.2.0"));
 
-        assertThat(run("members")).isEqualTo(ExitCode.OK);
+        assertThat(run("member", "list")).isEqualTo(ExitCode.OK);
         assertThat(recorded.out()).doesNotContain("version");
         assertThat(recorded.err()).isEmpty();
     }
@@ -94,7 +92,7 @@ class MembersCommandTest extends AdminCommandTest {
     void membersOfOtherOrUnknownVersionsRemainToBeUpgraded() {
         list(member("a", "0.2.0"), member("b", "0.1.0"), member("c", null));
 
-        assertThat(run("members", "--except-version", "0.2.0")).isEqualTo(ExitCode.OK);
+        assertThat(run("member", "list", "--except-version", "0.2.0")).isEqualTo(ExitCode.OK);
         assertThat(recorded.out()).matches("member .* labels +version\nb .* k=v +0.1.0\nc .* k=v +-\n");
         assertThat(recorded.err()).contains("1 on 0.1.0 (b), 1 on 0.2.0 (a)", "does not know the version of c;");
     }
@@ -103,27 +101,9 @@ class MembersCommandTest extends AdminCommandTest {
     void aFinishedUpgradeIsNoErrorButAnUnknownNameIs() {
         list(member("a", "0.2.0"), member("b", "0.2.0"));
 
-        assertThat(run("members", "--except-version", "0.2.0")).isEqualTo(ExitCode.OK);
+        assertThat(run("member", "list", "--except-version", "0.2.0")).isEqualTo(ExitCode.OK);
         assertThat(recorded.out()).isEmpty();
         assertThat(recorded.err()).contains("all matching members run version 0.2.0");
-        assertThat(run("members", "c", "--except-version", "0.2.0")).isEqualTo(ExitCode.FAILED);
-    }
-
-    @Test
-    void theClusterSuppliesOnlyMissingVersionsOfReachableMembersAtTheSameAddress() {
-        NodeStatus.Membership cluster = new NodeStatus.Membership(
-                "MEMBER",
-                "",
-                List.of(),
-                List.of(
-                        new NodeStatus.Member("a", "a:1", "Up", true, "0.1.0"),
-                        new NodeStatus.Member("b", "b:1", "Up", true, "0.1.0"),
-                        new NodeStatus.Member("c", "c:1", "Up", false, "0.1.0"),
-                        new NodeStatus.Member("d", "d:2", "Up", true, "0.1.0")));
-        List<MemberLine> members =
-                List.of(member("a", "0.2.0"), member("b", null), member("c", null), member("d", null));
-
-        assertThat(MemberLine.withVersionsFrom(cluster, members))
-                .containsExactly(member("a", "0.2.0"), member("b", "0.1.0"), member("c", null), member("d", null));
+        assertThat(run("member", "list", "c", "--except-version", "0.2.0")).isEqualTo(ExitCode.FAILED);
     }
 }

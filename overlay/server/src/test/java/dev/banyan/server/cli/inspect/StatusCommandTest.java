@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.banyan.overlay.TopicStats;
+import dev.banyan.overlay.status.DurableStatus;
 import dev.banyan.overlay.status.NodeStatus;
 import dev.banyan.overlay.status.NodeStatus.Member;
 import dev.banyan.overlay.status.NodeStatus.Membership;
@@ -26,8 +27,8 @@ class StatusCommandTest extends AdminCommandTest {
             "",
             List.of("127.0.0.1:7351"),
             List.of(
-                    new Member("node-1", "127.0.0.1:7351", "Up", true, null),
-                    new Member("node-20", "127.0.0.1:7352", "Leaving", false, null)));
+                    new Member("node-1", "127.0.0.1:7351", "Up", true, "0.3.0"),
+                    new Member("node-20", "127.0.0.1:7352", "Leaving", false, "0.3.0")));
 
     private static final Place CHILD = new Place("node-20", "node-9", true, 0.42, 41.6, 0.123, 4, List.of("a", "b"), 5);
     private static final Traffic TRAFFIC = new Traffic(
@@ -77,7 +78,7 @@ class StatusCommandTest extends AdminCommandTest {
     void anEdgeShowsItsRoleAndSeedsButNoControlAddress() {
         role = "edge";
         edges = 997;
-        Member self = new Member("node-1", "127.0.0.1:7361", "Edge", true, null);
+        Member self = new Member("node-1", "127.0.0.1:7361", "Edge", true, "0.3.0");
         answer(new Membership("JOINING", "no seed responds", List.of("10.0.0.7:7360"), List.of(self)), CHILD, TRAFFIC);
 
         assertThat(run("status")).as(recorded.err()).isEqualTo(ExitCode.OK);
@@ -188,17 +189,17 @@ class StatusCommandTest extends AdminCommandTest {
                 slow,
                 1,
                 2,
-                null,
-                null,
-                null,
-                null,
+                new NodeStatus.TransferEnds(new TreeMap<>(), new TreeMap<>()),
+                new NodeStatus.Fetched(0, 0, 0),
+                new NodeStatus.Progress(0, 0, 0, 0, 0, 0, Map.of(), Map.of()),
+                new NodeStatus.Resources(List.of(), 0, 0, 0, 0, 0, new TreeMap<>(), new TreeMap<>(), new TreeMap<>()),
                 null,
                 role,
                 new TreeMap<>(Map.of("core", 2, "edge", edges)),
-                null,
-                null,
-                null,
-                null,
+                new NodeStatus.SiteStatus("", 0, 0, 0),
+                List.of(),
+                List.of(),
+                DurableStatus.UNUSED,
                 null);
         String json = JsonMapper.builder().build().valueToTree(status).toString();
         admin.answers("GET /v1/status", 200, json);

@@ -11,7 +11,9 @@ class WhyCommandTest extends AdminCommandTest {
 
     private void answer(String member, String change) {
         admin.answers(
-                "GET /v1/members/" + member + "/why", 200, "{\"member\":\"" + member + "\",\"change\":" + change + "}");
+                "GET /v1/members/" + member + "/why",
+                200,
+                "{\"member\":\"" + member + "\",\"change\":" + change + ",\"sites\":{}}");
     }
 
     @Test

@@ -150,7 +150,7 @@ class StateCommandTest {
         answerer.setDaemon(true);
         answerer.start();
         await().until(() -> answering.err().contains("responding to queries on echo"));
-        TestConsole asked = command(ExitCode.OK, "a", Stream.of("ask", "echo", "hello", "--within", "1m"));
+        TestConsole asked = command(ExitCode.OK, "a", Stream.of("ask", "echo", "hello", "--timeout", "1m"));
         assertThat(asked.out()).isEqualTo("b: hello, too\n");
         assertThat(asked.err()).isEqualTo("banyan: no response from a\n");
         assertThat(command(ExitCode.FAILED, "a", Stream.of("ask", "nothing")).err())
@@ -172,7 +172,7 @@ class StateCommandTest {
                 .forEach((text, cause) -> assertThat(command(
                                         ExitCode.FAILED,
                                         "a",
-                                        Stream.of("ask", "odd", text, "--to", "b", "--within", "1m"))
+                                        Stream.of("ask", "odd", text, "--to", "b", "--timeout", "1m"))
                                 .err())
                         .contains("failed on b: ")
                         .containsAnyOf(cause, "took longer")
@@ -190,7 +190,7 @@ class StateCommandTest {
                 "any",
                 "--to",
                 "b",
-                "--within",
+                "--timeout",
                 "1m",
                 "--node",
                 config("a").toString());
@@ -246,11 +246,12 @@ class StateCommandTest {
     @Test
     void membersAreShownWithTheirLabelsAndAFileGoesToThoseThatHaveOne() throws IOException {
         await().until(() ->
-                command(ExitCode.OK, "a", Stream.of("members")).out().contains("role=web"));
-        await().until(() -> command(ExitCode.OK, "a", Stream.of("members"))
+                command(ExitCode.OK, "a", Stream.of("member", "list")).out().contains("role=web"));
+        await().until(() -> command(ExitCode.OK, "a", Stream.of("member", "list"))
                 .out()
                 .matches("(?s).*\\na +127.0.0.1:[0-9]+ .* -\\s*\\nb +127.0.0.1:[0-9]+ .* [0-9.]+ ms +role=web\\s*"));
-        assertThat(command(ExitCode.OK, "a", Stream.of("members", "--json")).out())
+        assertThat(command(ExitCode.OK, "a", Stream.of("member", "list", "--json"))
+                        .out())
                 .contains("\"rttMillis\":null", "\"labels\":{\"role\":\"web\"}", "\"rttEstimated\":false");
 
         String file = Files.writeString(directory.resolve("release"), "content").toString();

@@ -11,9 +11,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("long")
 class LimitsCommandTest extends AdminCommandTest {
-    private static final String NONE = "{\"upBitsPerSecond\":0,\"downBitsPerSecond\":0,\"sourceBitsPerSecond\":0}";
+    private static final String NONE =
+            "{\"upBitsPerSecond\":0,\"downBitsPerSecond\":0,\"sourceBitsPerSecond\":0,\"crossSiteBitsPerSecond\":0}";
     private static final String SOME =
-            "{\"upBitsPerSecond\":40000000,\"downBitsPerSecond\":0,\"sourceBitsPerSecond\":10000000}";
+            "{\"upBitsPerSecond\":40000000,\"downBitsPerSecond\":0,\"sourceBitsPerSecond\":10000000,\"crossSiteBitsPerSecond\":0}";
 
     @Test
     void printsTheCurrentLimitsWithoutAnOption() {

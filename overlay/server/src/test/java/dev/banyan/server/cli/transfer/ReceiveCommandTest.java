@@ -9,20 +9,11 @@ import dev.banyan.overlay.ClusterView;
 import dev.banyan.overlay.Group;
 import dev.banyan.overlay.NodeLimits;
 import dev.banyan.overlay.Overlay;
-import dev.banyan.overlay.OverlayEvent;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.OverlaySettings;
-import dev.banyan.overlay.ReceivedFile;
-import dev.banyan.overlay.SendOptions;
-import dev.banyan.overlay.SlowReceiver;
-import dev.banyan.overlay.Topic;
-import dev.banyan.overlay.TopicCodec;
-import dev.banyan.overlay.TopicStats;
-import dev.banyan.overlay.Transfer;
+import dev.banyan.overlay.PartialFake;
 import dev.banyan.overlay.TransferStatus;
 import dev.banyan.overlay.TransferStatus.State;
-import dev.banyan.overlay.TreeSnapshot;
-import dev.banyan.overlay.TreeSurvey;
 import dev.banyan.server.cli.ExitCode;
 import dev.banyan.server.cli.FakeSignals;
 import dev.banyan.server.cli.TestConsole;
@@ -38,10 +29,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.apache.pekko.Done;
-import org.apache.pekko.NotUsed;
-import org.apache.pekko.stream.javadsl.Source;
-import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -326,7 +313,7 @@ class ReceiveCommandTest {
     }
 
     /** A node and its group, which shows one state of its transfers after the other; the last again and again. */
-    private static final class FakeOverlay implements Overlay, Group {
+    static final class FakeOverlay {
         private final Deque<List<TransferStatus>> states = new ArrayDeque<>();
         private final List<OverlaySettings> started = new ArrayList<>();
         private final List<String> joined = new ArrayList<>();
@@ -355,47 +342,38 @@ class ReceiveCommandTest {
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
-            return this;
+            return PartialFake.of(Overlay.class, this);
         }
 
         Config settings() {
             return started.get(0).config();
         }
 
-        @Override
         public String name() {
             return "g";
         }
 
-        @Override
         public List<TransferStatus> transfers() {
             whenLookedAt.run();
             return states.size() == 1 ? states.getFirst() : states.removeFirst();
         }
 
-        @Override
         public CompletionStage<Group> join(String group) {
             joined.add(group);
             whenJoined.run();
-            return findsNoPlace ? new CompletableFuture<>() : CompletableFuture.completedFuture(this);
+            return findsNoPlace
+                    ? new CompletableFuture<>()
+                    : CompletableFuture.completedFuture(PartialFake.of(Group.class, this));
         }
 
-        @Override
         public void close() {
             closed = true;
         }
 
-        @Override
         public NodeLimits limits() {
             return NodeLimits.none();
         }
 
-        @Override
-        public void limits(NodeLimits limits) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
         public CompletionStage<ClusterView> cluster() {
             ClusterView.Member member = new ClusterView.Member("m", "m:1", "Up", true);
             List<ClusterView.Member> members = takenIn ? List.of(member, member) : List.of(member);
@@ -404,89 +382,8 @@ class ReceiveCommandTest {
                     new ClusterView(state, "", List.of("10.0.0.7:7350"), members, obstacle, otherGroups));
         }
 
-        @Override
-        public CompletionStage<Done> ended() {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public List<OverlayEvent> journal() {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public CompletionStage<TreeSurvey> survey() {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
         public String controlAddress() {
             return "127.0.0.1:4711";
-        }
-
-        @Override
-        public String dataAddress() {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public void crash() {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public Transfer send(Path file, SendOptions options) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public CompletionStage<Transfer> send(String fileName, Source<ByteString, ?> content, SendOptions options) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public void receiveInto(Path directory) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public Source<ReceivedFile, NotUsed> received() {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public CompletionStage<TreeSnapshot> tree() {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public Source<OverlayEvent, NotUsed> events() {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public CompletionStage<Done> awaitMembers(int count, Duration atMost) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public <T> Topic<T> topic(String name, TopicCodec<T> codec) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public CompletionStage<TopicStats> topicStats() {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public List<SlowReceiver> slowReceivers() {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public CompletionStage<Done> leave() {
-            throw new UnsupportedOperationException();
         }
     }
 }

@@ -14,7 +14,7 @@ class ReleasesCommandTest extends AdminCommandTest {
     }
 
     private static String report(String... versions) {
-        return "{\"versions\":[" + String.join(",", versions) + "],\"silent\":[\"node-4\"]}";
+        return "{\"versions\":[" + String.join(",", versions) + "],\"silent\":[\"node-4\"],\"members\":[]}";
     }
 
     @Test
@@ -28,7 +28,7 @@ class ReleasesCommandTest extends AdminCommandTest {
                         version("node-3", 'a', false),
                         version("node-3", 'b', true)));
 
-        assertThat(run("releases", "app")).as(recorded.err()).isEqualTo(ExitCode.OK);
+        assertThat(run("release", "list", "app")).as(recorded.err()).isEqualTo(ExitCode.OK);
         assertThat(recorded.out().lines().map(line -> line.replaceAll(" +", " ")))
                 .containsExactly(
                         "directory version current on previous on size entries source",
@@ -41,7 +41,7 @@ class ReleasesCommandTest extends AdminCommandTest {
     void rollbackFollowsTheOrderAsSendDoes() {
         String done = """
                 {"id":"node-1/17/4","fileName":"app","fileBytes":0,"members":2,"verified":%s,"failed":0,"verifiedBytes":0,"bytesSent":0,\
-                "seconds":0.1,"done":true,"error":null,"unfinished":[],"missing":[%s],"notes":[]}""";
+                "seconds":0.1,"done":true,"error":null,"unfinished":[],"missing":[%s],"notes":[],"savings":{"notPatched":{}}}""";
         String missing = "{\"member\":\"node-3\",\"outcome\":\"FAILED\",\"detail\":\"it has no such version\"}";
         admin.answers("POST /v1/releases/app/rollback", 202, done.formatted(2, ""))
                 .answers("POST /v1/releases/my%20app/rollback", 202, done.formatted(1, missing));
@@ -62,7 +62,7 @@ class ReleasesCommandTest extends AdminCommandTest {
         admin.answers("GET /v1/releases", 200, """
                 {"versions":[%s],"silent":[],"members":["node-1","node-2","node-3","node-4","node-5"]}""".formatted(versions));
 
-        assertThat(run("releases")).isEqualTo(ExitCode.OK);
+        assertThat(run("release", "list")).isEqualTo(ExitCode.OK);
         assertThat(recorded.err().lines())
                 .containsExactly("banyan: app is at version aaaaaaaaaaaa on node-4", "banyan: app is not on node-5");
     }
@@ -72,7 +72,7 @@ class ReleasesCommandTest extends AdminCommandTest {
         admin.answers("POST /v1/releases/app/rollback", 202, """
                 {"id":"node-1/17/4","fileName":"app","fileBytes":0,"members":2,"verified":1,"failed":1,"verifiedBytes":0,"bytesSent":0,\
                 "seconds":0.1,"done":true,"error":null,"unfinished":[],"missing":[{"member":"node-3","outcome":"FAILED","detail":"modified"}],\
-                "notes":[],"rollbackVersion":"%s"}""".formatted("a".repeat(64)));
+                "notes":[],"savings":{"notPatched":{}},"rollbackVersion":"%s"}""".formatted("a".repeat(64)));
 
         assertThat(run("rollback", "app")).isEqualTo(ExitCode.FAILED);
         assertThat(recorded.out()).startsWith("app: rolling back to version aaaaaaaaaaaa\napp: 1 of 2 verified");

@@ -35,7 +35,7 @@ class SendCommandTest extends AdminCommandTest {
     void theNodeGetsTheAbsolutePath() {
         admin.answers(SEND, 202, json(begun()));
 
-        assertThat(run("send", "some dir/../README.md", "--wait", "none")).isEqualTo(ExitCode.OK);
+        assertThat(run("send", "some dir/../README.md", "--detach")).isEqualTo(ExitCode.OK);
         Path file = Path.of("README.md").toAbsolutePath();
         assertThat(admin.requests()).containsExactly(SEND + " {\"file\":\"" + file + "\"}");
     }
@@ -104,8 +104,7 @@ class SendCommandTest extends AdminCommandTest {
                         "c",
                         "--keep-versions",
                         "3",
-                        "--wait",
-                        "none"))
+                        "--detach"))
                 .isEqualTo(ExitCode.OK);
         assertThat(admin.requests())
                 .containsExactly(
@@ -118,8 +117,7 @@ class SendCommandTest extends AdminCommandTest {
     void executablePatternsHaveTheirOwnField() {
         admin.answers(SEND, 202, json(begun()));
 
-        assertThat(run("send", "/srv/app", "--executable", "bin/*", "--wait", "none"))
-                .isEqualTo(ExitCode.OK);
+        assertThat(run("send", "/srv/app", "--executable", "bin/*", "--detach")).isEqualTo(ExitCode.OK);
         assertThat(admin.requests()).containsExactly(SEND + " {\"file\":\"/srv/app\",\"executable\":[\"bin/*\"]}");
         assertThat(run("send", "-", "--name", "a", "--executable", "a")).isEqualTo(ExitCode.USAGE);
     }
@@ -136,7 +134,7 @@ class SendCommandTest extends AdminCommandTest {
     void withoutWaitingItPrintsTheIdAtOnce() {
         admin.answers(SEND, 202, json(begun()));
 
-        assertThat(run("send", "README.md", "--wait=none")).isEqualTo(ExitCode.OK);
+        assertThat(run("send", "README.md", "--detach")).isEqualTo(ExitCode.OK);
         assertThat(recorded.out()).isEqualTo(ID + "\n");
         assertThat(recorded.err()).isEmpty();
     }
@@ -196,7 +194,7 @@ class SendCommandTest extends AdminCommandTest {
     void anInvalidWaitIsAUsageError() {
         for (String wrong : List.of("some", "0", "-1", "1.5")) {
             assertThat(run("send", "README.md", "--wait=" + wrong)).isEqualTo(ExitCode.USAGE);
-            assertThat(recorded.err()).contains("'" + wrong + "' is not 'all', 'none' or a positive number of members");
+            assertThat(recorded.err()).contains("'" + wrong + "' is not 'all' or a positive number of members");
         }
     }
 
@@ -204,7 +202,7 @@ class SendCommandTest extends AdminCommandTest {
     void theNodeGetsTheLimit() {
         admin.answers(SEND, 202, json(begun()));
 
-        assertThat(run("send", "/a", "--wait", "none", "--limit", "20mbit"))
+        assertThat(run("send", "/a", "--detach", "--limit", "20mbit"))
                 .as(recorded.err())
                 .isEqualTo(ExitCode.OK);
         assertThat(admin.requests()).containsExactly(SEND + " {\"file\":\"/a\",\"limit\":\"20mbit\"}");
@@ -214,7 +212,7 @@ class SendCommandTest extends AdminCommandTest {
     void theNodeGetsTheNamesOfReceivers() {
         admin.answers(SEND, 202, json(begun()));
 
-        assertThat(run("send", "/a", "--wait", "none", "--to", "web-1,web-2", "--to=db"))
+        assertThat(run("send", "/a", "--detach", "--to", "web-1,web-2", "--to=db"))
                 .as(recorded.err())
                 .isEqualTo(ExitCode.OK);
         assertThat(admin.requests()).containsExactly(SEND + " {\"file\":\"/a\",\"to\":[\"web-1\",\"web-2\",\"db\"]}");
@@ -337,7 +335,7 @@ class SendCommandTest extends AdminCommandTest {
                 rehearsal,
                 null,
                 null,
-                null);
+                Savings.NONE);
     }
 
     @Test
@@ -419,14 +417,6 @@ class SendCommandTest extends AdminCommandTest {
         assertThat(recorded.err()).hasLineCount(1).contains("to name the file, write ./-dash.txt.");
     }
 
-    @Test
-    void aNodeOfAnOlderReleaseIsToBeRestartedForWhatIsPipedIn() {
-        admin.answers("GET /v1/send?name=a", 405, "{\"error\":\"HTTP method not allowed, supported methods: POST\"}");
-
-        assertThat(run("send", "-", "--name", "a")).isEqualTo(ExitCode.FAILED);
-        assertThat(recorded.err()).hasLineCount(1).contains("runs an older release", "restart it");
-    }
-
     private static SendReport begun() {
         return report(0, 0, 0, 0, false, null, List.of());
     }
@@ -475,7 +465,7 @@ class SendCommandTest extends AdminCommandTest {
                 null,
                 null,
                 null,
-                null);
+                Savings.NONE);
     }
 
     private static String json(SendReport report) {

@@ -2,6 +2,7 @@ package dev.banyan.server.cli.transfer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.banyan.overlay.Savings;
 import dev.banyan.server.admin.json.SendReport;
 import dev.banyan.server.admin.json.SendReport.Unfinished;
 import java.util.List;
@@ -100,6 +101,6 @@ class StallDetectorTest {
                 null,
                 null,
                 null,
-                null);
+                Savings.NONE);
     }
 }

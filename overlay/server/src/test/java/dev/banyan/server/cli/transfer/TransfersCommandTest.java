@@ -2,9 +2,11 @@ package dev.banyan.server.cli.transfer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.banyan.overlay.Savings;
 import dev.banyan.server.cli.AdminCommandTest;
 import dev.banyan.server.cli.Console.Features;
 import dev.banyan.server.cli.ExitCode;
+import dev.banyan.server.cli.Json;
 import dev.banyan.server.cli.TestConsole;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -13,28 +15,31 @@ import org.junit.jupiter.api.Test;
 
 @Tag("long")
 class TransfersCommandTest extends AdminCommandTest {
+    private static final String SAVINGS = "\"savings\":" + Json.line(Savings.NONE);
     private static final String COMPLETE =
             "{\"id\":\"node-1/17/1\",\"source\":\"node-1\",\"fileName\":\"README.md\",\"fileBytes\":128700000,"
                     + "\"verifiedBytes\":128700000,\"resumedBytes\":0,\"state\":\"COMPLETE\",\"bytesReceived\":128900000,"
                     + "\"duplicateBytes\":200000,\"rejectedChunks\":0,\"bytesSent\":257400000,\"limitBitsPerSecond\":40000000,\"links\":2,\"longestStallMillis\":12.5,"
                     + "\"detail\":\"\",\"outcome\":\"PARTIAL\","
-                    + "\"receivers\":{\"members\":3,\"verified\":2,\"failed\":1,\"verifiedBytes\":257400000,\"hooksRunning\":0,\"hooksFailed\":0},\"directory\":false,\"growing\":false,\"rollback\":false,\"hook\":null}";
+                    + "\"receivers\":{\"members\":3,\"verified\":2,\"failed\":1,\"verifiedBytes\":257400000,\"hooksRunning\":0,\"hooksFailed\":0},\"directory\":false,\"growing\":false,\"rollback\":false,\"hook\":null,"
+                    + SAVINGS + "}";
     private static final String FAILED =
             "{\"id\":\"node-22/17/1\",\"source\":\"node-22\",\"fileName\":\"a\",\"fileBytes\":1000,"
                     + "\"verifiedBytes\":999,\"resumedBytes\":500,\"state\":\"FAILED\",\"bytesReceived\":499,"
                     + "\"duplicateBytes\":0,\"rejectedChunks\":0,\"bytesSent\":0,\"limitBitsPerSecond\":0,\"links\":0,\"longestStallMillis\":0.0,"
-                    + "\"detail\":\"no space left\",\"outcome\":null,\"receivers\":null,\"directory\":false,\"growing\":false,\"rollback\":false,\"hook\":null}";
+                    + "\"detail\":\"no space left\",\"outcome\":null,\"receivers\":null,\"directory\":false,\"growing\":false,\"rollback\":false,\"hook\":null,"
+                    + SAVINGS + "}";
 
     private static final String SENT =
             "{\"id\":\"node-1/17/1\",\"fileName\":\"a\",\"fileBytes\":1,\"members\":1,\"verified\":0,"
                     + "\"failed\":0,\"verifiedBytes\":0,\"bytesSent\":0,\"seconds\":1.0,\"done\":false,\"error\":null,"
-                    + "\"unfinished\":[],\"missing\":[]}";
+                    + "\"unfinished\":[],\"missing\":[],\"notes\":[]," + SAVINGS + "}";
 
     @Test
     void listsThemInColumns() {
         answer(COMPLETE + "," + FAILED);
 
-        assertThat(run("transfers")).as(recorded.err()).isEqualTo(ExitCode.OK);
+        assertThat(run("transfer", "list")).as(recorded.err()).isEqualTo(ExitCode.OK);
         assertThat(recorded.out().lines())
                 .containsExactly(
                         "id            file       state    done  verified      size   received      sent        limit"
@@ -57,7 +62,7 @@ class TransfersCommandTest extends AdminCommandTest {
                         "\"hook\":{\"state\":\"FAILED\",\"exitCode\":3,\"output\":[\"no such service\"]}");
         answer(sent + "," + received);
 
-        assertThat(run("transfers")).as(recorded.err()).isEqualTo(ExitCode.OK);
+        assertThat(run("transfer", "list")).as(recorded.err()).isEqualTo(ExitCode.OK);
         assertThat(recorded.out())
                 .contains("README.md  failed", "hook failed on 1 member", "rollback", "exit code 3: no such service")
                 .doesNotContain("complete");
@@ -83,16 +88,8 @@ class TransfersCommandTest extends AdminCommandTest {
 
     private List<String> watched(int columns) {
         TestConsole terminal = new TestConsole(new Features(true, true, columns, false, StandardCharsets.UTF_8));
-        assertThat(terminal.run("transfers", "--node", admin.config())).isEqualTo(ExitCode.OK);
+        assertThat(terminal.run("transfer", "list", "--node", admin.config())).isEqualTo(ExitCode.OK);
         return terminal.out().lines().toList();
-    }
-
-    @Test
-    void aNodeOfAnEarlierVersionIsUnderstood() {
-        answer(COMPLETE.replaceAll(",\"outcome\".*", "}"));
-
-        assertThat(run("transfers")).as(recorded.err()).isEqualTo(ExitCode.OK);
-        assertThat(recorded.out()).contains("complete  100 %");
     }
 
     @Test
@@ -103,7 +100,7 @@ class TransfersCommandTest extends AdminCommandTest {
                 + "{\"member\":\"node-4\",\"state\":\"GONE\",\"verifiedBytes\":0,\"detail\":\"it died\",\"hook\":null}]}";
         admin.answers("GET /v1/transfers/node-1/17/1/members", 200, members);
 
-        assertThat(run("transfers", "show", "node-1/17/1")).as(recorded.err()).isEqualTo(ExitCode.OK);
+        assertThat(run("transfer", "status", "node-1/17/1")).as(recorded.err()).isEqualTo(ExitCode.OK);
         assertThat(recorded.out().lines())
                 .containsExactly(
                         "README.md, 128.7 MB, from node-1: partial, 2 of 3 verified",
@@ -111,7 +108,7 @@ class TransfersCommandTest extends AdminCommandTest {
                         "  node-2  receiving   50 %",
                         "  node-4  gone              it died");
         TestConsole second = new TestConsole();
-        assertThat(second.run("transfers", "show", "node-1/17/1", "--json", "--node", admin.config()))
+        assertThat(second.run("transfer", "status", "node-1/17/1", "--json", "--node", admin.config()))
                 .isEqualTo(ExitCode.OK);
         assertThat(second.out()).isEqualTo(members + "\n");
     }
@@ -121,7 +118,7 @@ class TransfersCommandTest extends AdminCommandTest {
         String path = "GET /v1/transfers/node-1/17/1/";
         admin.answers(
                 path + "members", 200, "{\"transfer\":" + COMPLETE.replace("\"PARTIAL\"", "null") + ",\"members\":[]}");
-        assertThat(run("transfers", "show", "node-1/17/1")).isEqualTo(ExitCode.OK);
+        assertThat(run("transfer", "status", "node-1/17/1")).isEqualTo(ExitCode.OK);
         assertThat(recorded.out()).doesNotContain("bottleneck");
 
         admin.answers(
@@ -129,7 +126,7 @@ class TransfersCommandTest extends AdminCommandTest {
                 200,
                 "{\"bottleneck\":{\"member\":\"b\",\"cause\":\"DISK\",\"node\":\"b\",\"peer\":\"\",\"limit\":\"\","
                         + "\"description\":\"the disk of b\"}}");
-        assertThat(run("transfers", "show", "node-1/17/1")).isEqualTo(ExitCode.OK);
+        assertThat(run("transfer", "status", "node-1/17/1")).isEqualTo(ExitCode.OK);
         assertThat(recorded.out()).contains("  slowest: b; bottleneck: the disk of b\n");
     }
 
@@ -147,7 +144,7 @@ class TransfersCommandTest extends AdminCommandTest {
                 "{\"bottleneck\":{\"member\":\"b\",\"cause\":\"UPLINK\",\"node\":\"node-1\",\"peer\":\"\",\"limit\":\"\","
                         + "\"description\":\"the uplink of node-1\"}}");
 
-        assertThat(run("transfers", "show", "node-1/17/1")).isEqualTo(ExitCode.OK);
+        assertThat(run("transfer", "status", "node-1/17/1")).isEqualTo(ExitCode.OK);
 
         assertThat(recorded.out()).contains("  slowest: b; bottleneck: the uplink of node-1\n");
     }
@@ -161,7 +158,7 @@ class TransfersCommandTest extends AdminCommandTest {
                         + ",\"members\":[{\"member\":\"node-1\",\"state\":\"FAILED\",\"verifiedBytes\":999,"
                         + "\"detail\":\"no space left\"}]}");
 
-        assertThat(run("transfers", "show", "node-22/17/1")).as(recorded.err()).isEqualTo(ExitCode.OK);
+        assertThat(run("transfer", "status", "node-22/17/1")).as(recorded.err()).isEqualTo(ExitCode.OK);
         assertThat(recorded.out().lines())
                 .containsExactly(
                         "a, 1.0 kB, from node-22: failed, no space left",
@@ -173,7 +170,7 @@ class TransfersCommandTest extends AdminCommandTest {
     void rejectedChunksHaveAColumnOnceThereAreAny() {
         answer(COMPLETE.replace("\"rejectedChunks\":0", "\"rejectedChunks\":12") + "," + FAILED);
 
-        assertThat(run("transfers")).as(recorded.err()).isEqualTo(ExitCode.OK);
+        assertThat(run("transfer", "list")).as(recorded.err()).isEqualTo(ExitCode.OK);
         assertThat(recorded.out().lines().toList())
                 .satisfiesExactly(
                         headings -> assertThat(headings).contains("rejected"),
@@ -185,7 +182,7 @@ class TransfersCommandTest extends AdminCommandTest {
     void saysThatThereAreNone() {
         answer("");
 
-        assertThat(run("transfers")).isEqualTo(ExitCode.OK);
+        assertThat(run("transfer", "list")).isEqualTo(ExitCode.OK);
         assertThat(recorded.out()).isEqualTo("no transfers\n");
     }
 
@@ -193,7 +190,7 @@ class TransfersCommandTest extends AdminCommandTest {
     void jsonIsAnArrayOfTheReports() {
         answer(COMPLETE + "," + FAILED);
 
-        assertThat(run("transfers", "--json")).isEqualTo(ExitCode.OK);
+        assertThat(run("transfer", "list", "--json")).isEqualTo(ExitCode.OK);
         assertThat(recorded.out()).isEqualTo("[" + COMPLETE + "," + FAILED + "]\n");
     }
 
@@ -202,10 +199,10 @@ class TransfersCommandTest extends AdminCommandTest {
         admin.answers("POST /v1/transfers/node-1/17/1/limit", 200, SENT)
                 .answers("POST /v1/transfers/node-1/17/1/limit", 200, SENT);
 
-        assertThat(run("transfers", "limit", "node-1/17/1", "40mbit"))
+        assertThat(run("transfer", "limit", "node-1/17/1", "40mbit"))
                 .as(recorded.err())
                 .isEqualTo(ExitCode.OK);
-        assertThat(run("transfers", "limit", "node-1/17/1", "none"))
+        assertThat(run("transfer", "limit", "node-1/17/1", "none"))
                 .as(recorded.err())
                 .isEqualTo(ExitCode.OK);
         assertThat(recorded.out().lines())
@@ -220,7 +217,7 @@ class TransfersCommandTest extends AdminCommandTest {
     void aTransferIsCancelled() {
         admin.answers("POST /v1/transfers/node-1/17/1/cancel", 200, SENT);
 
-        assertThat(run("transfers", "cancel", "node-1/17/1")).as(recorded.err()).isEqualTo(ExitCode.OK);
+        assertThat(run("transfer", "cancel", "node-1/17/1")).as(recorded.err()).isEqualTo(ExitCode.OK);
         assertThat(recorded.out()).isEqualTo("node-1/17/1: cancelled\n");
     }
 
@@ -231,7 +228,7 @@ class TransfersCommandTest extends AdminCommandTest {
                 200,
                 SENT.replace("\"members\":1,\"verified\":0", "\"members\":3,\"verified\":1"));
 
-        assertThat(run("transfers", "cancel", "node-1/17/1")).as(recorded.err()).isEqualTo(ExitCode.OK);
+        assertThat(run("transfer", "cancel", "node-1/17/1")).as(recorded.err()).isEqualTo(ExitCode.OK);
         assertThat(recorded.out()).isEqualTo("node-1/17/1: cancelled; 1 of 3 recipients already have the file\n");
     }
 
@@ -240,10 +237,10 @@ class TransfersCommandTest extends AdminCommandTest {
         admin.answers("POST /v1/transfers/node-1/17/1/cancel", 200, SENT)
                 .answers("POST /v1/transfers/node-1/17/1/limit", 200, SENT);
 
-        assertThat(runAsIs("transfers", "--node", admin.config(), "cancel", "node-1/17/1"))
+        assertThat(runAsIs("transfer", "--node", admin.config(), "cancel", "node-1/17/1"))
                 .as(recorded.err())
                 .isEqualTo(ExitCode.OK);
-        assertThat(runAsIs("transfers", "--node", admin.config(), "limit", "node-1/17/1", "none"))
+        assertThat(runAsIs("transfer", "--node", admin.config(), "limit", "node-1/17/1", "none"))
                 .as(recorded.err())
                 .isEqualTo(ExitCode.OK);
         assertThat(admin.requests()).hasSize(2);
@@ -252,18 +249,18 @@ class TransfersCommandTest extends AdminCommandTest {
     @Test
     void settingsBeforeWhatIsDoneToATransferHoldToo() {
         assertThat(runAsIs(
-                        "transfers", "--set", "banyan.admin.port=0", "--node", admin.config(), "cancel", "node-1/17/1"))
+                        "transfer", "--set", "banyan.admin.port=0", "--node", admin.config(), "cancel", "node-1/17/1"))
                 .isEqualTo(ExitCode.FAILED);
         assertThat(recorded.err()).contains("is not running");
     }
 
     @Test
     void anInvalidIdOrRateIsAUsageError() {
-        assertThat(run("transfers", "cancel", "../leave")).isEqualTo(ExitCode.USAGE);
+        assertThat(run("transfer", "cancel", "../leave")).isEqualTo(ExitCode.USAGE);
         assertThat(recorded.err()).contains("'../leave' is not a transfer ID");
-        assertThat(run("transfers", "limit", "node-1/17/1", "fast")).isEqualTo(ExitCode.USAGE);
+        assertThat(run("transfer", "limit", "node-1/17/1", "fast")).isEqualTo(ExitCode.USAGE);
         assertThat(recorded.err()).contains("'fast'");
-        assertThat(run("transfers", "limit", "node-1/17/1", "2tbit")).isEqualTo(ExitCode.USAGE);
+        assertThat(run("transfer", "limit", "node-1/17/1", "2tbit")).isEqualTo(ExitCode.USAGE);
         assertThat(recorded.err()).contains("1000000000000");
         assertThat(admin.requests()).isEmpty();
     }
