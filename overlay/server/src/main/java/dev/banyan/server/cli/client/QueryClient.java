@@ -56,12 +56,7 @@ public final class QueryClient {
 
     /** Reports to the querying member why there is no response. */
     public void fail(String id, String cause) {
-        try {
-            connection.post(RESPONSES, new AnswerRequest(id, Optional.empty(), Optional.of(cause)));
-        } catch (CommandFailedException e) {
-            // An older node rejects the field.
-            connection.post(RESPONSES, new AnswerRequest(id, Optional.empty(), Optional.empty()));
-        }
+        connection.post(RESPONSES, new AnswerRequest(id, Optional.empty(), Optional.of(cause)));
     }
 
     private static String path(String topic) {
