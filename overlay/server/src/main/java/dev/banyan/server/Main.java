@@ -46,7 +46,6 @@ import dev.banyan.server.cli.node.LeaveCommand;
 import dev.banyan.server.cli.node.LimitsCommand;
 import dev.banyan.server.cli.node.NodeCommand;
 import dev.banyan.server.cli.node.ReloadCommand;
-import dev.banyan.server.cli.node.ResetEdgesCommand;
 import dev.banyan.server.cli.node.VersionCommand;
 import dev.banyan.server.cli.transfer.ReceiveCommand;
 import dev.banyan.server.cli.transfer.ReleaseCommand;
@@ -139,8 +138,7 @@ public final class Main implements Runnable {
                         .with("reload", ReloadCommand.class, Prominence.NAME)
                         .with("limits", LimitsCommand.class, Prominence.NAME)
                         .with("leave", LeaveCommand.class, Prominence.NAME)
-                        .with("ca", CaCommand.class, Prominence.NAME)
-                        .with("reset-edges", ResetEdgesCommand.class, Prominence.OMITTED),
+                        .with("ca", CaCommand.class, Prominence.NAME),
                 new CommandGroup("Other commands")
                         .with("help", HelpCommand.class, Prominence.NAME)
                         .with("completion", CompletionCommand.class, Prominence.NAME)

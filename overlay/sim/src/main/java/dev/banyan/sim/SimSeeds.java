@@ -35,10 +35,7 @@ final class SimSeeds implements SeedCore.Actions {
             SimReachability network,
             boolean metered) {}
 
-    /**
-     * A cluster that always admits edge nodes. A real cluster refuses edge nodes if any of its members runs a release
-     * that does not support them.
-     */
+    /** A cluster that always admits edge nodes. A real core node waits until it has joined. */
     private record OpenCluster(List<Core> cores) implements CoreCluster {
         @Override
         public boolean hasEdges() {

@@ -18,7 +18,6 @@ import dev.banyan.tree.protocol.Input;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeEvent;
 import dev.banyan.tree.protocol.TreeMessage;
-import dev.banyan.tree.protocol.WireVersions;
 import dev.banyan.tree.sim.SimEffect;
 import java.util.ArrayList;
 import java.util.List;
@@ -241,7 +240,7 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
         At at = at(link);
         if (at != null) {
             open(at);
-            node.group().linkOpened(shell.now(), at.number, WireVersions.OWN.newest());
+            node.group().linkOpened(shell.now(), at.number);
         }
         return at != null;
     }
@@ -300,7 +299,7 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
         links.add(at);
         shell.welcome(link);
         open(at);
-        shell.after(0, () -> node.group().linkOpened(shell.now(), number, WireVersions.OWN.newest()));
+        shell.after(0, () -> node.group().linkOpened(shell.now(), number));
     }
 
     @Override

@@ -35,7 +35,6 @@ import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.Rank;
 import dev.banyan.tree.protocol.TreeEvent;
 import dev.banyan.tree.protocol.TreeMessage;
-import dev.banyan.tree.protocol.WireVersions;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.time.Duration;
@@ -155,7 +154,7 @@ final class LargeGroup implements GroupActions, TransferActions, StateActions {
                             1, child, 1, MILLI, Urgency.JOIN, 1, Optional.empty(), Optional.empty()));
             long reservation = ((AttachMessage.AttachAccepted) mail.get(child.id())).reservation();
             core.linkOffered(now, child.id(), reservation, Optional.empty());
-            core.linkOpened(now, links.get(child.id()), WireVersions.OWN.newest());
+            core.linkOpened(now, links.get(child.id()));
         }
         timed("send", () -> send(FILE));
     }
@@ -230,7 +229,7 @@ final class LargeGroup implements GroupActions, TransferActions, StateActions {
         AttachMessage.AttachRequest request = (AttachMessage.AttachRequest) mail.get(older.id());
         hear("grant", new AttachMessage.AttachAccepted(request.sequence(), 7, "older:1", position()));
         int link = links.get(older.id());
-        timed("parent", () -> core.linkOpened(now, link, WireVersions.OWN.newest()));
+        timed("parent", () -> core.linkOpened(now, link));
         Member self = new Member(SELF, new Rank(0, 2, SELF), CHILDREN, "self:1");
         timed(
                 "root lost",

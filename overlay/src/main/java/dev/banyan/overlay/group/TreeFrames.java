@@ -5,10 +5,7 @@ import dev.banyan.overlay.bulk.coordinator.TransferMessage;
 import dev.banyan.overlay.state.StateSchema;
 import dev.banyan.overlay.state.core.StateMessage;
 import dev.banyan.tree.actor.CborCodec;
-import dev.banyan.tree.attach.AttachMessage;
 import dev.banyan.tree.protocol.TreeMessage;
-import dev.banyan.tree.protocol.WireVersions;
-import dev.banyan.tree.site.SiteMessage;
 import java.io.IOException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -76,7 +73,6 @@ final class TreeFrames {
     private final Codecs codecs;
 
     private @Nullable TransferMessage latest;
-    private int latestVersion;
     private Optional<Encoded> latestFrame = Optional.empty();
 
     /** @param bytesMax longest message that a link carries */
@@ -86,44 +82,23 @@ final class TreeFrames {
         this.codecs = Codecs.of(bytesMax);
     }
 
-    /**
-     * Empty if the peer's version lacks the message. Also empty, with a line in the log, if the message is longer than a frame may be: the peer would close the link.
-     *
-     * @param version what both ends of the link speak
-     */
-    Optional<Encoded> encode(TreeMessage message, int version) {
-        if (version < WireVersions.EDGES
-                && (message instanceof AttachMessage.Pace
-                        || message instanceof AttachMessage.Active
-                        || message instanceof SiteMessage)) {
-            return Optional.empty();
-        }
+    /** Empty, with a line in the log, if the message is longer than a frame may be: the peer would close the link. */
+    Optional<Encoded> encode(TreeMessage message) {
         return checked(message, new Encoded(TREE_MESSAGE, codecs.tree().encode(message)));
     }
 
-    /** As {@link #encode(TreeMessage, int)}. A message for several neighbours is encoded once, if nothing else comes between. */
-    Optional<Encoded> encode(TransferMessage message, int version) {
-        boolean isLater = message instanceof TransferMessage.Routes
-                || message instanceof TransferMessage.RouteWanted
-                || message instanceof TransferMessage.RecipientsNamed
-                || message instanceof TransferMessage.Progress
-                || message instanceof TransferMessage.SlotWanted
-                || message instanceof TransferMessage.Reachability
-                || message instanceof TransferMessage.Signed;
-        if (isLater && version < WireVersions.EDGES) {
-            return Optional.empty();
-        }
-        if (message != latest || version != latestVersion) {
+    /** As {@link #encode(TreeMessage)}. A message for several neighbours is encoded once, if nothing else comes between. */
+    Optional<Encoded> encode(TransferMessage message) {
+        if (message != latest) {
             latestFrame = checked(
                     message, new Encoded(TRANSFER_MESSAGE, codecs.transfers().encode(message)));
             latest = message;
-            latestVersion = version;
         }
         return latestFrame;
     }
 
-    /** As {@link #encode(TreeMessage, int)}. */
-    Optional<Encoded> encode(StateMessage message, int version) {
+    /** As {@link #encode(TreeMessage)}. */
+    Optional<Encoded> encode(StateMessage message) {
         return checked(message, new Encoded(STATE_MESSAGE, codecs.state().encode(message)));
     }
 

@@ -1,5 +1,6 @@
 package dev.banyan.overlay.group;
 
+import dev.banyan.overlay.baseline.Baseline;
 import dev.banyan.overlay.bulk.coordinator.TransferMessage;
 import dev.banyan.overlay.group.core.TreeBacklog;
 import dev.banyan.overlay.link.Link;
@@ -27,19 +28,13 @@ import org.jspecify.annotations.Nullable;
 final class TreePort implements LinkListener, TreeBacklog.Wire, Router.Wire {
     private static final int WAITING_MAX = 64;
 
-    /** A message that becomes a frame when it is known what both ends of the link speak. */
-    @FunctionalInterface
-    interface Message {
-        /** Empty if it cannot be sent. */
-        Optional<TreeFrames.Encoded> encode(int version);
-    }
-
     private final TreePorts owner;
     private final int number;
-    private final List<Message> waiting = new ArrayList<>();
+    private final List<TreeFrames.Encoded> waiting = new ArrayList<>();
     private final TreeBacklog backlog = new TreeBacklog(this);
     private @Nullable Link link;
     private long keepAliveNanos;
+    private boolean heard;
     /** Why this node has closed it; null while it has not. */
     private @Nullable String closeReason;
 
@@ -60,12 +55,12 @@ final class TreePort implements LinkListener, TreeBacklog.Wire, Router.Wire {
 
     @Override
     public void write(TransferMessage message) {
-        send(version -> owner.frames().encode(message, version));
+        owner.frames().encode(message).ifPresent(this::send);
     }
 
     @Override
     public void write(StateMessage message) {
-        send(version -> owner.frames().encode(message, version));
+        owner.frames().encode(message).ifPresent(this::send);
     }
 
     @Override
@@ -75,16 +70,12 @@ final class TreePort implements LinkListener, TreeBacklog.Wire, Router.Wire {
         }
     }
 
-    void send(Message message) {
+    void send(TreeFrames.Encoded frame) {
         if (link != null) {
-            send(link, message);
+            send(link, frame);
         } else if (waiting.size() < WAITING_MAX) {
-            waiting.add(message);
+            waiting.add(frame);
         }
-    }
-
-    private static void send(Link open, Message message) {
-        message.encode(open.version()).ifPresent(frame -> send(open, frame));
     }
 
     private static void send(Link open, TreeFrames.Encoded frame) {
@@ -144,7 +135,7 @@ final class TreePort implements LinkListener, TreeBacklog.Wire, Router.Wire {
         }
         link = opened;
         owner.router().linkOpened(number, opened.peer(), this);
-        waiting.forEach(message -> send(opened, message));
+        waiting.forEach(frame -> send(opened, frame));
         waiting.clear();
         if (keepAliveNanos > 0) {
             opened.pace(keepAliveNanos);
@@ -167,6 +158,15 @@ final class TreePort implements LinkListener, TreeBacklog.Wire, Router.Wire {
     }
 
     private void take(Link from, Frame frame) {
+        if (!heard) {
+            heard = true;
+            // Since 0.3.0, the router's greeting is the first frame.
+            if (Baseline.needsTest(from.version()) && frame.type() != TreeFrames.PACKET) {
+                frame.release();
+                Baseline.refuse(from);
+                return;
+            }
+        }
         if (owner.live().received(number, frame)) {
             return;
         }

@@ -111,7 +111,7 @@ final class TreePorts {
         }
         TreePort port = new TreePort(this, number);
         ports.put(number, port);
-        String written = request.flatMap(message -> frames.encode(message, 0))
+        String written = request.flatMap(frames::encode)
                 .map(frame -> Base64.getEncoder().encodeToString(frame.payload()))
                 .filter(text -> text.length() <= LinkKind.Tree.MAX_REQUEST_CHARS)
                 .orElse("");
@@ -139,7 +139,7 @@ final class TreePorts {
     void send(int number, TreeMessage message) {
         TreePort port = ports.get(number);
         if (port != null) {
-            port.send(version -> frames.encode(message, version));
+            frames.encode(message).ifPresent(port::send);
         }
     }
 
@@ -202,7 +202,7 @@ final class TreePorts {
 
     void opened(int number, Link link) {
         live().linkOpened(number, link);
-        group.tell((core, now) -> core.linkOpened(now, number, link.version()));
+        group.tell((core, now) -> core.linkOpened(now, number));
     }
 
     void closed(int number, LinkEnd end) {

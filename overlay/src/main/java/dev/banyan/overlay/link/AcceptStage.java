@@ -112,7 +112,9 @@ final class AcceptStage implements Stage, OfferedLink {
 
     private void check(Hello said) throws HandshakeException {
         connection.requireProof(said.from());
-        Optional<String> obstacle = runtime.versions().obstacle(self, said.versions(), said.from());
+        Optional<String> obstacle = WireVersions.OWN
+                .obstacle(self, said.versions(), said.from())
+                .or(() -> runtime.refusedPeers().reasonFor(said.from()));
         if (obstacle.isPresent()) {
             throw new HandshakeException(LinkReason.VERSION_MISMATCH, obstacle.get());
         }
@@ -226,7 +228,7 @@ final class AcceptStage implements Stage, OfferedLink {
         } else {
             runtime.fault(peer, reason, text);
         }
-        HandshakeCodec.Refused refused = new HandshakeCodec.Refused(reason, text, self, runtime.versions(), redirects);
+        HandshakeCodec.Refused refused = new HandshakeCodec.Refused(reason, text, self, WireVersions.OWN, redirects);
         ByteBuf frame =
                 FrameEncoder.whole(connection.channel().alloc(), FrameTypes.REFUSED, HandshakeCodec.encode(refused));
         if (reason == LinkReason.BUSY) {

@@ -347,13 +347,6 @@ final class Connection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Notifies the stage that the supported protocol versions have changed. Any thread. */
-    void versionsChanged() {
-        if (!elsewhere(this::versionsChanged)) {
-            stage.versionsChanged();
-        }
-    }
-
     /** Notifies the stage that a certificate has been revoked or a CA is no longer trusted. Any thread. */
     void trustChanged() {
         if (!elsewhere(this::trustChanged)) {

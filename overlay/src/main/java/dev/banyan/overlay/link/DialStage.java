@@ -94,15 +94,10 @@ final class DialStage implements Stage {
             runtime.revocationNotice(Optional.of(answering.name() + " refuses this node: " + text));
         }
         if (refused.reason() == LinkReason.VERSION_MISMATCH) {
-            text = runtime.versions()
+            text = WireVersions.OWN
                     .obstacle(hello.from(), refused.versions(), answering)
                     .orElse(text);
             runtime.fault(answering.toString(), refused.reason(), text);
-        } else if (hello.isMail() && refused.versions().newest() < WireVersions.EDGES) {
-            text = new WireVersions(WireVersions.EDGES, WireVersions.OWN.newest())
-                    .obstacle("edge nodes", refused.versions(), answering.name() + " at " + answering.address())
-                    .orElse(text);
-            runtime.end(LinkReason.VERSION_MISMATCH);
         } else {
             runtime.end(refused.reason());
         }

@@ -46,7 +46,7 @@ public final class LinkLiveness {
      */
     public static final long UNSOLICITED = Long.MIN_VALUE;
 
-    /** The timestamp of a pong by which a node announces that it is short of CPU time. Since protocol version 5. */
+    /** The timestamp of a pong by which a node announces that it is short of CPU time. */
     public static final long STARVED = UNSOLICITED + 1;
 
     /** The timestamp of a pong by which a node announces that it is no longer {@link #STARVED}. */

@@ -11,7 +11,6 @@ import dev.banyan.overlay.link.pacing.DownLimit;
 import dev.banyan.overlay.link.pacing.Pacer;
 import dev.banyan.overlay.security.NodeTls;
 import dev.banyan.tree.protocol.NodeId;
-import dev.banyan.tree.protocol.WireVersions;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -40,6 +39,7 @@ final class LinkRuntime {
     private final DownLimit downLimit;
     private final LinkCounters counters;
     private final FaultLog faults = new FaultLog();
+    private final RefusedPeers refusedPeers = new RefusedPeers();
     private final ConcurrentHashMap<String, NodeId> selfByGroup = new ConcurrentHashMap<>();
     private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
     private final AtomicInteger connectionCount = new AtomicInteger();
@@ -48,7 +48,6 @@ final class LinkRuntime {
     private final PendingConnections<AcceptStage> handshakes;
 
     private volatile Identity identity;
-    private volatile WireVersions versions = WireVersions.OWN;
     private final AtomicInteger starvedNeighbours = new AtomicInteger();
     private volatile BooleanSupplier starved = () -> false;
     private volatile boolean stopping;
@@ -105,13 +104,8 @@ final class LinkRuntime {
         identity = new Identity(identity.cluster(), self);
     }
 
-    /** The protocol versions that this node currently supports. */
-    WireVersions versions() {
-        return versions;
-    }
-
-    void versions(WireVersions spoken) {
-        versions = spoken;
+    RefusedPeers refusedPeers() {
+        return refusedPeers;
     }
 
     /**

@@ -389,16 +389,7 @@ public final class LinkService implements AutoCloseable {
     }
 
     /**
-     * Supports only these protocol versions from now on, and closes links that use an older version. Does not block.
-     */
-    public void speak(WireVersions versions) {
-        runtime.versions(versions);
-        tellConnections(runtime, Connection::versionsChanged);
-    }
-
-    /**
-     * Runs the given protocol on the tree and mail links that open from now on, alongside their normal traffic. Links
-     * with a protocol version below 5 do not carry it.
+     * Runs the given protocol on the tree and mail links that open from now on, alongside their normal traffic.
      */
     public void attach(SideChannel channel) {
         runtime.side(channel);
@@ -434,8 +425,8 @@ public final class LinkService implements AutoCloseable {
         EventLoop loop = listener.loop().orElseGet(this::nextLoop);
         NodeId self = runtime.selfIn(group);
         Hello hello = new Hello(
-                runtime.versions().oldest(),
-                runtime.versions().newest(),
+                WireVersions.OWN.oldest(),
+                WireVersions.OWN.newest(),
                 runtime.identity().cluster(),
                 group,
                 self,

@@ -11,7 +11,6 @@ import dev.banyan.overlay.link.handshake.HandshakeException;
 import dev.banyan.overlay.link.pacing.Alarm;
 import dev.banyan.overlay.link.pacing.Pacer;
 import dev.banyan.tree.protocol.NodeId;
-import dev.banyan.tree.protocol.WireVersions;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufUtil;
@@ -63,8 +62,7 @@ final class OpenLink implements Link, Stage {
 
     /**
      * The protocol that shares this link to replicate signed records, such as certificate revocations, between nodes.
-     * Null if the node does not run it, if this is neither a tree link nor a mail link, or if the link's protocol
-     * version is too old.
+     * Null if the node does not run it, or if this is neither a tree link nor a mail link.
      */
     private final @Nullable SideChannel side;
 
@@ -103,8 +101,7 @@ final class OpenLink implements Link, Stage {
         this.terms = terms;
         this.listener = listener;
         this.bulk = terms.kind() instanceof LinkKind.Bulk;
-        boolean hasSide = terms.version() >= WireVersions.EDGES
-                && (terms.kind() instanceof LinkKind.Tree || terms.kind() instanceof LinkKind.Mail);
+        boolean hasSide = terms.kind() instanceof LinkKind.Tree || terms.kind() instanceof LinkKind.Mail;
         this.side = hasSide ? runtime.side() : null;
         LinkSettings settings = runtime.settings();
         this.rules = FrameRules.open(terms.kind(), settings);
@@ -151,15 +148,12 @@ final class OpenLink implements Link, Stage {
         SideChannel side = link.side;
         if (side != null) {
             link.call(() -> side.opened(link));
-        } else if (terms.kind() instanceof LinkKind.Tree) {
-            Optional.ofNullable(runtime.side()).ifPresent(SideChannel::unsupported);
         }
         link.call(() -> listener.opened(link));
         if (!link.isMail()) {
             link.live();
         }
-        // The supported versions and trusted certificates may have changed during the handshake.
-        link.versionsChanged();
+        // The trusted certificates may have changed during the handshake.
         link.trustChanged();
     }
 
@@ -186,15 +180,6 @@ final class OpenLink implements Link, Stage {
             end(LinkEnd.of(e.reason(), "link with " + terms.peer() + " closed: " + detail, true));
             outbound.discard();
             connection.drop(FrameEncoder.bye(connection.channel().alloc(), e.reason(), detail));
-        }
-    }
-
-    @Override
-    public void versionsChanged() {
-        if (version() < runtime.versions().oldest()) {
-            runtime.versions()
-                    .obstacle(runtime.identity().node(), new WireVersions(version(), version()), peer())
-                    .ifPresent(obstacle -> fail(LinkReason.VERSION_MISMATCH, obstacle));
         }
     }
 
@@ -389,7 +374,7 @@ final class OpenLink implements Link, Stage {
 
     @Override
     public void pace(long keepAliveNanos) {
-        if (!ended && terms.version() >= WireVersions.EDGES) {
+        if (!ended) {
             // The phase (time offset) of the keep-alive timer depends only on this node's identity. All links of the
             // node then send their keep-alives at the same instants, while different nodes send at different times.
             long phase = new SplittableRandom(runtime.identity().node().digest()).nextInt();
@@ -431,6 +416,9 @@ final class OpenLink implements Link, Stage {
 
     @Override
     public void fail(LinkReason reason, String detail) {
+        if (reason == LinkReason.VERSION_MISMATCH) {
+            runtime.refusedPeers().add(terms.peer(), detail);
+        }
         onLoop(() -> fault(reason, detail), () -> {});
     }
 
@@ -625,7 +613,7 @@ final class OpenLink implements Link, Stage {
         }
         long now = runtime.now();
         runtime.counters().stalls().late(connection.loop(), now, now - liveness.nextWakeNanos());
-        boolean starved = terms.version() >= WireVersions.EDGES && runtime.isStarved();
+        boolean starved = runtime.isStarved();
         if (liveness.starved(now, starved)) {
             long notice = starved ? LinkLiveness.STARVED : LinkLiveness.RECOVERED;
             sendOwn(FrameEncoder.ping(connection.channel().alloc(), FrameTypes.PONG, notice));

@@ -2,7 +2,7 @@ package dev.banyan.overlay.link;
 
 /**
  * A node-wide protocol that shares the node's existing links (connections to peers) instead of opening its own. It runs
- * on all links of protocol version 5 or later that connect a parent and a child in a distribution tree ({@code
+ * on all links that connect a parent and a child in a distribution tree ({@code
  * LinkKind.Tree}) or carry control messages ({@code LinkKind.Mail}). The methods are called on the link's event loop
  * and must not block.
  */
@@ -12,9 +12,6 @@ public interface SideChannel {
 
     /** A frame of type {@code FrameTypes.SIDE} has arrived. */
     void received(Link link, byte[] payload);
-
-    /** A {@code LinkKind.Tree} link has opened whose protocol version is too old to carry this channel. */
-    default void unsupported() {}
 
     /** A link that had opened has ended. */
     void closed(Link link);

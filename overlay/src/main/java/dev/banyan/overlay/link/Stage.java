@@ -29,9 +29,6 @@ interface Stage {
     /** The first bytes have been read from the socket. They may belong to the TLS handshake. */
     default void firstBytes() {}
 
-    /** The protocol versions that this node supports ({@link LinkRuntime#versions}) have changed. */
-    default void versionsChanged() {}
-
     /** A certificate has been revoked or a CA is no longer trusted, so the peer's certificate must be checked again. */
     default void trustChanged() {}
 

@@ -48,7 +48,7 @@ final class FrameKinds {
      */
     static final int BLOCKING = 1;
 
-    /** A flag in a subscriber count: the topic name is a wildcard pattern. Added in protocol version 5. */
+    /** A flag in a subscriber count: the topic name is a wildcard pattern. */
     static final int PATTERN = 2;
 
     /** The reasons why a node refuses a wildcard pattern, indexed by wire code. */

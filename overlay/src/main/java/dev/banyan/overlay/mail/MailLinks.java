@@ -1,5 +1,6 @@
 package dev.banyan.overlay.mail;
 
+import dev.banyan.overlay.baseline.MailScreen;
 import dev.banyan.overlay.group.DataAddress;
 import dev.banyan.overlay.link.Link;
 import dev.banyan.overlay.link.LinkEnd;
@@ -11,6 +12,7 @@ import dev.banyan.overlay.link.frame.LinkKind;
 import dev.banyan.overlay.link.frame.LinkReason;
 import dev.banyan.overlay.link.pacing.Alarm;
 import dev.banyan.overlay.mail.core.MailPool;
+import dev.banyan.overlay.seed.core.SeedMessage;
 import dev.banyan.tree.actor.UnknownKindException;
 import dev.banyan.tree.protocol.NodeId;
 import io.netty.buffer.ByteBuf;
@@ -61,6 +63,7 @@ final class MailLinks {
     private final Receiver receiver;
     private final MailPool<MailCodec.Encoded> pool;
     private final Alarm wake;
+    private final MailScreen screen;
     private final Map<Integer, Link> open = new HashMap<>();
     private boolean oversizeLogged;
     private boolean stopped;
@@ -73,6 +76,7 @@ final class MailLinks {
         this.receiver = receiver;
         this.pool = new MailPool<>(limit, new SplittableRandom(), new Effects());
         this.wake = new Alarm(loop, clock, this::tick);
+        this.screen = new MailScreen(loop, new SeedQuestion());
     }
 
     /** Any thread. */
@@ -105,7 +109,7 @@ final class MailLinks {
     void offered(OfferedLink offered) {
         OptionalInt number = pool.offered(clock.getAsLong(), offered.hello().from());
         if (number.isPresent()) {
-            offered.accept(new Port(number.getAsInt(), Optional.empty()));
+            offered.accept(screen.before(new Port(number.getAsInt(), Optional.empty())));
         } else {
             offered.refuse(LinkReason.BUSY, "all mail links are in use; retry later", List.of());
         }
@@ -122,6 +126,38 @@ final class MailLinks {
         wake.at(pool.nextWakeNanos());
     }
 
+    private static void send(Link link, MailCodec.Encoded frame) {
+        ByteBuf payload = Unpooled.wrappedBuffer(frame.payload());
+        link.send(frame.type(), payload);
+        payload.release();
+    }
+
+    /** Every node responds to a check as a seed does, and only 0.3.0 and later say from which address it came. */
+    private static final class SeedQuestion implements MailScreen.Question {
+        @Override
+        public void ask(Link link) {
+            // No search uses the sequence 0, so the response has no other effect.
+            send(link, MailCodec.encode(new SeedMessage.Check(0)));
+        }
+
+        @Override
+        public MailScreen.Sign read(Frame frame) {
+            if (frame.type() != MailCodec.SEED) {
+                return MailScreen.Sign.NONE;
+            }
+            try {
+                SeedMessage message = MailCodec.seedMessage(ByteBufUtil.getBytes(frame.payload()));
+                if (message instanceof SeedMessage.Introduction response) {
+                    return response.observedHost().isEmpty() ? MailScreen.Sign.OLDER : MailScreen.Sign.SUPPORTED;
+                }
+                return message instanceof SeedMessage.RetryLater ? MailScreen.Sign.UNCLEAR : MailScreen.Sign.NONE;
+            } catch (IOException e) {
+                // The link's listener reports it.
+                return MailScreen.Sign.NONE;
+            }
+        }
+    }
+
     private final class Effects implements MailPool.Actions<MailCodec.Encoded> {
         @Override
         public void dial(int link, String address, Optional<NodeId> peer) {
@@ -134,7 +170,11 @@ final class MailLinks {
                 return;
             }
             service.dial(
-                    parsed, peer.orElse(LinkKind.Mail.ANY_NODE), LinkKind.Mail.NO_GROUP, new LinkKind.Mail(), port);
+                    parsed,
+                    peer.orElse(LinkKind.Mail.ANY_NODE),
+                    LinkKind.Mail.NO_GROUP,
+                    new LinkKind.Mail(),
+                    screen.before(port));
         }
 
         @Override
@@ -143,9 +183,7 @@ final class MailLinks {
             if (frame.payload().length > service.controlFrameLimit()) {
                 logOversize(frame);
             } else if (to != null && to.writable()) {
-                ByteBuf payload = Unpooled.wrappedBuffer(frame.payload());
-                to.send(frame.type(), payload);
-                payload.release();
+                send(to, frame);
             }
         }
 

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The members of a group: the live entries of the member table and, on a core node, the core nodes of its cluster. Neither source is complete.
- * Nodes of protocol version 4 write no entry, and the cluster omits a node as soon as any other fails to reach it, even while the tree does.
+ * The entry of a new member takes time to arrive, and the cluster omits a node as soon as any other fails to reach it, even while the tree does.
  * The list is rebuilt when it is read after a change. Thread-safe.
  */
 final class MemberList {

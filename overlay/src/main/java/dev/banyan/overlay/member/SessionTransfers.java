@@ -10,7 +10,6 @@ import dev.banyan.overlay.release.receive.ReceiveStorage;
 import dev.banyan.overlay.transfers.FileSender;
 import dev.banyan.overlay.transfers.GroupTransfers;
 import dev.banyan.overlay.transfers.TransferWiring;
-import dev.banyan.tree.protocol.NodeId;
 import java.util.List;
 
 /** The transfers of one session, and the features that build on them, each of which starts on its own first use. Any thread. */
@@ -92,14 +91,6 @@ final class SessionTransfers {
         @Override
         public List<String> unreachable() {
             return member.unreachable.names();
-        }
-
-        @Override
-        public List<String> older() {
-            return member.members.all().stream()
-                    .filter(other -> member.members.linkAddressOf(other).isEmpty())
-                    .map(NodeId::name)
-                    .toList();
         }
     }
 }

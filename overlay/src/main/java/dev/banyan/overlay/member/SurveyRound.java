@@ -66,7 +66,7 @@ final class SurveyRound<A> {
         advance();
     }
 
-    /** The query has reached a member that cannot respond to it, such as a node of protocol version 4. */
+    /** The query has reached a member that cannot respond to it. */
     synchronized void declined(String member) {
         queue(member);
         advance();

@@ -1,6 +1,8 @@
 package dev.banyan.overlay.membership;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
+import dev.banyan.overlay.baseline.Baseline;
+import dev.banyan.overlay.baseline.ProbeScreen;
 import dev.banyan.overlay.membership.core.ClusterPeer;
 import dev.banyan.overlay.membership.core.ClusterPicture;
 import dev.banyan.overlay.membership.core.ClusterSize;
@@ -20,7 +22,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -82,8 +86,8 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
      * {@link HailAnswered} keep their names and fields for ever: nodes of all versions read them.
      *
      * @param address where it is
-     * @param nobody what nodes read that speak protocol 3: no cluster, so that none of them comes
-     * @param greeting absent from a node that speaks protocol 3
+     * @param nobody always empty; a required field that only the first 0.1.0 build interprets
+     * @param greeting absent from that build
      */
     public record Hailed(
             ActorRef<Command> replyTo,
@@ -141,7 +145,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
      * What nodes say of themselves before they have to do with each other.
      *
      * @param cluster its own, so that the other one finds the way there even if it knows nobody
-     * @param core absent before protocol 5, and from a probe of {@code banyan doctor}
+     * @param core absent from older nodes, and from a probe of {@code banyan doctor}
      */
     public record Greeting(WireVersions versions, ClusterSize cluster, Optional<CoreGreeting> core) {}
 
@@ -164,6 +168,8 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
 
     private record PortChecked(String address, PortState state) implements Command {}
 
+    private record Tested(String address, boolean older) implements Command {}
+
     private record Removed() implements Command {}
 
     private record Quarantined(Address address) implements Command {}
@@ -181,6 +187,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
      * @param nanoClock monotonic time
      * @param starved whether the node is short of CPU time
      * @param tls as for {@link SeedCheck#look}
+     * @param isOlder tests the core node with a control address and a link address; see {@link Baseline#isOlderCoreNode}
      */
     public record Wiring(
             MembershipCore core,
@@ -188,7 +195,8 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
             Consumer<MembershipEffect> host,
             LongSupplier nanoClock,
             BooleanSupplier starved,
-            Optional<Function<Socket, Optional<String>>> tls) {}
+            Optional<Function<Socket, Optional<String>>> tls,
+            BiFunction<String, String, CompletionStage<Boolean>> isOlder) {}
 
     /** Name of the actor below the guardian, by which others probe it. */
     public static final String ACTOR_NAME = "membership";
@@ -201,19 +209,12 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     private static final String NAME_ROLE = "name:";
     private static final String PROTOCOL_ROLE = "protocol:";
 
-    /** What members speak that have no {@link #PROTOCOL_ROLE}. */
-    private static final int PROTOCOL_WITHOUT_ROLE = 4;
-
     private static final Duration TICK = Duration.ofSeconds(1);
 
     /** Nodes that start at the same time meet sooner: for so long a node that looks for its cluster asks more often. */
     private static final int EARLY_TICKS = 40;
 
     private static final Duration EARLY_TICK = Duration.ofMillis(250);
-
-    private static final String BECAUSE_OF_EDGES =
-            ". The cluster has admitted edge nodes, which cannot work with earlier releases; to downgrade instead,"
-                    + " stop all edge nodes and run 'banyan reset-edges'";
 
     private final Wiring wiring;
     private final Cluster cluster;
@@ -223,6 +224,9 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     private final TimerScheduler<Command> timers;
     /** Members whose changes the core has not been told yet. */
     private final Set<UniqueAddress> gathered = new HashSet<>();
+
+    /** Holds the handling of each message, which takes whether its sender is an older node. */
+    private final ProbeScreen<Consumer<Boolean>> screen = new ProbeScreen<>();
 
     private final StoppedPeers stoppedPeers;
     private final DispatcherBacklog backlog;
@@ -289,8 +293,9 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
                 .onMessage(TreeChanged.class, this::onTreeChanged)
                 .onMessage(Look.class, this::onLook)
                 .onMessage(Leaving.class, this::onLeaving)
-                .onMessage(Hailed.class, this::onHailed)
-                .onMessage(HailAnswered.class, m -> met(m.address(), m.greeting(), true))
+                .onMessage(Hailed.class, m -> screened(m.address(), m.greeting(), older -> onHailed(m, older)))
+                .onMessage(HailAnswered.class, this::onHailAnswered)
+                .onMessage(Tested.class, m -> tested(m.address(), m.older()))
                 .onMessage(GroupsAsked.class, this::onGroupsAsked)
                 .onMessage(GroupsTold.class, this::onGroupsTold)
                 .onMessage(Looked.class, m -> run(wiring.core().looked(m.address(), m.obstacle())))
@@ -330,16 +335,6 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
         if (!behind.isEmpty()) {
             effects.probe(new MembershipEffect.Probe(behind));
         }
-        for (ClusterPeer old : wiring.coreNodes().toEvict()) {
-            getContext()
-                    .getLog()
-                    .warn(
-                            "removing node {} at {} from the cluster: it runs an earlier release; upgrade it{}",
-                            old.name(),
-                            old.address(),
-                            BECAUSE_OF_EDGES);
-            effects.down(new MembershipEffect.Down(List.of(old.address())));
-        }
         return this;
     }
 
@@ -359,41 +354,79 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
         return this;
     }
 
-    private Behavior<Command> onHailed(Hailed probed) {
-        probed.replyTo()
-                .tell(new HailAnswered(
-                        address(), nobody(), Optional.of(greeting()), Optional.of(System.currentTimeMillis())));
-        return met(probed.address(), probed.greeting(), false);
+    /** Runs {@code handler} as soon as it is known whether the sender of a probe or response is an older node. */
+    private Behavior<Command> screened(String address, Optional<Greeting> greeting, Consumer<Boolean> handler) {
+        int version = versionsOf(greeting).newest();
+        Optional<CoreGreeting> core = greeting.flatMap(Greeting::core);
+        if (core.isPresent() && !Baseline.needsTest(version)) {
+            tested(address, false);
+        }
+        if (core.isEmpty() || screen.hasPassed(now(), address)) {
+            handler.accept(false);
+        } else if (screen.hold(address, handler)) {
+            getContext()
+                    .pipeToSelf(
+                            wiring.isOlder().apply(address, core.get().linkAddress()),
+                            (older, failure) -> new Tested(address, failure == null && older));
+        }
+        return this;
     }
 
-    private Behavior<Command> met(String address, Optional<Greeting> greeting, boolean isResponse) {
-        stoppedPeers.responded(address);
-        WireVersions versions = greeting.map(Greeting::versions).orElse(WireVersions.UNTOLD);
-        CoreNodes coreNodes = wiring.coreNodes();
-        if (WireVersions.OWN.meets(versions)) {
-            greeting.flatMap(Greeting::core).ifPresent(said -> coreNodes.greeted(address, said));
-            if (versions.newest() < WireVersions.EDGES
-                    && greeting.orElseThrow().cluster().members() > 0) {
-                coreNodes.greetedByOld(address);
+    private Behavior<Command> tested(String address, boolean older) {
+        screen.tested(now(), address, older).forEach(handler -> handler.accept(older));
+        return this;
+    }
+
+    private static WireVersions versionsOf(Optional<Greeting> greeting) {
+        return greeting.map(Greeting::versions).orElse(WireVersions.UNTOLD);
+    }
+
+    private void onHailed(Hailed probed, boolean older) {
+        Greeting own = older
+                ? greeting(Baseline.FOR_OLDER_NODES, nobody())
+                : greeting(WireVersions.OWN, wiring.core().size());
+        probed.replyTo()
+                .tell(new HailAnswered(address(), nobody(), Optional.of(own), Optional.of(System.currentTimeMillis())));
+        met(probed.address(), probed.greeting(), older, false);
+    }
+
+    private Behavior<Command> onHailAnswered(HailAnswered answer) {
+        String address = answer.address();
+        boolean hadPassed = screen.hasPassed(now(), address);
+        return screened(address, answer.greeting(), older -> {
+            met(address, answer.greeting(), older, true);
+            if (!hadPassed && screen.hasPassed(now(), address) && isStranger(address)) {
+                // The first probe did not state this node's cluster.
+                effects.probe(new MembershipEffect.Probe(List.of(address)));
             }
-        }
-        Optional<String> obstacle = coreNodes
-                .versions()
-                .obstacle("this node at " + address(), versions, "the node at " + address)
-                .map(text -> WireVersions.OWN.meets(versions) ? text + BECAUSE_OF_EDGES : text);
+        });
+    }
+
+    /** Whether this node is in a cluster that has no member at this address. */
+    private boolean isStranger(String address) {
+        MembershipCore core = wiring.core();
+        return core.isMember()
+                && core.peers().stream().noneMatch(peer -> peer.address().equals(address));
+    }
+
+    private void met(String address, Optional<Greeting> greeting, boolean older, boolean isResponse) {
+        stoppedPeers.responded(address);
+        String peer = "the node at " + address;
+        Optional<String> obstacle = older
+                ? Optional.of(Baseline.refusal(peer))
+                : WireVersions.OWN.obstacle("this node at " + address(), versionsOf(greeting), peer);
         MembershipCore core = wiring.core();
         if (obstacle.isPresent()) {
-            return run(core.unfit(address, obstacle.get()));
+            run(core.unfit(address, obstacle.get()));
+            return;
         }
+        greeting.flatMap(Greeting::core).ifPresent(said -> wiring.coreNodes().greeted(address, said));
         ClusterSize other = greeting.orElseThrow().cluster();
-        return run(isResponse ? core.met(now(), address, other) : core.probedBy(now(), address, other));
+        run(isResponse ? core.met(now(), address, other) : core.probedBy(now(), address, other));
     }
 
-    private Greeting greeting() {
-        return new Greeting(
-                wiring.coreNodes().versions(),
-                wiring.core().size(),
-                Optional.of(wiring.coreNodes().greeting()));
+    private Greeting greeting(WireVersions versions, ClusterSize size) {
+        return new Greeting(versions, size, Optional.of(wiring.coreNodes().greeting()));
     }
 
     private ClusterSize nobody() {
@@ -497,10 +530,12 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
                 reachable,
                 isActive(member) && self.filter(member::isOlderThan).isPresent(),
                 member.appVersion().version(),
-                role(member, PROTOCOL_ROLE)
-                        .filter(number -> number.matches("[0-9]{1,9}"))
-                        .map(Integer::valueOf)
-                        .orElse(PROTOCOL_WITHOUT_ROLE));
+                Baseline.isOlderMember(
+                        role(member, PROTOCOL_ROLE)
+                                .filter(number -> number.matches("[0-9]{1,9}"))
+                                .map(Integer::valueOf)
+                                .orElse(0),
+                        member.appVersion().version()));
     }
 
     private static boolean isActive(Member member) {
@@ -569,7 +604,14 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
 
         @Override
         public void probe(MembershipEffect.Probe effect) {
-            say(effect.addresses(), new Hailed(getContext().getSelf(), address(), nobody(), Optional.of(greeting())));
+            ClusterSize size = wiring.core().size();
+            for (String address : effect.addresses()) {
+                if (!screen.hasFailed(now(), address)) {
+                    // An older node would leave its own cluster for a larger one.
+                    Greeting own = greeting(WireVersions.OWN, screen.hasPassed(now(), address) ? size : nobody());
+                    say(List.of(address), new Hailed(getContext().getSelf(), address(), nobody(), Optional.of(own)));
+                }
+            }
         }
 
         private void say(List<String> addresses, Command what) {

@@ -147,8 +147,8 @@ public final class OverlayNode implements Overlay {
         clock.start(timer, links);
         undo.accept(clock::stop);
 
-        this.cluster = control.cluster(state, links, dataAddress(), clock, groups.values());
-        links.starvedWhile(this::isStarved);
+        this.cluster = control.cluster(state, dataAddress());
+        links.starvedWhile(clock::isStarved);
         this.trust = new NodeTrust(
                 new NodeTrust.Wiring(
                         settings,
@@ -240,11 +240,6 @@ public final class OverlayNode implements Overlay {
         PAUSES.paused(System.nanoTime(), pause);
     }
 
-    /** Nodes of protocol version 4 need the full rate, so no node slows down while one may be in its trees. */
-    private boolean isStarved() {
-        return clock.isStarved() && cluster.filter(CoreCluster::hasOldNodes).isEmpty();
-    }
-
     /** How often and how long the process stood still since the node started. */
     RunningClock.Pauses pauses() {
         return clock.pauses();
@@ -268,7 +263,8 @@ public final class OverlayNode implements Overlay {
     /** Joins the cluster in the background, and resumes the work of an earlier run. Called once, after construction. */
     void begin() {
         trust.exchange().catchUp();
-        control.join(new ControlPlane.Node(self, state, clock, this::isStarved, groups.values(), mail, this::giveUp));
+        control.join(new ControlPlane.Node(
+                self, state, clock, clock::isStarved, groups.values(), links, mail, this::giveUp));
         started = true;
         UnreachablePoll.start(timer, settings.edge().isEdge(), control, groups.values());
         NodeFeatures.resume(settings, services);
@@ -494,16 +490,6 @@ public final class OverlayNode implements Overlay {
         return Callbacks.handOver(control.view());
     }
 
-    /**
-     * Lets the whole cluster accept nodes of earlier releases again, which it refuses once an edge node has joined.
-     *
-     * @return the names of the core nodes that have confirmed it; fails with an {@link OverlayException} on an edge node, while edge nodes are
-     *     running, or if a core node does not respond
-     */
-    public CompletionStage<List<String>> resetEdges() {
-        return Callbacks.handOver(control.resetEdges());
-    }
-
     /** Whether the other core nodes have responded to this one; on an edge node, whether any seed is responding. */
     public CompletionStage<Boolean> hasResponses() {
         return cluster.isPresent()
@@ -621,7 +607,7 @@ public final class OverlayNode implements Overlay {
                             || settings.seeds().stream().anyMatch(seed -> !seed.equals(present.address())),
                     clock,
                     // A core node is near the root, where giving up on a slow neighbour would move a large subtree.
-                    () -> isStarved() || (cluster.isPresent() && links.hasStarvedNeighbour()),
+                    () -> clock.isStarved() || (cluster.isPresent() && links.hasStarvedNeighbour()),
                     signatures);
         }
 

@@ -3,7 +3,6 @@ package dev.banyan.overlay.node;
 import dev.banyan.overlay.ClusterView;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.member.GroupMember;
-import dev.banyan.overlay.membership.core.CoreCluster;
 import dev.banyan.overlay.records.RecordService;
 import dev.banyan.overlay.records.RecordSignatures;
 import dev.banyan.overlay.records.RecordVisits;
@@ -26,18 +25,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 /** Spreads revocations to all known nodes, and tracks their confirmations. Thread-safe. */
 public final class Revocations {
-    /**
-     * How far a revocation has spread.
-     *
-     * @param unsupported running nodes of earlier releases, which cannot enforce it
-     */
-    public record Spread(Revocation revocation, RevocationSweep.Progress progress, List<String> unsupported) {
+    /** How far a revocation has spread. */
+    public record Spread(Revocation revocation, RevocationSweep.Progress progress) {
         private Spread withUnconfirmed(String name) {
-            return new Spread(revocation, progress.withUnconfirmed(name), unsupported);
+            return new Spread(revocation, progress.withUnconfirmed(name));
         }
     }
 
@@ -95,8 +89,7 @@ public final class Revocations {
                 // An edge node's targets lack the core nodes outside its groups.
                 var unused = exchange.visitAnchors();
             }
-            return new Spread(
-                    revocation, sweep.advance(targets(revocation), visits::visit), unsupported(cluster, revocation));
+            return new Spread(revocation, sweep.advance(targets(revocation, cluster.members()), visits::visit));
         });
         return spread.thenCombine(unsaved, (others, failed) -> failed ? others.withUnconfirmed(self) : others);
     }
@@ -115,7 +108,9 @@ public final class Revocations {
                 || watched.stream()
                         .anyMatch(group ->
                                 group.natSite().isEmpty() || group.natSite().contains(target.name()));
-        sweepOf(record).advance(targets(revocation).stream().filter(isServed).toList(), visits::visit);
+        sweepOf(record)
+                .advance(
+                        targets(revocation, List.of()).stream().filter(isServed).toList(), visits::visit);
     }
 
     /** Excludes replacements, which can occur for a whole fleet at once. */
@@ -142,7 +137,7 @@ public final class Revocations {
         }
     }
 
-    private Collection<Target> targets(Revocation revocation) {
+    private Collection<Target> targets(Revocation revocation, List<ClusterView.Member> coreNodes) {
         Map<String, Target> targets = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         enrolled.get().forEach(node -> targets.put(node.name(), node));
         wiring.cores()
@@ -161,6 +156,10 @@ public final class Revocations {
                 targets.put(member.name(), new Target(member.name(), address, true));
             }
         }
+        // A core node whose link address is not known here must confirm as well.
+        coreNodes.stream()
+                .filter(ClusterView.Member::reachable)
+                .forEach(core -> targets.putIfAbsent(core.name(), new Target(core.name(), Optional.empty(), true)));
         targets.remove(self);
         targets.remove(revocation.name());
         // Members that were revoked earlier stay in the member list for a minute.
@@ -178,16 +177,5 @@ public final class Revocations {
         return wiring.groups().stream()
                 .flatMap(group -> group.memberIds().stream())
                 .anyMatch(member -> member.name().equalsIgnoreCase(name) && member.incarnation() > time.toEpochMilli());
-    }
-
-    /** Recognizes the core nodes of earlier releases by their missing link address. */
-    private List<String> unsupported(ClusterView cluster, Revocation revocation) {
-        Set<String> current =
-                wiring.cores().stream().map(CoreCluster.Core::name).collect(Collectors.toSet());
-        return cluster.members().stream()
-                .filter(member -> member.reachable() && !current.contains(member.name()))
-                .map(member -> member.name().isEmpty() ? member.address() : member.name())
-                .filter(name -> !name.equals(self) && !name.equalsIgnoreCase(revocation.name()) && !isRevoked(name))
-                .toList();
     }
 }

@@ -177,14 +177,9 @@ public final class RecordService implements SideChannel {
         links.attach(this);
     }
 
-    /** Completes when a node with certificates has received the records of a peer, or has met one that has no records in its protocol. */
+    /** Completes when a node with certificates has received the records of a peer. */
     public CompletableFuture<?> received() {
         return received;
-    }
-
-    @Override
-    public void unsupported() {
-        received.complete(false);
     }
 
     /** Adds a receiver of all later changes, with an empty record for a deletion. It is called on the service's thread and must not block. */

@@ -71,9 +71,6 @@ public final class FileSender implements ReleaseSender {
         /** See {@link Recipients#resolve}. */
         List<String> resolve(List<String> recipients);
 
-        /** The members that run an earlier release. */
-        List<String> older();
-
         /** The sorted names of the members that failed in the last 24 hours and are no longer in the group. */
         List<String> unreachable();
     }
@@ -434,7 +431,7 @@ public final class FileSender implements ReleaseSender {
     /**
      * Resolves the recipients of a send. This node is omitted, so that the same list can be used on every node.
      *
-     * @throws OverlayException if no other member is selected, or the names do not fit in an announcement and a member is too old for a selection
+     * @throws OverlayException if no other member is selected
      */
     public RecipientSet recipients(String fileName, SendOptions options) {
         if (options.receivers().isEmpty()) {
@@ -453,15 +450,7 @@ public final class FileSender implements ReleaseSender {
             throw new OverlayException("cannot send " + fileName + " to "
                     + wiring.self().name() + ": it is the source; select other members");
         }
-        RecipientSet recipients = fitting(others, Recipients.describe(options.receivers()));
-        List<String> older = recipients.isSelection() ? members.older() : List.of();
-        if (!older.isEmpty()) {
-            throw new OverlayException(
-                    "cannot send " + fileName + " to " + others.size() + " members: their names have " + bytesOf(others)
-                            + " bytes, and " + older.get(0) + " runs an earlier release, which supports "
-                            + recipientBytesMax() + "; upgrade it, or send to all members or in batches");
-        }
-        return recipients;
+        return fitting(others, Recipients.describe(options.receivers()));
     }
 
     /** The names, or a selection if they do not fit into an announcement. */

@@ -18,22 +18,15 @@ class TreeFramesTest {
     @Test
     void doesNotEncodeWhatIsLongerThanAFrameMayBe() {
         AttachMessage.Assignment line = new AttachMessage.Assignment(SELF, PEER, Optional.empty());
-        assertThat(frames.encode(new AttachMessage.FailoverPlan(Collections.nCopies(64 * 1024, line)), 4))
+        assertThat(frames.encode(new AttachMessage.FailoverPlan(Collections.nCopies(64 * 1024, line))))
                 .isEmpty();
     }
 
     @Test
     void readsWhatItHasWritten() throws IOException {
         AttachMessage.Leaving message = new AttachMessage.Leaving(false);
-        TreeFrames.Encoded encoded = frames.encode(message, 4).orElseThrow();
+        TreeFrames.Encoded encoded = frames.encode(message).orElseThrow();
         assertThat(encoded.type()).isEqualTo(TreeFrames.TREE_MESSAGE);
         assertThat(frames.treeMessage(encoded.payload())).isEqualTo(message);
-    }
-
-    @Test
-    void messagesAboutIdleGroupsAreNotSentToVersion4() {
-        assertThat(frames.encode(new AttachMessage.Pace(1), 4)).isEmpty();
-        assertThat(frames.encode(new AttachMessage.Active(), 4)).isEmpty();
-        assertThat(frames.encode(new AttachMessage.Active(), 5)).isPresent();
     }
 }

@@ -91,12 +91,12 @@ class HostilePeerTest {
 
     @Test
     void refusesAVersionItDoesNotSpeakAndSaysWhichNodeToUpgrade() throws Exception {
-        HandshakeCodec.Refused refused = refusal(say(helloFrame(hello(2, 3, "test", new LinkKind.Repair()))));
+        HandshakeCodec.Refused refused = refusal(say(helloFrame(hello(3, 4, "test", new LinkKind.Repair()))));
         assertThat(refused.reason()).isEqualTo(LinkReason.VERSION_MISMATCH);
         assertThat(refused.text())
                 .startsWith("evil at ")
                 .contains("too old for n at ")
-                .endsWith("upgrade it");
+                .endsWith("upgrade it to 0.3.0 first, or stop all nodes and upgrade them together");
         counted(LinkReason.VERSION_MISMATCH);
     }
 

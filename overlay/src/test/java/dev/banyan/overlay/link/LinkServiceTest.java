@@ -301,7 +301,7 @@ class LinkServiceTest {
             old.answer(FrameTypes.REFUSED, new CBORMapper().writeValueAsBytes(refused));
             assertThat(dialled.end().cause())
                     .contains("old at 10.0.0.7:7350 runs a Banyan version that is too old for a at ")
-                    .endsWith("upgrade it");
+                    .endsWith(WireVersions.UPGRADE_STEP);
         }
     }
 

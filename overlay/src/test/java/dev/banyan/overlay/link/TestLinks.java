@@ -8,6 +8,7 @@ import dev.banyan.overlay.Records;
 import dev.banyan.overlay.link.emulation.EmulatedNetwork;
 import dev.banyan.overlay.link.frame.Frame;
 import dev.banyan.overlay.link.frame.LinkKind;
+import dev.banyan.overlay.link.frame.LinkReason;
 import dev.banyan.overlay.link.handshake.Identity;
 import dev.banyan.overlay.security.NodeTls;
 import dev.banyan.tree.config.Section;
@@ -58,6 +59,23 @@ public final class TestLinks {
             }
         }
         return settings;
+    }
+
+    /** Starts the link port of a core node of the default cluster, which accepts or refuses every link. */
+    public static LinkService listening(String controlAddress, boolean accepts) {
+        return LinkService.start(new LinkService.Wiring(
+                settings(""),
+                new Identity("banyan", new NodeId("peer", 1, controlAddress)),
+                Optional.empty(),
+                offered -> {
+                    if (accepts) {
+                        offered.accept(new Recorder());
+                    } else {
+                        offered.refuse(LinkReason.OTHER, "refused", List.of());
+                    }
+                },
+                EmulatedNetwork.NONE,
+                System::nanoTime));
     }
 
     static NodeId id(String name) {

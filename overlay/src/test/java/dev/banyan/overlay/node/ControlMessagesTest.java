@@ -145,7 +145,7 @@ class ControlMessagesTest {
         ActorRef<Object> asker = Adapter.toTyped(system.deadLetters());
         ClusterSize size = new ClusterSize(3, "10.0.0.7:7350");
         Optional<Membership.Greeting> greeting = Optional.of(new Membership.Greeting(
-                WireVersions.OWN, size, Optional.of(new CoreGreeting(1, "10.0.0.8:7351", true))));
+                new WireVersions(4, 5), size, Optional.of(new CoreGreeting(1, "10.0.0.8:7351", true))));
         return List.of(
                 new TreeMail(
                         PEER,

@@ -6,18 +6,25 @@ import static org.awaitility.Awaitility.await;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.banyan.overlay.ClusterView;
+import dev.banyan.overlay.Patience;
+import dev.banyan.overlay.baseline.JoinCheck;
+import dev.banyan.overlay.link.LinkService;
+import dev.banyan.overlay.link.TestLinks;
 import dev.banyan.overlay.membership.Membership;
-import dev.banyan.overlay.membership.VersionCheck;
 import dev.banyan.overlay.membership.core.ClusterSize;
+import dev.banyan.overlay.membership.core.CoreGreeting;
 import dev.banyan.overlay.node.config.NodeSettings;
 import dev.banyan.overlay.node.config.PekkoConfig;
 import dev.banyan.tree.config.Section;
+import dev.banyan.tree.protocol.WireVersions;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.AddressFromURIString;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
+import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -26,8 +33,10 @@ import org.apache.pekko.cluster.typed.JoinSeedNodes;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** A node meets one that speaks protocol 3, which has no common version with it. Only what the older one says first is played here. */
+/** A core node meets one of an earlier release. Only what the older one says first is played here. */
 @Tag("long")
 class OlderNodeTest {
     private static final String CHECK = "pekko.cluster.configuration-compatibility-check.checkers.banyan";
@@ -39,7 +48,7 @@ class OlderNodeTest {
     private static ActorTestKit older() {
         Config config = Nodes.settings("older").config();
         Config pekko = PekkoConfig.of(NodeSettings.from(Section.at(config, "banyan")), 0, config)
-                .withoutPath(VersionCheck.KEY)
+                .withoutPath(JoinCheck.KEY)
                 .withValue(CHECK, ConfigFactory.parseString("x = \"\"").getValue("x"));
         return ActorTestKit.create("banyan", pekko);
     }
@@ -83,11 +92,46 @@ class OlderNodeTest {
             ClusterView view = Nodes.answer(node::cluster);
             assertThat(view.obstacle().orElseThrow())
                     .startsWith("the node at " + seed + " runs a Banyan version that is too old")
-                    .endsWith("upgrade it");
+                    .endsWith(WireVersions.UPGRADE_STEP);
             assertThat(view.state()).isEqualTo(ClusterView.State.JOINING);
             assertThat(Cluster.get(older.system()).state().members().size()).isEqualTo(1);
         } finally {
             older.shutdownTestKit();
+        }
+    }
+
+    /** Both send the same probe, but only 0.2.0 accepts a dial-back. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aProbeOfProtocol5LearnsOfTheClusterOnlyIfItsSenderRunsTheLastRelease(boolean lastRelease) {
+        ActorTestKit peer = older();
+        String address = addressOf(peer.system());
+        try (Nodes nodes = new Nodes(directory);
+                LinkService links = TestLinks.listening(address, !lastRelease)) {
+            nodes.start("n", settings -> settings);
+            OverlayNode node = nodes.node("n");
+            await("n is in its cluster").until(() -> Nodes.answer(node::cluster).state() == ClusterView.State.MEMBER);
+            ClusterSize nobody = new ClusterSize(0, address);
+            CoreGreeting core =
+                    new CoreGreeting(0, "127.0.0.1:" + links.boundAddress().getPort(), false);
+            TestProbe<Membership.Command> responses = peer.createTestProbe();
+
+            ActorRefResolver.get(peer.system())
+                    .resolveActorRef("pekko://banyan@" + node.controlAddress() + "/user/" + Membership.ACTOR_NAME)
+                    .tell(new Membership.Hailed(
+                            responses.ref(),
+                            address,
+                            nobody,
+                            Optional.of(new Membership.Greeting(new WireVersions(4, 5), nobody, Optional.of(core)))));
+
+            Membership.Greeting response = responses
+                    .expectMessageClass(Membership.HailAnswered.class, Patience.SOON)
+                    .greeting()
+                    .orElseThrow();
+            assertThat(response.versions()).isEqualTo(new WireVersions(lastRelease ? 5 : 6, 6));
+            assertThat(response.cluster().members()).isEqualTo(lastRelease ? 1 : 0);
+        } finally {
+            peer.shutdownTestKit();
         }
     }
 

@@ -1,7 +1,6 @@
 package dev.banyan.overlay.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.banyan.overlay.ClusterView;
@@ -61,10 +60,6 @@ class RoleChangeTest {
                 assertThat(root.members()).extracting(MemberInfo::name).containsExactly("a", "b", "c"));
         assertThat(received("b", before)).hasSameBinaryContentAs(before);
         Path converted = send(root, "converted");
-        OverlayNode edge = b;
-        assertThatThrownBy(() -> a.resetEdges().toCompletableFuture().join())
-                .hasMessageContaining("still sees edge nodes");
-        assertThatThrownBy(() -> edge.resetEdges().toCompletableFuture().join()).hasMessageContaining("on a core node");
 
         b.close();
         b = start(core("b", a));
@@ -75,7 +70,7 @@ class RoleChangeTest {
     }
 
     @Test
-    void everyCoreNodeLearnsAndSavesThatEdgesWereAdmittedUntilAReset() throws Exception {
+    void everyCoreNodeLearnsAndSavesThatEdgesWereAdmitted() throws Exception {
         OverlayNode first = start(Nodes.settings("stateless"));
         OverlayNode a = start(core("a", first));
         awaitCluster(a, 2);
@@ -83,17 +78,8 @@ class RoleChangeTest {
         join(edge);
         awaitEpoch("a", 1);
         // Not running when the edge was admitted.
-        OverlayNode b = start(core("b", a));
+        start(core("b", a));
         awaitEpoch("b", 1);
-        List.of(edge, first, a, b).forEach(Overlay::crash);
-
-        OverlayNode stateless = start(Nodes.settings("stateless"));
-        OverlayNode restarted = start(core("a", stateless));
-        awaitCluster(stateless, 2);
-        assertThat(stateless.resetEdges().toCompletableFuture().join()).containsExactly("a", "stateless");
-        awaitEpoch("a", 2);
-        start(core("b", restarted));
-        awaitEpoch("b", 2);
     }
 
     private OverlaySettings settings(String name) {

@@ -75,11 +75,6 @@ class FileSenderTest {
         }
 
         @Override
-        public List<String> older() {
-            return List.of();
-        }
-
-        @Override
         public int count() {
             return 2;
         }

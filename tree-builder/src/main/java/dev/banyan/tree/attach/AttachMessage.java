@@ -376,7 +376,7 @@ public sealed interface AttachMessage extends TreeMessage {
             Coordinate coordinate,
             Optional<Integer> subtreeSize)
             implements AttachMessage {
-        /** Creates a report without a subtree size, as protocol version 4 sends it. */
+        /** Creates a report without a subtree size. */
         public Report(List<MembershipRecord> memberRecords, int slots, int freeSlots, Coordinate coordinate) {
             this(memberRecords, slots, freeSlots, coordinate, Optional.empty());
         }

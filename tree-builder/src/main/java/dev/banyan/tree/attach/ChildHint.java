@@ -25,7 +25,7 @@ public record ChildHint(
         int subtreeSize,
         Coordinate coordinate,
         Optional<Site> site) {
-    /** Creates a hint without a site, as protocol version 4 sends it. */
+    /** Creates a hint without a site. */
     public ChildHint(NodeId child, long rttNanos, int slots, int freeSlots, int subtreeSize, Coordinate coordinate) {
         this(child, rttNanos, slots, freeSlots, subtreeSize, coordinate, Optional.empty());
     }

@@ -46,7 +46,7 @@ final class IdleMode {
     /** The heartbeat rate that the parent has announced; on the root, the rate that it has selected. */
     private Pace given = FULL_RATE;
 
-    private Optional<Input.Activity> lasting = Optional.empty();
+    private boolean lasting;
     private long lastingAtNanos;
     private long changedAtNanos;
     private long dataAtNanos = Long.MIN_VALUE;
@@ -74,17 +74,13 @@ final class IdleMode {
      * periodically until the next call of this method.
      */
     void hostActive(Input.Activity activity) {
-        lasting = Optional.of(activity).filter(Input.Activity::lasting);
-        report(activity);
+        lasting = activity.lasting();
+        reportActivity();
     }
 
-    private void report(Input.Activity activity) {
+    private void reportActivity() {
         lastingAtNanos = context.now();
-        if (activity.dataOnly()) {
-            dataFlows();
-        } else {
-            treeChanged();
-        }
+        dataFlows();
     }
 
     /** Handles a child's report of activity in its subtree. */
@@ -155,7 +151,9 @@ final class IdleMode {
     private void reportAgain() {
         nextChangeReportNanos = context.now();
         nextDataReportNanos = context.now();
-        lasting.ifPresent(this::report);
+        if (lasting) {
+            reportActivity();
+        }
     }
 
     void starved(boolean nowStarved) {
@@ -246,14 +244,12 @@ final class IdleMode {
     }
 
     private long lastingDueNanos() {
-        return lasting.isPresent() && afterNanos > 0
-                ? lastingAtNanos + afterNanos / REPORTS_PER_TIMEOUT
-                : Long.MAX_VALUE;
+        return lasting && afterNanos > 0 ? lastingAtNanos + afterNanos / REPORTS_PER_TIMEOUT : Long.MAX_VALUE;
     }
 
     void tick() {
         if (context.now() >= lastingDueNanos()) {
-            lasting.ifPresent(this::report);
+            reportActivity();
         }
         if (context.now() >= childIdlesNanos) {
             announceAll();

@@ -28,7 +28,7 @@ public record Position(
         int freeOrphanSlots,
         Coordinate coordinate,
         Optional<Site> site) {
-    /** Creates a position without a site, as protocol version 4 sends it. */
+    /** Creates a position without a site. */
     public Position(
             Optional<Member> root,
             boolean attached,

@@ -141,16 +141,11 @@ public sealed interface Input {
 
     /**
      * This node is active, for example because it transfers a file or publishes messages. It therefore needs root
-     * heartbeats at the full rate.
+     * heartbeats at the full rate, on the links between it and the root.
      *
      * @param lasting whether the activity continues until the next input of this kind; otherwise it is momentary
-     * @param dataOnly whether only the links between this node and the root need the full rate; otherwise all links do
      */
-    record Activity(boolean lasting, boolean dataOnly) implements Input {
-        /** Activity that concerns the whole tree. */
-        public Activity(boolean lasting) {
-            this(lasting, false);
-        }
+    record Activity(boolean lasting) implements Input {
 
         @Override
         public <R extends @Nullable Object> R accept(Visitor<R> visitor) {

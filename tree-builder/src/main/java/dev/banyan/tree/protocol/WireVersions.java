@@ -10,11 +10,11 @@ import java.util.Optional;
  * @param newest not below {@code oldest}
  */
 public record WireVersions(int oldest, int newest) {
-    /** The first version that supports edge nodes, which are nodes outside the Pekko cluster. */
-    public static final int EDGES = 5;
+    /** The versions that this build supports. Version 5 is that of 0.3.0. */
+    public static final WireVersions OWN = new WireVersions(5, 6);
 
-    /** The versions that this build supports. */
-    public static final WireVersions OWN = new WireVersions(4, EDGES);
+    /** What the operator of a node must do if it is too old for this build. */
+    public static final String UPGRADE_STEP = "upgrade it to 0.3.0 first, or stop all nodes and upgrade them together";
 
     /** The versions assumed for a node that does not announce its own. Nodes have announced them since version 4. */
     public static final WireVersions UNTOLD = new WireVersions(3, 3);
@@ -48,8 +48,8 @@ public record WireVersions(int oldest, int newest) {
         }
         return Optional.of(
                 newest < theirs.oldest
-                        ? tooOld(self, newest, peer, theirs.oldest)
-                        : tooOld(peer, theirs.newest, self, oldest));
+                        ? tooOld(self, newest, peer, theirs.oldest) + "upgrade it"
+                        : tooOld(peer, theirs.newest, self, oldest) + UPGRADE_STEP);
     }
 
     /** Like {@link #obstacle(String, WireVersions, String)}, for two nodes whose identities are known. */
@@ -63,7 +63,7 @@ public record WireVersions(int oldest, int newest) {
 
     private static String tooOld(String older, int speaks, String newer, int needs) {
         return older + " runs a Banyan version that is too old for " + newer + " (it supports protocol " + speaks
-                + ", but " + needs + " is required): upgrade it";
+                + ", but " + needs + " is required): ";
     }
 
     @Override

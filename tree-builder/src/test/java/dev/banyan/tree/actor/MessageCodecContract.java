@@ -16,8 +16,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * What holds for each family of messages in CBOR. Beside the class of a subclass lies {@code messages-4.txt}: the messages as nodes of version 4
- * wrote them, one a line, as JSON.
+ * What holds for each family of messages in CBOR. Beside the class of a subclass lies {@code messages-0.3.0.txt}: the messages as 0.3.0
+ * writes them, one a line, as JSON.
  *
  * @param <T> what the messages have in common
  */
@@ -40,15 +40,16 @@ public abstract class MessageCodecContract<T> {
         }
     }
 
-    /** Nodes of version 4 read what later ones write, and are read by them: kinds stay, and so do the first fields of each. */
+    /** Nodes of 0.3.0 read what later ones write, and are read by them: kinds stay, and so do the first fields of each. */
     @Test
-    protected void messagesBeginAsNodesOfVersion4WroteThem() throws IOException {
+    protected void messagesBeginAsTheLastReleaseWroteThem() throws IOException {
         ObjectMapper json = new ObjectMapper();
         List<JsonNode> now = new ArrayList<>();
         for (T message : messages) {
             now.add(json.readTree(
                     new CBORMapper().readTree(codec.encode(message)).toString()));
         }
+        assertThat(recorded()).isNotEmpty();
         for (String line : recorded()) {
             JsonNode former = json.readTree(line);
             assertThat(codec.decode(new CBORMapper().writeValueAsBytes(former))).isNotNull();
@@ -57,7 +58,7 @@ public abstract class MessageCodecContract<T> {
     }
 
     private List<String> recorded() throws IOException {
-        try (InputStream in = getClass().getResourceAsStream("messages-4.txt")) {
+        try (InputStream in = getClass().getResourceAsStream("messages-0.3.0.txt")) {
             return new String(in.readAllBytes(), StandardCharsets.UTF_8).lines().toList();
         }
     }

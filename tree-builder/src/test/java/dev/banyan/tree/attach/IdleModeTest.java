@@ -38,17 +38,6 @@ class IdleModeTest {
         assertThat(sent(root, AttachMessage.RootHeartbeat.class)).isEqualTo(6);
     }
 
-    @Test
-    void lastingActivityKeepsTheRootAtTheFullRate() {
-        Stand root = Stand.root(3);
-        root.adopt("c", MILLI);
-
-        root.tell(new Input.Activity(true));
-        root.pass(60_000);
-
-        assertThat(sent(root, AttachMessage.Pace.class)).isZero();
-    }
-
     /** So {@code idle-after = 0} on the root alone keeps the whole tree at the full rate. */
     @Test
     void aMemberSlowsNoLinkWhileItsParentKeepsTheFullRate() {

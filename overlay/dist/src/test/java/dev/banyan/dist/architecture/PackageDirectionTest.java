@@ -96,10 +96,12 @@ class PackageDirectionTest {
                         "tree.narada",
                         "tree.member",
                         "tree.config"),
+                Part.of("overlay.baseline", "overlay.link", "overlay.link.frame", "tree.protocol"),
                 Part.of("overlay.membership.core", "overlay.text", "tree.config", "tree.protocol"),
                 Part.of(
                         "overlay.membership",
                         "overlay",
+                        "overlay.baseline",
                         "overlay.membership.core",
                         "tree.actor",
                         "tree.protocol",
@@ -109,6 +111,7 @@ class PackageDirectionTest {
                 Part.of("overlay.mail.core", "tree.protocol"),
                 Part.of(
                         "overlay.mail",
+                        "overlay.baseline",
                         "overlay.group",
                         "overlay.link",
                         "overlay.link.frame",
@@ -299,6 +302,7 @@ class PackageDirectionTest {
                         "tree.protocol"),
                 Part.of(
                         "overlay.group",
+                        "overlay.baseline",
                         "overlay.security",
                         "overlay.route",
                         "overlay.status",
@@ -646,6 +650,7 @@ class PackageDirectionTest {
                         "tree.protocol"),
                 Part.of(
                         "overlay.node.control",
+                        "overlay.baseline",
                         "overlay",
                         "overlay.admission",
                         "overlay.group",

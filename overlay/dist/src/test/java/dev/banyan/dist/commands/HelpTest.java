@@ -52,7 +52,7 @@ class HelpTest {
                     .containsAll(summaries(group.names(Prominence.SUMMARY)));
             assertThat(words).containsAll(group.names(Prominence.NAME));
         }
-        assertThat(words).contains("demo").doesNotContain("plan", "simulate", "reset-edges");
+        assertThat(words).contains("demo").doesNotContain("plan", "simulate");
     }
 
     @Test
@@ -65,7 +65,7 @@ class HelpTest {
                         .lines()
                         .filter(line -> line.startsWith(" "))
                         .map(line -> line.strip().replaceAll(" +", " ")))
-                .containsAll(summaries(List.of("plan", "simulate", "reset-edges")))
+                .containsAll(summaries(List.of("plan", "simulate")))
                 .hasSameSizeAs(ROOT.subcommands());
     }
 

@@ -8,7 +8,6 @@ import dev.banyan.overlay.Questions;
 import dev.banyan.overlay.RoundTrip;
 import dev.banyan.overlay.StateTable;
 import dev.banyan.overlay.status.NodeStatus;
-import dev.banyan.server.admin.json.EdgeResetReport;
 import dev.banyan.server.admin.json.Health;
 import dev.banyan.server.admin.json.JournalEntry;
 import dev.banyan.server.admin.json.Reachability;
@@ -106,9 +105,6 @@ public interface AdminBackend {
      * changes and the stage fails with an {@link dev.banyan.overlay.OverlayException}.
      */
     CompletionStage<ReloadReport> reload();
-
-    /** Lets the cluster accept nodes of earlier releases again; fails on an edge node and while edge nodes are running. */
-    CompletionStage<EdgeResetReport> resetEdges();
 
     /** Returns the revocations that the node knows, oldest first. */
     List<RevocationLine> revocations();

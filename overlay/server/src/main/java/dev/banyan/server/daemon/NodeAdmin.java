@@ -17,7 +17,6 @@ import dev.banyan.overlay.status.NodeStatus;
 import dev.banyan.server.admin.AdminBackend;
 import dev.banyan.server.admin.StorageBackend;
 import dev.banyan.server.admin.TopicBackend;
-import dev.banyan.server.admin.json.EdgeResetReport;
 import dev.banyan.server.admin.json.Health;
 import dev.banyan.server.admin.json.JournalEntry;
 import dev.banyan.server.admin.json.Reachability;
@@ -179,11 +178,6 @@ final class NodeAdmin implements AdminBackend {
     }
 
     @Override
-    public CompletionStage<EdgeResetReport> resetEdges() {
-        return node.resetEdges().thenApply(EdgeResetReport::new);
-    }
-
-    @Override
     public List<RevocationLine> revocations() {
         return node.trust().tls().stream()
                 .flatMap(tls -> tls.trust().revocations().stream())
@@ -209,13 +203,9 @@ final class NodeAdmin implements AdminBackend {
                         spread.revocation().at().truncatedTo(ChronoUnit.SECONDS).toString(),
                         spread.progress().attempted(),
                         spread.progress().confirmed(),
-                        spread.progress().unconfirmed().stream()
-                                .filter(name -> !spread.unsupported().contains(name))
-                                .toList(),
-                        spread.progress().unreachable().stream()
-                                .filter(name -> !spread.unsupported().contains(name))
-                                .toList(),
-                        spread.unsupported()));
+                        spread.progress().unconfirmed(),
+                        spread.progress().unreachable(),
+                        List.of()));
     }
 
     @Override

@@ -25,7 +25,6 @@ import dev.banyan.server.cli.node.LeaveCommand;
 import dev.banyan.server.cli.node.LimitsCommand;
 import dev.banyan.server.cli.node.NodeCommand;
 import dev.banyan.server.cli.node.ReloadCommand;
-import dev.banyan.server.cli.node.ResetEdgesCommand;
 import dev.banyan.server.cli.transfer.ReceiveCommand;
 import dev.banyan.server.cli.transfer.ReleaseCommand;
 import dev.banyan.server.cli.transfer.RollbackCommand;
@@ -76,7 +75,6 @@ public final class TestConsole {
                 JournalCommand.class,
                 LeaveCommand.class,
                 ReloadCommand.class,
-                ResetEdgesCommand.class,
                 CaCommand.class,
                 DoctorCommand.class,
                 CompletionCommand.class

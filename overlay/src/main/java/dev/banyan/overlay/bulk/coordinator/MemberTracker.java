@@ -81,29 +81,7 @@ final class MemberTracker {
         if (all != null && whole && snapshot == null) {
             snapshot = Collections.unmodifiableSortedMap(new TreeMap<>(all));
         }
-        if (snapshot == null || supportsRoutes()) {
-            return snapshot;
-        }
-        // If a member reports no site, its site is taken from its labels (the key-value pairs that describe it). Labels
-        // arrive separately from the roster, so they are looked up on each call.
-        SortedMap<NodeId, RosterMember> labelled = new TreeMap<>(snapshot);
-        labelled.replaceAll((node, member) -> member.member()
-                .site()
-                .or(() -> view.siteOf(node))
-                .map(member::in)
-                .orElse(member));
-        return labelled;
-    }
-
-    /**
-     * Whether this node is the root and all members run a release that supports routes. A member's site reaches the
-     * root only if the member and all its ancestors support routes. If every member has reported a site, they therefore
-     * all support routes.
-     */
-    boolean supportsRoutes() {
-        return members != null
-                && members.values().stream()
-                        .allMatch(member -> member.member().site().isPresent());
+        return snapshot;
     }
 
     /** A member's site, as far as the root knows it. */

@@ -77,8 +77,7 @@ final class Planning {
         StripePlan.Version version = new StripePlan.Version(epoch, neighbourhood.self);
         transfer.schedule.reachability(roster.reachability());
         PlanJob job = transfer.schedule.begin(members, version, starved, nowNanos);
-        if (transfer.header.recipients().isSelection()
-                || (members.size() > WHOLE_SEATS_MAX && roster.supportsRoutes())) {
+        if (transfer.header.recipients().isSelection() || members.size() > WHOLE_SEATS_MAX) {
             job.divide(transfer.recipientTest());
         }
         effects.accept(new CoordinatorEffect.MakePlan(transfer.header.id(), job));

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Derives a node's contacts from the cluster's list, the seeds' introductions and the member table.
  *
  * <ul>
- *   <li>Until an edge node is known, the contacts are the cluster's list. Nodes of protocol version 4 know no other order.
+ *   <li>Until an edge node is known, the contacts are the cluster's list. Nodes of 0.3.0 expect that order.
  *   <li>From then on, they are a {@link ContactSample} of the table and the cluster's list.
  *   <li>A node without a position in the tree adds the introduced members. It drops them when the table has arrived, since they may be dead.
  *   <li>The root appends members outside its tree, and polls them to find other roots.

@@ -37,7 +37,6 @@ import dev.banyan.tree.protocol.Site;
 import dev.banyan.tree.protocol.TreeEvent;
 import dev.banyan.tree.protocol.TreeMessage;
 import dev.banyan.tree.protocol.TreeProtocol;
-import dev.banyan.tree.protocol.WireVersions;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -265,7 +264,7 @@ public final class GroupCore {
             streams = there;
             for (TreeLink link : links.all()) {
                 if (link.open) {
-                    there.add((core, at) -> core.linkOpened(at, link.number, link.peer, link.role, link.older));
+                    there.add((core, at) -> core.linkOpened(at, link.number, link.peer, link.role));
                 }
             }
             Optional<Member> treeRoot = attachment.root();
@@ -342,7 +341,7 @@ public final class GroupCore {
 
     /**
      * This node has become short of CPU time, or has recovered. While starved, it runs its subtree at the rates of an idle tree and does not look
-     * for a better parent. Only in groups without a member of protocol version 4, which needs the full rate.
+     * for a better parent.
      */
     public void starved(long now, boolean starved) {
         begin(now);
@@ -380,20 +379,16 @@ public final class GroupCore {
         finish();
     }
 
-    /** A tree link that was dialled or accepted is open, with that protocol version. */
-    public void linkOpened(long now, int number, int version) {
+    /** A tree link that was dialled or accepted is open. */
+    public void linkOpened(long now, int number) {
         TreeLink link = links.get(number);
         if (link == null || link.open) {
             return;
         }
         begin(now);
         link.open = true;
-        link.older = version < WireVersions.EDGES;
-        if (link.older) {
-            pacing.olderLinksChanged(now, 1);
-        }
         carryOut(directory.neighbourUp(now, link.peer, link.role));
-        tellStreams((core, at) -> core.linkOpened(at, number, link.peer, link.role, link.older));
+        tellStreams((core, at) -> core.linkOpened(at, number, link.peer, link.role));
         tellState(core -> core.linkOpened(now, number, link.role == LinkRole.PARENT));
         if (link.role == LinkRole.PARENT) {
             tellTree(new Input.LinkOpened(link.peer));
@@ -422,9 +417,6 @@ public final class GroupCore {
     /** A tree link is no more. */
     void lose(TreeLink link, boolean processGone) {
         links.remove(link);
-        if (link.older) {
-            pacing.olderLinksChanged(nowNanos, -1);
-        }
         if (link.open) {
             if (processGone) {
                 directory.neighbourExited(link.peer);

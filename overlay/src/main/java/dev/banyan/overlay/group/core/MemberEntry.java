@@ -18,7 +18,7 @@ import java.util.Optional;
  * @param linkAddress {@code host:port} of its link port; {@code outbound} if it only dials out
  * @param version the newest protocol version that it supports
  * @param site a hyphen or absent if it is {@link Site#NONE}; otherwise URL-encoded, after a letter that says whether it is inferred
- * @param buildVersion the version of Banyan that it runs; absent from the values that 0.1.0 writes
+ * @param buildVersion the version of Banyan that it runs; absent from the values of 0.1.0, which a node of 0.3.0 may relay
  * @param connectivity absent if it is {@link Connectivity#DIRECT}; otherwise the public address or a hyphen, and then {@code metered} or a hyphen
  */
 public record MemberEntry(

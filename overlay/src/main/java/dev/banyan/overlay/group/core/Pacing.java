@@ -20,7 +20,6 @@ final class Pacing {
     private long dueNanos = TreeProtocol.NEVER;
     private long nextDataNanos = Long.MIN_VALUE;
     private boolean transferring;
-    private int olderLinks;
     private boolean idle;
 
     Pacing(GroupActions actions) {
@@ -41,12 +40,6 @@ final class Pacing {
         dueNanos = nowNanos;
     }
 
-    /** Counts links to nodes of version 4. Such a node needs the full rate, so its neighbours keep the tree active. */
-    void olderLinksChanged(long nowNanos, int change) {
-        olderLinks += change;
-        dueNanos = nowNanos;
-    }
-
     long nextWakeNanos() {
         return dueNanos;
     }
@@ -57,7 +50,7 @@ final class Pacing {
             return Optional.empty();
         }
         dueNanos = TreeProtocol.NEVER;
-        return Optional.of(new Input.Activity(transferring || olderLinks > 0, olderLinks == 0));
+        return Optional.of(new Input.Activity(transferring));
     }
 
     /** A message went from a parent to its child. Both ends of the link change their rate with the same message. */

@@ -19,9 +19,6 @@ final class TreeLinks {
 
         boolean open;
 
-        /** Whether the link is open and the peer supports only version 4. */
-        boolean older;
-
         private TreeLink(int number, NodeId peer, LinkRole role, String dataAddress) {
             this.number = number;
             this.peer = peer;

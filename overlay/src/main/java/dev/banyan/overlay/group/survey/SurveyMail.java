@@ -37,7 +37,7 @@ public sealed interface SurveyMail {
     /** A tree neighbour of the member that describes itself; bytes over all links with it. */
     record Neighbour(NodeId node, boolean child, long rttNanos, long bytesSent, long bytesReceived) {}
 
-    /** Asks a member why it has its place in the tree. Members of earlier versions do not answer. */
+    /** Asks a member why it has its place in the tree. */
     record Explain(ActorRef<Explained> replyTo) implements SurveyMail {}
 
     /** The last change of the member's position; empty before it has one. */

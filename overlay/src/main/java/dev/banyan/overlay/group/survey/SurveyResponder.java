@@ -8,7 +8,7 @@ import org.apache.pekko.actor.typed.Terminated;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
- * Responds to surveys over the control channel: from nodes of protocol version 4, and from core nodes whose query did not reach this node along the
+ * Responds to surveys over the control channel: from core nodes whose query did not reach this node along the
  * tree. Runs only on core nodes, and stops with the tree builder.
  */
 public final class SurveyResponder {

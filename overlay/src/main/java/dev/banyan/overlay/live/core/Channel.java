@@ -135,11 +135,10 @@ final class Channel {
     /**
      * Whether the publisher may be on the peer's side of the link, waiting for acknowledgements. An acknowledgement
      * lists the members that were skipped as too slow. If a member is reported as too slow a second time, this node
-     * forwards the repeated report only to children for which this method returns true. For a peer that runs an older
-     * protocol version, the result is true only if the peer has sent {@code Awaited}.
+     * forwards the repeated report only to children for which this method returns true.
      */
     boolean leadsToReceipts() {
-        return peerAwaits || (publisherBelow && !link.older);
+        return peerAwaits || publisherBelow;
     }
 
     Channel(PeerLink link, StreamState stream) {

@@ -3,7 +3,6 @@ package dev.banyan.overlay.live.core;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -191,21 +190,6 @@ final class Interests {
             }
         }
         changed(pattern);
-    }
-
-    /**
-     * Refuses all patterns if the parent's protocol version predates them. Such a parent would close the link if this
-     * node sent it a pattern.
-     */
-    void refusePatternsIfParentIsOlder() {
-        PeerLink parent = state.parent;
-        if (parent == null || !parent.older) {
-            return;
-        }
-        for (TopicState pattern : state.patterns.all()) {
-            refuse(new LiveFrame.PatternRefused(
-                    Objects.requireNonNull(pattern.filter), parent.peer, LiveFrame.PatternRefused.Cause.OLDER_VERSION));
-        }
     }
 
     void parentWants(PeerLink parent, List<TopicInterest> wishes) {

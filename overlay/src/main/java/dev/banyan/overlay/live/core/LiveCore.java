@@ -96,18 +96,8 @@ public final class LiveCore {
      * @param role the peer's role relative to this node
      */
     public List<LiveEffect> linkOpened(long nowNanos, int link, NodeId peer, LinkRole role) {
-        return linkOpened(nowNanos, link, peer, role, false);
-    }
-
-    /**
-     * As {@link #linkOpened(long, int, NodeId, LinkRole)}.
-     *
-     * @param older whether the peer's protocol version predates wildcard topic patterns; such a peer is never sent a
-     *     pattern
-     */
-    public List<LiveEffect> linkOpened(long nowNanos, int link, NodeId peer, LinkRole role, boolean older) {
         begin(nowNanos);
-        neighbours.opened(link, peer, role, older);
+        neighbours.opened(link, peer, role);
         if (role == LinkRole.PARENT && publishedAsRoot) {
             publishedAsRoot = false;
             handOverNanos = nowNanos + state.settings.endSettle().toNanos();
@@ -551,7 +541,6 @@ public final class LiveCore {
 
     private void tellOfTopics() {
         if (!state.touchedTopics.isEmpty()) {
-            interests.refusePatternsIfParentIsOlder();
             state.touchedTopics.forEach(reports::changed);
             interests.settle();
         }

@@ -149,7 +149,7 @@ public sealed interface LiveFrame {
     record PatternRefused(TopicFilter pattern, NodeId member, Cause cause) implements LiveFrame {
         /** The reason why a member cannot accept a pattern. */
         public enum Cause {
-            /** The member's protocol version has no patterns. */
+            /** No longer sent; it keeps the code of the next cause in place. */
             OLDER_VERSION,
             /** The member has reached its topic limit. */
             TOPIC_LIMIT

@@ -29,8 +29,8 @@ final class Neighbours {
         this.rootDuty = rootDuty;
     }
 
-    void opened(int number, NodeId peer, LinkRole role, boolean older) {
-        PeerLink link = new PeerLink(number, peer, role, older, state.settings.unsentLimitBytes());
+    void opened(int number, NodeId peer, LinkRole role) {
+        PeerLink link = new PeerLink(number, peer, role, state.settings.unsentLimitBytes());
         state.links.put(link.number, link);
         interests.linkOpened(link);
         if (link.isChild()) {

@@ -17,9 +17,6 @@ final class PeerLink extends Outlet {
     final NodeId peer;
     final LinkRole role;
 
-    /** Whether the peer's protocol version predates topic patterns (wildcard subscriptions). */
-    final boolean older;
-
     final LinkedHashMap<StreamId, Channel> channels = new LinkedHashMap<>();
     /**
      * The topics whose streams this node has asked this child to send up, because this node or another of its
@@ -112,11 +109,10 @@ final class PeerLink extends Outlet {
     private int aliases;
     private int peerAliases;
 
-    PeerLink(int number, NodeId peer, LinkRole role, boolean older, int unsentLimitBytes) {
+    PeerLink(int number, NodeId peer, LinkRole role, int unsentLimitBytes) {
         this.number = number;
         this.peer = peer;
         this.role = role;
-        this.older = older;
         this.unsentLimitBytes = unsentLimitBytes;
     }
 

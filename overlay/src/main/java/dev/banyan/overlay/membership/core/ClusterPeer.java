@@ -11,7 +11,7 @@ package dev.banyan.overlay.membership.core;
  * @param reachable whether it answers
  * @param older whether it has been a member for longer than this node
  * @param version of Banyan that it runs
- * @param protocol the newest protocol version that it speaks
+ * @param outdated whether it runs a release that this node refuses
  */
 public record ClusterPeer(
         String name,
@@ -22,7 +22,7 @@ public record ClusterPeer(
         boolean reachable,
         boolean older,
         String version,
-        int protocol) {
+        boolean outdated) {
     /** Whether it was downed. */
     boolean down() {
         return status.equals("Down");

@@ -25,17 +25,12 @@ public interface CoreCluster {
         return false;
     }
 
-    /** Whether the node at this control address is known to run a release that the cluster no longer accepts. */
+    /** Whether the node at this control address is a member that runs a release which this node refuses. */
     default boolean refuses(String controlAddress) {
         return false;
     }
 
-    /** Whether a node of protocol version 4 may be in this node's trees. */
-    default boolean hasOldNodes() {
-        return false;
-    }
-
-    /** Returns why edge nodes must wait, as a message for their operator, such as the names of nodes that must be upgraded first. */
+    /** Returns why edge nodes must wait, as a message for their operator. */
     Optional<String> edgeObstacle();
 
     /**

@@ -1,11 +1,11 @@
 package dev.banyan.overlay.membership.core;
 
 /**
- * What core nodes tell each other about edge nodes, from protocol version 5 on.
+ * What core nodes tell each other about edge nodes.
  *
- * @param edgeEpoch counts how often the cluster has admitted edge nodes and been reset: odd while they are admitted. The highest one wins.
+ * @param edgeEpoch odd once the cluster has admitted edge nodes. The highest one wins; 0.3.0 can advance it to an even number.
  * @param linkAddress {@code host:port} of the sender's link port
- * @param seesEdges whether the sender knows of a running edge node
+ * @param seesEdges read only by 0.3.0, which keeps the epoch odd while any core node sets it
  */
 public record CoreGreeting(long edgeEpoch, String linkAddress, boolean seesEdges) {
     /** Far more than any cluster reaches. */

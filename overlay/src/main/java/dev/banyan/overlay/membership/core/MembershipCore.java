@@ -1,8 +1,10 @@
 package dev.banyan.overlay.membership.core;
 
+import dev.banyan.overlay.text.NameList;
 import dev.banyan.tree.protocol.Effects;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeEvent;
+import dev.banyan.tree.protocol.WireVersions;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -41,6 +43,8 @@ public final class MembershipCore {
 
     /** How many times longer a starved node waits. Bounded, so that it still removes dead members. */
     private static final int STARVED_SLOWDOWN = 8;
+
+    private static final int NAMED_MAX = 10;
 
     private final NodeId self;
     private final MembershipSettings settings;
@@ -120,6 +124,7 @@ public final class MembershipCore {
      * @param others all other members
      */
     public List<MembershipEffect> changed(long nowNanos, boolean isMember, List<ClusterPeer> others) {
+        refuseOutdated(others);
         peersAre(others);
         peers.forEach(places::remember);
         if (isMember && !member) {
@@ -131,6 +136,32 @@ public final class MembershipCore {
             search.end();
         }
         return take();
+    }
+
+    /**
+     * Such members can only have been admitted by others. Downing them would not help, since they would return. A starting node therefore
+     * stops, and one that is already serving only warns.
+     */
+    private void refuseOutdated(List<ClusterPeer> others) {
+        List<String> known = outdated(peers);
+        List<String> added =
+                outdated(others).stream().filter(peer -> !known.contains(peer)).toList();
+        if (added.isEmpty() || leaving) {
+            return;
+        }
+        String text = "a member that is too old, " + NameList.abbreviated(added, NAMED_MAX) + ": "
+                + WireVersions.UPGRADE_STEP;
+        effects.add(
+                member || rebuilt
+                        ? new MembershipEffect.Warn("node " + self.name() + " ignores " + text)
+                        : new MembershipEffect.GiveUp("its cluster has " + text));
+    }
+
+    private static List<String> outdated(List<ClusterPeer> members) {
+        return members.stream()
+                .filter(peer -> peer.outdated() && peer.active() && peer.reachable())
+                .map(peer -> peer.name() + " at " + peer.address() + " (Banyan " + peer.version() + ")")
+                .toList();
     }
 
     private void peersAre(List<ClusterPeer> others) {

@@ -7,10 +7,10 @@ import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
 import com.typesafe.config.ConfigValueType;
 import dev.banyan.overlay.OverlaySettings;
+import dev.banyan.overlay.baseline.JoinCheck;
 import dev.banyan.overlay.link.Hosts;
 import dev.banyan.overlay.link.ListenSettings;
 import dev.banyan.overlay.membership.Membership;
-import dev.banyan.overlay.membership.VersionCheck;
 import dev.banyan.overlay.status.BuildVersion;
 import dev.banyan.tree.config.ApplicationLoader;
 import dev.banyan.tree.config.Section;
@@ -73,7 +73,7 @@ public final class PekkoConfig {
                 port,
                 "pekko.cluster.app-version",
                 BuildVersion.get(),
-                VersionCheck.KEY,
+                JoinCheck.KEY,
                 WireVersions.OWN.toString()));
         return over(needed, settings, config).withValue("pekko.cluster.roles", roles(settings, config));
     }
@@ -108,7 +108,7 @@ public final class PekkoConfig {
                 .resolve();
     }
 
-    /** Roles that the application sets are added to Banyan's own, without which a node counts as one of an earlier release. */
+    /** Roles that the application sets are added to Banyan's own, without which a node counts as one that is too old. */
     private static ConfigValue roles(NodeSettings settings, Config config) {
         List<String> roles = new ArrayList<>(Membership.rolesOf(settings.name()));
         if (config.hasPath("banyan.pekko.cluster.roles")) {

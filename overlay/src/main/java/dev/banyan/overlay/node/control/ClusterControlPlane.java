@@ -6,6 +6,8 @@ import dev.banyan.overlay.ClusterView;
 import dev.banyan.overlay.OverlayEvent;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.admission.ControlGate;
+import dev.banyan.overlay.baseline.Baseline;
+import dev.banyan.overlay.group.DataAddress;
 import dev.banyan.overlay.link.Hosts;
 import dev.banyan.overlay.link.LinkService;
 import dev.banyan.overlay.member.GroupMember;
@@ -30,7 +32,6 @@ import dev.banyan.tree.config.ApplicationLoader;
 import dev.banyan.tree.config.Durations;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeEvent;
-import dev.banyan.tree.protocol.WireVersions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -207,47 +208,18 @@ final class ClusterControlPlane implements ControlPlane {
     }
 
     @Override
-    public Optional<CoreCluster> cluster(
-            Optional<StateDirectory> state,
-            LinkService links,
-            String linkAddress,
-            LongSupplier clock,
-            Collection<GroupMember> groups) {
+    public Optional<CoreCluster> cluster(Optional<StateDirectory> state, String linkAddress) {
         CoreDirectory directory = new CoreDirectory(
                 new CoreCluster.Core(settings.name(), address(), linkAddress),
                 state.map(StateDirectory::edgeEpoch).orElse(0L),
                 state.map(StateDirectory::members).orElse(List.of()).size(),
                 settings.seeds().stream().anyMatch(seed -> !seed.equals(address())));
-        links.speak(directory.versions());
-        CoreNodes nodes = new CoreNodes(
-                settings.name(),
-                directory,
-                clock,
-                () -> groups.stream()
-                        .flatMap(group -> group.lifecycle().session().known().stream())
-                        .anyMatch(NodeId::isEdge),
-                (epoch, versions) -> edgesChanged(epoch, versions, state, links));
+        CoreNodes nodes = new CoreNodes(directory, epoch -> {
+            state.ifPresent(saved -> later(() -> saved.rememberEdgeEpoch(epoch)));
+            watch.tell(new Membership.Synchronise());
+        });
         coreNodes = nodes;
         return Optional.of(nodes);
-    }
-
-    private void edgesChanged(long epoch, WireVersions versions, Optional<StateDirectory> state, LinkService links) {
-        LOG.info(
-                "node {}: {}",
-                settings.name(),
-                versions.equals(WireVersions.OWN)
-                        ? "the cluster was reset, and accepts nodes of earlier releases again"
-                        : "the cluster has admitted edge nodes, and refuses nodes of earlier releases from now on");
-        links.speak(versions);
-        state.ifPresent(directory -> later(() -> directory.rememberEdgeEpoch(epoch)));
-        watch.tell(new Membership.Synchronise());
-    }
-
-    @Override
-    public CompletionStage<List<String>> resetEdges() {
-        CompletionStage<List<String>> result = Objects.requireNonNull(coreNodes).resetEdges();
-        watch.tell(new Membership.Synchronise());
-        return result;
     }
 
     /** Runs a task on the control plane's own thread, so that it may block. */
@@ -317,6 +289,7 @@ final class ClusterControlPlane implements ControlPlane {
     private final class Host {
         private final MembershipCore core;
         private final Optional<StateDirectory> state;
+        private final LinkService links;
         private final LongSupplier clock;
         private final BooleanSupplier starved;
         private final Collection<GroupMember> groups;
@@ -325,6 +298,7 @@ final class ClusterControlPlane implements ControlPlane {
         Host(MembershipCore core, Node node) {
             this.core = core;
             this.state = node.state();
+            this.links = node.links();
             this.clock = node.clock();
             this.starved = node.starved();
             this.groups = node.groups();
@@ -346,8 +320,17 @@ final class ClusterControlPlane implements ControlPlane {
                             this::order,
                             clock,
                             starved,
-                            tls.map(own -> own::distrust))),
+                            tls.map(own -> own::distrust),
+                            this::isOlder)),
                     Membership.ACTOR_NAME));
+        }
+
+        private CompletionStage<Boolean> isOlder(String controlAddress, String linkAddress) {
+            try {
+                return Baseline.isOlderCoreNode(links, DataAddress.parse(linkAddress), controlAddress);
+            } catch (IllegalArgumentException e) {
+                return CompletableFuture.completedStage(false);
+            }
         }
 
         private void order(MembershipEffect effect) {

@@ -13,7 +13,6 @@ import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeEvent;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -38,6 +37,7 @@ public interface ControlPlane {
             LongSupplier clock,
             BooleanSupplier starved,
             Collection<GroupMember> groups,
+            LinkService links,
             MailService mail,
             Consumer<String> giveUp) {}
 
@@ -57,15 +57,7 @@ public interface ControlPlane {
     NodeId identity(long incarnation, String linkAddress);
 
     /** Returns the node's cluster, as its seed service sees it; empty on an edge node. Call once, before {@link #join}. */
-    Optional<CoreCluster> cluster(
-            Optional<StateDirectory> state,
-            LinkService links,
-            String linkAddress,
-            LongSupplier clock,
-            Collection<GroupMember> groups);
-
-    /** See {@code OverlayNode.resetEdges}. */
-    CompletionStage<List<String>> resetEdges();
+    Optional<CoreCluster> cluster(Optional<StateDirectory> state, String linkAddress);
 
     /** Joins the cluster in the background, and rejoins it when necessary. Call once. */
     void join(Node node);

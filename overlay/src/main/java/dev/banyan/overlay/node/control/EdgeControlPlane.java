@@ -5,9 +5,7 @@ import com.typesafe.config.Config;
 import dev.banyan.overlay.ClusterView;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.group.Callbacks;
-import dev.banyan.overlay.link.LinkService;
 import dev.banyan.overlay.mail.MailService;
-import dev.banyan.overlay.member.GroupMember;
 import dev.banyan.overlay.membership.ControlSystem;
 import dev.banyan.overlay.membership.core.CoreCluster;
 import dev.banyan.overlay.node.config.NodeSettings;
@@ -19,7 +17,6 @@ import dev.banyan.tree.config.Durations;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeEvent;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -30,7 +27,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.BootstrapSetup;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -80,19 +76,8 @@ final class EdgeControlPlane implements ControlPlane {
     }
 
     @Override
-    public Optional<CoreCluster> cluster(
-            Optional<StateDirectory> state,
-            LinkService links,
-            String linkAddress,
-            LongSupplier clock,
-            Collection<GroupMember> groups) {
+    public Optional<CoreCluster> cluster(Optional<StateDirectory> state, String linkAddress) {
         return Optional.empty();
-    }
-
-    @Override
-    public CompletionStage<List<String>> resetEdges() {
-        return CompletableFuture.failedFuture(new OverlayException("node " + settings.name()
-                + " is an edge node; stop all edge nodes, then run 'banyan reset-edges' on a core node"));
     }
 
     @Override

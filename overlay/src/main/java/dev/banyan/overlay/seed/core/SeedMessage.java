@@ -45,7 +45,7 @@ public sealed interface SeedMessage {
      *
      * @param members hints, in no order; empty if the seed knows none
      * @param cores the core nodes that the seed knows
-     * @param observedHost the IP address from which the request came; absent from 0.2.0 and earlier
+     * @param observedHost the IP address from which the request came; absent from nodes before 0.3.0, which are recognised by that
      * @param publicAddress the sender's own, if it is behind NAT
      */
     record Introduction(

@@ -111,7 +111,7 @@ public sealed interface StateMessage {
      */
     record Asked(long id, int wave, String topic, Value question, long atMostMillis, List<String> to)
             implements StateMessage {
-        /** A query whose topic starts with this travels only towards the root. Nodes of protocol version 4 pass it to all neighbours. */
+        /** A query whose topic starts with this travels only towards the root. */
         public static final String TO_ROOT = "banyan.root.";
 
         /** The waves of a query for signed responses are numbered from here. */

@@ -13,7 +13,7 @@ class PatternsTest extends OneNode {
     private static final StreamId EUR = new StreamId("prices.eur", PEER, 1);
     private static final SubscriberCount WANTED = new SubscriberCount(PRICES.key(), 1, false);
     private static final LiveFrame.PatternRefused REFUSED =
-            new LiveFrame.PatternRefused(PRICES, FAR, LiveFrame.PatternRefused.Cause.OLDER_VERSION);
+            new LiveFrame.PatternRefused(PRICES, FAR, LiveFrame.PatternRefused.Cause.TOPIC_LIMIT);
 
     private List<LiveEffect> subscribes(long number, String key) {
         now += SECOND;
@@ -96,50 +96,6 @@ class PatternsTest extends OneNode {
                 .extracting(frame -> frame.getClass().getSimpleName())
                 .containsSubsequence("StreamAnnounced", "PatternSynced")
                 .doesNotContain("TopicSynced");
-    }
-
-    @Test
-    void anOlderChildIsAskedForTheTopicAndNeverHearsOfThePattern() {
-        core.rootChanged(++now, true);
-        core.linkOpened(++now, LINK, PEER, LinkRole.CHILD, true);
-
-        assertThat(only(LiveFrame.class, subscribes(SUBSCRIPTION, PRICES.key())))
-                .isEmpty();
-        assertThat(only(LiveFrame.Interest.class, announces(LINK, 1, EUR)))
-                .containsExactly(new LiveFrame.Interest(List.of(new TopicInterest(EUR.topic(), true))));
-    }
-
-    @Test
-    void underAnOlderParentASubscriptionFailsAndThePatternIsNotSent() {
-        core.linkOpened(++now, PARENT_LINK, PEER, LinkRole.PARENT, true);
-
-        List<LiveEffect> effects = new ArrayList<>(subscribes(SUBSCRIPTION, PRICES.key()));
-        effects.addAll(core.tick(now + SECOND));
-
-        assertThat(only(LiveEffect.SubscriptionFailed.class, effects))
-                .singleElement()
-                .satisfies(
-                        failed -> assertThat(failed.reason()).contains("member peer", "older version", "upgrade it"));
-        assertThat(reported(effects)).isEmpty();
-        assertThat(core.use().topics()).isZero();
-    }
-
-    @Test
-    void movingUnderAnOlderParentFailsThePatternsHereAndBelowButNoTopic() {
-        core.rootChanged(++now, true);
-        opensAChild(LINK, OTHER);
-        reports(LINK, WANTED);
-        subscribes(1, PRICES.key());
-        subscribes(2, TOPIC);
-        core.rootChanged(++now, false);
-
-        List<LiveEffect> effects = core.linkOpened(++now, PARENT_LINK, FAR, LinkRole.PARENT, true);
-
-        assertThat(only(LiveEffect.SubscriptionFailed.class, effects))
-                .extracting(LiveEffect.SubscriptionFailed::subscription)
-                .containsExactly(1L);
-        assertThat(only(LiveFrame.PatternRefused.class, effects)).containsExactly(REFUSED);
-        assertThat(reported(effects)).containsExactly(new SubscriberCount(TOPIC, 1, false));
     }
 
     @Test

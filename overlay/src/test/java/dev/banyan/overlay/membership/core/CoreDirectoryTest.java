@@ -3,17 +3,14 @@ package dev.banyan.overlay.membership.core;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import dev.banyan.tree.protocol.WireVersions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class CoreDirectoryTest {
-    private static final long MINUTE = TimeUnit.MINUTES.toNanos(1);
 
     private final CoreDirectory directory = directory("a", 0, 0);
 
@@ -21,17 +18,16 @@ class CoreDirectoryTest {
         return new CoreDirectory(new CoreCluster.Core(name, name + ":1", name + ":2"), epoch, formerPeers, true);
     }
 
-    private static ClusterPeer peer(String name, int protocol, String status, boolean reachable) {
-        return new ClusterPeer(
-                name, name + ":1", status, status.equals("Up"), false, reachable, true, "0.1.0", protocol);
+    private static ClusterPeer peer(String name, boolean outdated, String status) {
+        return new ClusterPeer(name, name + ":1", status, status.equals("Up"), false, true, true, "0.3.0", outdated);
     }
 
     private static ClusterPeer current(String name) {
-        return peer(name, 5, "Up", true);
+        return peer(name, false, "Up");
     }
 
     private static ClusterPeer old(String name) {
-        return peer(name, 4, "Up", true);
+        return peer(name, true, "Up");
     }
 
     private static CoreGreeting greeting(long epoch, boolean seesEdges) {
@@ -39,80 +35,25 @@ class CoreDirectoryTest {
     }
 
     @Test
-    void anEdgeWaitsForOldMembersAndNamesThemAlsoIfTheyAreUnreachable() {
-        directory.changed(0, true, List.of(old("b"), peer("c", 4, "Up", false), current("d")));
-        assertThat(directory.admitEdge(0).orElseThrow()).endsWith("upgrade b at b:1, c at c:1 (unreachable)");
-        assertThat(directory.versions()).isEqualTo(WireVersions.OWN);
-        assertThat(directory.toEvict()).isEmpty();
+    void anOutdatedMemberIsRefusedUntilItMayHaveASuccessor() {
+        directory.changed(true, List.of(old("b"), current("c")));
+        assertThat(List.of("b:1", "c:1")).filteredOn(directory::refuses).containsExactly("b:1");
 
-        directory.changed(0, true, List.of(current("b"), peer("c", 4, "Down", false), current("d")));
-        assertThat(directory.edgeObstacle(0)).isEmpty();
-        assertThat(directory.hasEdges()).isFalse();
-        assertThat(directory.admitEdge(0)).isEmpty();
-        assertThat(directory.versions().meets(new WireVersions(4, 4))).isFalse();
+        directory.changed(true, List.of(peer("b", true, "Down"), current("c")));
+        assertThat(directory.refuses("b:1")).isFalse();
     }
 
     @Test
-    void anOldNodeThatRacesWithTheFirstEdgeIsEvictedAndFurtherEdgesWaitForThat() {
-        directory.changed(0, true, List.of());
-        directory.admitEdge(0);
-        ClusterPeer late = peer("b", 4, "Joining", true);
-        directory.changed(0, true, List.of(late));
-        assertThat(directory.toEvict()).containsExactly(late);
-        assertThat(directory.admitEdge(0)).isPresent();
-    }
-
-    @Test
-    void anOldNodeStaysRefusedOutsideTheClusterUntilItIsUpgraded() {
-        directory.changed(0, true, List.of(old("b"), current("c")));
-        assertThat(directory.refuses("b:1")).as("before the first edge").isFalse();
-        directory.changed(0, true, List.of());
-        directory.admitEdge(0);
-        directory.greetedByOld(0, "d:1");
-
-        assertThat(List.of("b:1", "c:1", "d:1")).filteredOn(directory::refuses).containsExactly("b:1", "d:1");
-
-        directory.greeted("b:1", greeting(1, false));
-        directory.changed(0, true, List.of(peer("b", 4, "Down", false), current("d")));
-        assertThat(List.of("b:1", "d:1")).noneMatch(directory::refuses);
-    }
-
-    @Test
-    void anOldNodeMayBeInATreeUntilItIsUpgradedOrEdgesAreAdmitted() {
-        directory.changed(0, true, List.of(old("b")));
-        directory.changed(0, true, List.of());
-        assertThat(directory.hasOldNodes()).isTrue();
-        directory.changed(0, true, List.of(current("b")));
-        assertThat(directory.hasOldNodes()).isFalse();
-
-        directory.admitEdge(0);
-        directory.greetedByOld(0, "c:1");
-        assertThat(directory.hasOldNodes()).isFalse();
-    }
-
-    @Test
-    void theFirstEdgeWaitsWhileTheNodeMayNotSeeItsWholeCluster() {
+    void theFirstEdgeWaitsUntilTheNodeHasJoined() {
         CoreDirectory restarted = directory("a", 0, 4);
-        assertThat(restarted.admitEdge(0).orElseThrow()).contains("has not joined");
-        restarted.changed(0, true, List.of());
-        assertThat(restarted.admitEdge(0).orElseThrow()).contains("the rest of its cluster");
-        restarted.greetedByOld(MINUTE, "x:1");
-        assertThat(restarted.admitEdge(MINUTE).orElseThrow()).endsWith("upgrade the node at x:1");
-        assertThat(restarted.admitEdge(2 * MINUTE)).isEmpty();
+        assertThat(restarted.admitEdge().orElseThrow()).contains("has not joined");
+        restarted.changed(true, List.of());
+        assertThat(restarted.admitEdge()).isEmpty();
+        assertThat(restarted.greeting()).isEqualTo(new CoreGreeting(1, "a:2", true));
 
-        assertThat(directory("a", 1, 4).admitEdge(0)).as("a later edge").isEmpty();
+        assertThat(directory("a", 1, 4).admitEdge()).as("a later edge").isEmpty();
         CoreDirectory founder = new CoreDirectory(new CoreCluster.Core("a", "a:1", "a:2"), 0, 0, false);
-        assertThat(founder.admitEdge(0)).as("at a node that knows no other").isEmpty();
-    }
-
-    @Test
-    void aNodeThatIsCutOffFromOldMembersAdmitsNoEdge() {
-        directory.changed(0, true, List.of(old("b"), old("c")));
-        directory.started();
-        directory.changed(0, true, List.of());
-        assertThat(directory.admitEdge(MINUTE).orElseThrow()).contains("upgrade b at b:1, c at c:1");
-        directory.changed(MINUTE, true, List.of(current("b"), current("c")));
-        assertThat(directory.admitEdge(MINUTE)).isEmpty();
+        assertThat(founder.admitEdge()).as("at a node that knows no other").isEmpty();
     }
 
     /** Lets every node probe once; returns the number of probes. */
@@ -121,8 +62,8 @@ class CoreDirectoryTest {
         for (var node : nodes.entrySet()) {
             for (String address : node.getValue().toProbe()) {
                 CoreDirectory other = nodes.get(address);
-                CoreGreeting answer = other.greeting(0, false);
-                other.greeted(node.getKey(), node.getValue().greeting(0, false));
+                CoreGreeting answer = other.greeting();
+                other.greeted(node.getKey(), node.getValue().greeting());
                 node.getValue().greeted(address, answer);
                 probes++;
             }
@@ -138,13 +79,13 @@ class CoreDirectoryTest {
             List<ClusterPeer> others = new ArrayList<>();
             names.stream().filter(other -> !other.equals(name)).forEach(other -> others.add(current(other)));
             nodes.put(name + ":1", directory(name, 0, 0));
-            nodes.get(name + ":1").changed(0, true, others);
+            nodes.get(name + ":1").changed(true, others);
         }
         assertThat(round(nodes)).isLessThanOrEqualTo(8 * names.size());
         assertThat(round(nodes)).isZero();
         assertThat(nodes.get("n49:1").cores()).hasSize(9).startsWith(new CoreCluster.Core("n10", "n10:1", "n10:2"));
 
-        nodes.get("n49:1").admitEdge(0);
+        nodes.get("n49:1").admitEdge();
         IntStream.range(0, 12).forEach(i -> round(nodes));
         assertThat(nodes.values()).allMatch(CoreDirectory::hasEdges);
         assertThat(round(nodes)).isZero();
@@ -152,7 +93,7 @@ class CoreDirectoryTest {
 
     @Test
     void asksAgainForTheLinkAddressOfAMemberThatHasRestartedAndNeverAsksOldOnes() {
-        directory.changed(0, true, List.of(current("b"), old("c")));
+        directory.changed(true, List.of(current("b"), old("c")));
         directory.greeted("b:1", greeting(0, false));
         assertThat(directory.toProbe()).isEmpty();
         directory.removed("b:1");
@@ -160,58 +101,12 @@ class CoreDirectoryTest {
     }
 
     @Test
-    void aNodeThatWasDownDuringAResetDoesNotUndoIt() {
+    void theHighestEpochWins() {
         CoreDirectory returned = directory("a", 1, 0);
         CoreDirectory reset = directory("b", 2, 0);
-        reset.greeted("a:1", returned.greeting(0, false));
-        returned.greeted("b:1", reset.greeting(0, false));
+        reset.greeted("a:1", returned.greeting());
+        returned.greeted("b:1", reset.greeting());
         assertThat(List.of(returned, reset)).noneMatch(CoreDirectory::hasEdges);
-    }
-
-    private EdgeReset reset(long nowNanos) {
-        directory.changed(0, true, List.of(current("b")));
-        directory.admitEdge(0);
-        return new EdgeReset(nowNanos, directory, "a", directory.greeting(nowNanos, false));
-    }
-
-    private void greet(EdgeReset reset, CoreGreeting greeting) {
-        directory.greeted("b:1", greeting);
-        reset.greeted("b:1", greeting);
-    }
-
-    private static String failure(EdgeReset reset, long nowNanos) {
-        return ((EdgeReset.Failed) reset.advance(nowNanos).orElseThrow()).reason();
-    }
-
-    @Test
-    void aResetAsksAllCoreNodesAndIsDoneWhenAllHaveTakenIt() {
-        EdgeReset reset = reset(MINUTE);
-        assertThat(reset.advance(MINUTE)).isEmpty();
-        assertThat(directory.hasEdges()).isTrue();
-        greet(reset, greeting(1, false));
-        assertThat(reset.advance(MINUTE)).isEmpty();
-        assertThat(directory.hasEdges()).isFalse();
-        greet(reset, greeting(2, false));
-        assertThat(reset.advance(MINUTE)).contains(new EdgeReset.Done(List.of("a", "b")));
-    }
-
-    @Test
-    void aResetFailsIfAnyCoreNodeSeesAnEdgeOrDoesNotRespond() {
-        assertThat(failure(reset(0), 0)).startsWith("core node a still sees edge nodes");
-        EdgeReset seenElsewhere = reset(MINUTE);
-        greet(seenElsewhere, greeting(1, true));
-        assertThat(failure(seenElsewhere, MINUTE)).startsWith("core node b still sees edge nodes");
-        assertThat(failure(reset(MINUTE), 2 * MINUTE)).startsWith("no response from b");
-        assertThat(directory.hasEdges()).isTrue();
-    }
-
-    @Test
-    void aResetFailsIfAnEdgeJoinsMeanwhile() {
-        EdgeReset reset = reset(MINUTE);
-        greet(reset, greeting(1, false));
-        reset.advance(MINUTE);
-        greet(reset, greeting(3, true));
-        assertThat(failure(reset, MINUTE)).contains("has joined meanwhile");
     }
 
     @Test

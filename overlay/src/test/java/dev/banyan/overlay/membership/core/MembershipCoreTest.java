@@ -32,7 +32,7 @@ class MembershipCoreTest {
     }
 
     private static ClusterPeer peer(NodeId node) {
-        return new ClusterPeer(node.name(), node.address(), "Up", true, false, true, true, "0.1.0", 5);
+        return new ClusterPeer(node.name(), node.address(), "Up", true, false, true, true, "0.3.0", false);
     }
 
     private List<MembershipEffect> changed(NodeId... others) {
@@ -235,7 +235,9 @@ class MembershipCoreTest {
         core.started(0);
         changed(node("a", 1));
         core.changed(
-                nowNanos, true, List.of(new ClusterPeer("a", "host1:1", "Down", false, false, true, true, "0.1.0", 5)));
+                nowNanos,
+                true,
+                List.of(new ClusterPeer("a", "host1:1", "Down", false, false, true, true, "0.3.0", false)));
         core.removed(nowNanos);
         assertThat(core.started(nowNanos))
                 .containsExactly(new MembershipEffect.Probe(List.of("s1:1", "s2:1", "host1:1")));
@@ -248,7 +250,7 @@ class MembershipCoreTest {
         core.changed(
                 nowNanos,
                 true,
-                List.of(new ClusterPeer("a", "host1:1", "Leaving", false, true, true, true, "0.1.0", 5)));
+                List.of(new ClusterPeer("a", "host1:1", "Leaving", false, true, true, true, "0.3.0", false)));
         core.removed(nowNanos);
         assertThat(core.started(nowNanos))
                 .containsExactly(new MembershipEffect.Probe(List.of("s1:1", "s2:1", "host2:1")));
@@ -409,7 +411,7 @@ class MembershipCoreTest {
         List<ClusterPeer> left = Stream.of(others).map(MembershipCoreTest::peer).toList();
         member.started(0);
         member.changed(
-                0, true, List.of(new ClusterPeer("lost", address, "Down", false, false, false, true, "0.1.0", 5)));
+                0, true, List.of(new ClusterPeer("lost", address, "Down", false, false, false, true, "0.3.0", false)));
         member.changed(0, true, left);
         return member;
     }
@@ -462,7 +464,9 @@ class MembershipCoreTest {
         core.changed(
                 0,
                 true,
-                List.of(new ClusterPeer("a", "a:1", "Up", true, false, false, true, "0.1.0", 5), peer(node("b", 2))));
+                List.of(
+                        new ClusterPeer("a", "a:1", "Up", true, false, false, true, "0.3.0", false),
+                        peer(node("b", 2))));
         assertThat(core.size()).isEqualTo(new ClusterSize(2, "host2:1"));
     }
 
@@ -564,7 +568,8 @@ class MembershipCoreTest {
     @Test
     void theDeadFormerLifeOfANodeIsNoConflict() {
         core.started(0);
-        core.changed(0, true, List.of(new ClusterPeer("self", "host3:1", "Up", true, false, false, true, "0.1.0", 5)));
+        core.changed(
+                0, true, List.of(new ClusterPeer("self", "host3:1", "Up", true, false, false, true, "0.3.0", false)));
         assertThat(pass(60)).isEmpty();
     }
 
@@ -575,5 +580,31 @@ class MembershipCoreTest {
         core.leaving();
         assertThat(core.removed(nowNanos)).isEmpty();
         assertThat(pass(100)).isEmpty();
+    }
+
+    private static ClusterPeer outdated() {
+        return new ClusterPeer("old", "host9:1", "Up", true, false, true, true, "0.2.0", true);
+    }
+
+    @Test
+    void aStartingNodeStopsIfItsClusterHasAnOutdatedMember() {
+        core.started(0);
+        assertThat(core.changed(0, false, List.of(outdated())))
+                .containsExactly(new MembershipEffect.GiveUp(
+                        "its cluster has a member that is too old, old at host9:1 (Banyan 0.2.0): upgrade it to 0.3.0"
+                                + " first, or stop all nodes and upgrade them together"));
+    }
+
+    @Test
+    void aMemberWarnsOnceOfAnOutdatedNodeThatAnotherHasAdmitted() {
+        core.started(0);
+        changed();
+        assertThat(core.changed(0, true, List.of(outdated())))
+                .singleElement()
+                .isInstanceOfSatisfying(
+                        MembershipEffect.Warn.class,
+                        warning -> assertThat(warning.message()).contains("old at host9:1", "0.3.0 first"));
+        assertThat(core.changed(0, true, List.of(outdated(), peer(node("a", 1)))))
+                .isEmpty();
     }
 }

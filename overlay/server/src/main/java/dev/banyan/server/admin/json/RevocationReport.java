@@ -10,7 +10,7 @@ import java.util.List;
  * @param confirmed the number of other nodes that enforce the revocation
  * @param unconfirmed running nodes that have not confirmed it, including this node while it cannot store it
  * @param unreachable other known nodes that have not confirmed it; they are probably offline
- * @param unsupported running nodes of earlier releases, which cannot enforce it
+ * @param unsupported always empty; the commands of 0.3.0 require it
  */
 public record RevocationReport(
         String name,

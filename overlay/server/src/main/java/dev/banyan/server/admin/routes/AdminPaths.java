@@ -80,7 +80,6 @@ final class AdminPaths {
             "/v1/durable/purges",
             "/v1/reload",
             "/v1/revocations",
-            "/v1/edges/reset",
             "/v1/leave");
 
     private AdminPaths() {}

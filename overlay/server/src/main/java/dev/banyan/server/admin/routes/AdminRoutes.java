@@ -414,9 +414,6 @@ final class AdminRoutes extends AllDirectives implements PortRoutes {
                         segment("v1").slash("storage").slash("prune"),
                         () -> post(() -> withoutParameters(() -> body(storage::prune)))),
                 path(segment("v1").slash("reload"), () -> post(() -> withoutParameters(() -> body(this::reload)))),
-                path(
-                        segment("v1").slash("edges").slash("reset"),
-                        () -> post(() -> withoutParameters(() -> body(this::resetEdges)))),
                 path(segment("v1").slash("leave"), () -> post(() -> withoutParameters(() -> body(this::leave)))));
     }
 
@@ -495,11 +492,6 @@ final class AdminRoutes extends AllDirectives implements PortRoutes {
                 .orElseGet(() -> Responses.error(
                         StatusCodes.NOT_FOUND,
                         "unknown transfer " + id + "; GET /v1/transfers lists the known transfers")));
-    }
-
-    private Route resetEdges(byte[] body) {
-        RequestReader.requireEmpty(body);
-        return report(backend.resetEdges());
     }
 
     private Route reload(byte[] body) {

@@ -4,7 +4,6 @@ import dev.banyan.overlay.status.DurableReport;
 import dev.banyan.overlay.status.NodeStatus;
 import dev.banyan.overlay.storage.DurableBackup;
 import dev.banyan.server.admin.json.ConsoleCode;
-import dev.banyan.server.admin.json.EdgeResetReport;
 import dev.banyan.server.admin.json.JournalEntry;
 import dev.banyan.server.admin.json.LimitsReport;
 import dev.banyan.server.admin.json.MemberLine;
@@ -197,11 +196,6 @@ public final class AdminClient {
     /** Changes some bandwidth limits, and returns all of them. */
     public LimitsReport changeLimits(LimitsRequest changes) {
         return connection.post("/v1/limits", changes, LimitsReport.class);
-    }
-
-    /** Lets the cluster accept nodes of earlier releases again. */
-    public EdgeResetReport resetEdges() {
-        return connection.post("/v1/edges/reset", new EmptyRequest(), EdgeResetReport.class);
     }
 
     /** Returns the revocations that the node knows, oldest first. */

@@ -301,10 +301,6 @@ public final class RevokeCommand implements Runnable {
                         + " (they learn of it when they start)");
             }
         }
-        if (!report.unsupported().isEmpty()) {
-            throw new CommandFailedException(report.name() + " can still connect to " + shown(report.unsupported())
-                    + ", whose release does not support revocation; upgrade or stop them");
-        }
         if (!others.isEmpty() || !report.attempted()) {
             throw new CommandFailedException("not confirmed within " + Durations.text(timeout) + " by "
                     + shown(others.isEmpty() ? report.unreachable() : others)

@@ -197,12 +197,6 @@ class AdminPathsTest {
         assertThat(node.backend.calls).containsExactly("reload");
     }
 
-    @Test
-    void resetsEdges() throws Exception {
-        assertThat(node.post("/v1/edges/reset", "").body()).isEqualTo("{\"coreNodes\":[\"a\",\"b\"]}");
-        assertThat(node.backend.calls).containsExactly("reset edges");
-    }
-
     @ParameterizedTest
     @ValueSource(strings = {"", "{}"})
     void leaves(String body) throws Exception {

@@ -45,7 +45,6 @@ import dev.banyan.server.admin.StorageBackend;
 import dev.banyan.server.admin.TopicBackend;
 import dev.banyan.server.admin.TransferBackend;
 import dev.banyan.server.admin.json.BottleneckReport;
-import dev.banyan.server.admin.json.EdgeResetReport;
 import dev.banyan.server.admin.json.Health;
 import dev.banyan.server.admin.json.JournalEntry;
 import dev.banyan.server.admin.json.Reachability;
@@ -608,12 +607,6 @@ final class FakeBackend implements AdminBackend, TransferBackend, TopicBackend {
     public CompletionStage<ReloadReport> reload() {
         calls.add("reload");
         return CompletableFuture.completedFuture(RELOADED);
-    }
-
-    @Override
-    public CompletionStage<EdgeResetReport> resetEdges() {
-        calls.add("reset edges");
-        return CompletableFuture.completedFuture(new EdgeResetReport(List.of("a", "b")));
     }
 
     @Override
