@@ -10,11 +10,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
-import java.nio.file.attribute.PosixFilePermission;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
-import java.util.Arrays;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
@@ -22,7 +20,6 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
@@ -62,8 +59,8 @@ final class Fixture {
             if (entry.contains("/v2/public/")) {
                 String key = Files.readAllLines(file.resolveSibling("." + file.getFileName() + ".label"))
                         .get(0);
-                String renewed = withTime(
-                        withTime(entry, "receivedMillis", now), "expiryMillis", now.plus(Duration.ofDays(1)));
+                String renewed =
+                        withTime(withTime(entry, "receivedMillis", now), "expiryMillis", now.plus(Duration.ofDays(1)));
                 cache.removeEntry(key);
                 cache.put(key, renewed.getBytes(UTF_8));
             }
@@ -121,11 +118,7 @@ final class Fixture {
         for (TarArchiveEntry entry : childrenFirst) {
             Path path = root.resolve(entry.getName());
             Files.setLastModifiedTime(path, entry.getLastModifiedTime());
-            Files.setPosixFilePermissions(
-                    path,
-                    Arrays.stream(PosixFilePermission.values())
-                            .filter(permission -> (entry.getMode() & (0400 >> permission.ordinal())) != 0)
-                            .collect(Collectors.toSet()));
+            Files.setAttribute(path, "unix:mode", entry.getMode());
         }
     }
 

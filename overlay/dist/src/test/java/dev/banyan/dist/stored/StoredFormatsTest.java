@@ -75,7 +75,8 @@ class StoredFormatsTest {
     Path root;
 
     private final WebServer origin = new WebServer();
-    private final HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private final HttpClient http =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final List<Executable> checks = new ArrayList<>();
     private final ListAppender<ILoggingEvent> log = new ListAppender<>();
     private int release;
@@ -251,8 +252,8 @@ class StoredFormatsTest {
 
     private void grantAndLogin() throws IOException {
         assertThat(run(HUB, "access log --refused")).contains("ci", "shop");
-        AccessToken token = StoredLogin.in(Map.of("HOME", root.resolve("home").toString()))
-                .read();
+        AccessToken token =
+                StoredLogin.in(Map.of("HOME", root.resolve("home").toString())).read();
         assertThat(token.text()).isEqualTo(text("expected/access-token"));
         AccessToken moved = new AccessToken(relocated(token.addresses()), token.pin(), token.grant(), token.secret());
         RecordedConsole console = RecordedConsole.with(Map.of(AccessToken.VARIABLE, moved.text()));
