@@ -12,7 +12,7 @@ public final class BuildVersion {
 
     private BuildVersion() {}
 
-    /** Returns the version, such as {@code 0.2.0}. */
+    /** Returns the version, such as {@code 0.3.0}. */
     public static String get() {
         return VERSION;
     }

@@ -77,7 +77,7 @@ public final class MembersCommand implements Runnable {
             names = "--except-version",
             paramLabel = "VERSION",
             description =
-                    "Omit the members that are known to run this version of Banyan, such as 0.2.0. It is no error if none remains.")
+                    "Omit the members that are known to run this version of Banyan, such as 0.3.0. It is no error if none remains.")
     private @Nullable String exceptVersion;
 
     @Option(names = "--all", description = "Do not shorten the list on a terminal.")
