@@ -378,8 +378,7 @@ public final class Attachment implements TreeProtocol {
     }
 
     /**
-     * Returns how many records about members of this node's subtree were rejected because {@link
-     * AttachSettings#rosterLimit} was reached.
+     * Returns how many records about members of this node's subtree were rejected because its roster was full.
      */
     public long refusedMemberRecords() {
         return parts.roster.refusedCount();
