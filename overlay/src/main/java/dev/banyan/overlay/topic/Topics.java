@@ -9,6 +9,7 @@ import dev.banyan.overlay.live.LiveStreams;
 import dev.banyan.overlay.live.core.StreamId;
 import dev.banyan.overlay.live.core.TopicFilter;
 import dev.banyan.overlay.live.core.TopicUse;
+import dev.banyan.overlay.state.QueryService;
 import dev.banyan.overlay.topicstore.DurableTopics;
 import java.util.List;
 import java.util.Optional;
@@ -27,6 +28,7 @@ public final class Topics {
     private final RecipientResolver addressees;
     private final Optional<DurableTopics> durable;
     private final Set<ListenerSubscription<?>> listeners = ConcurrentHashMap.newKeySet();
+    private final SubscriberSurvey survey = new SubscriberSurvey();
 
     /**
      * @param group its name
@@ -40,6 +42,19 @@ public final class Topics {
             RecipientResolver addressees,
             DurableTopics durable) {
         this(group, streams, settings, TopicRuntime.of(nanoClock), addressees, Optional.of(durable));
+    }
+
+    /** As above, with the queries by which members confirm messages for selected recipients. */
+    public Topics(
+            String group,
+            LiveStreams streams,
+            TopicSettings settings,
+            LongSupplier nanoClock,
+            RecipientResolver addressees,
+            DurableTopics durable,
+            QueryService queries) {
+        this(group, streams, settings, nanoClock, addressees, durable);
+        survey.start(queries);
     }
 
     /** Topics on live streams alone. */

@@ -15,6 +15,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -72,6 +73,23 @@ final class StoreCatalog {
         return all.stream()
                 .filter(store -> listed.storesAnyOf(store, key) && !isImpostor(store, key, all))
                 .toList();
+    }
+
+    /** Returns a test for whether a topic has a store, online or not. For one thread at a time; nearly free while there is none. */
+    BooleanSupplier presence(String topic) {
+        return new BooleanSupplier() {
+            private List<KnownStore> unrelated = List.of();
+
+            @Override
+            public boolean getAsBoolean() {
+                List<KnownStore> current = stores;
+                if (!current.equals(unrelated) && !of(topic).isEmpty()) {
+                    return true;
+                }
+                unrelated = current;
+                return false;
+            }
+        };
     }
 
     /** Subscriptions keep their positions by store ID, so a store with the ID of a listed one could move its position. */

@@ -1,0 +1,83 @@
+package dev.banyan.overlay.topic;
+
+import dev.banyan.overlay.GatheredAnswers;
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.PublisherId;
+import dev.banyan.overlay.Questions;
+import dev.banyan.overlay.TopicCodec;
+import dev.banyan.overlay.live.core.TopicFilter;
+import dev.banyan.overlay.state.QueryService;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Asks the selected recipients of a publisher whether they subscribe, and responds for this node. Acknowledgements travel up the tree as counts, which
+ * do not say who subscribes. Any thread.
+ */
+final class SubscriberSurvey {
+    private static final String QUERY = QueryService.RESERVED + "subscribers";
+
+    /** A publisher that is forgotten gets no confirmation from subscriptions that have ended. */
+    private static final int PUBLISHERS_MAX = 1024;
+
+    /** The topic or pattern key of each open subscription. */
+    private final Map<SubscriptionReader<?>, String> subscriptions = new ConcurrentHashMap<>();
+
+    /** By publisher, the last message that was addressed to this node and delivered; the least recently used first. */
+    private final Map<String, Long> delivered = new LinkedHashMap<>(16, 0.75f, true);
+
+    private volatile @Nullable Questions<String, String> questions;
+
+    void start(QueryService queries) {
+        queries.leaveUnsigned(QUERY);
+        Questions<String, String> started = queries.reserved(QUERY, TopicCodec.text(), TopicCodec.text());
+        var unused = started.answerLater(query -> CompletableFuture.completedStage(Long.toString(covered(query))));
+        questions = started;
+    }
+
+    void opened(SubscriptionReader<?> subscription, String key) {
+        subscriptions.put(subscription, key);
+    }
+
+    void closed(SubscriptionReader<?> subscription) {
+        subscriptions.remove(subscription);
+    }
+
+    /** Records a delivery, because its subscription may end before the publisher asks. */
+    synchronized void delivered(PublisherId publisher, long number) {
+        delivered.merge(publisher.toString(), number, Math::max);
+        if (delivered.size() > PUBLISHERS_MAX) {
+            delivered.remove(delivered.keySet().iterator().next());
+        }
+    }
+
+    private synchronized long covered(String query) {
+        String[] publisherAndTopic = query.split("\n", 2);
+        return subscriptions.values().stream().anyMatch(key -> TopicFilter.selects(key, publisherAndTopic[1]))
+                ? Long.MAX_VALUE
+                : delivered.getOrDefault(publisherAndTopic[0], 0L);
+    }
+
+    /** Asks members how far their subscriptions cover a publisher's messages; see {@link #covers}. */
+    CompletionStage<GatheredAnswers<String>> ask(
+            String topic, PublisherId publisher, List<String> members, Duration timeout) {
+        try {
+            return Objects.requireNonNull(questions).ask(publisher + "\n" + topic, timeout, members);
+        } catch (OverlayException e) {
+            return CompletableFuture.failedStage(e);
+        }
+    }
+
+    /** Whether a member subscribes or has delivered the message. Nodes of 0.3.0 have no responder, and are assumed to subscribe. */
+    static boolean covers(GatheredAnswers<String> answers, String member, long number) {
+        String last = answers.byMember().get(member);
+        return last == null ? answers.without().contains(member) : Long.parseLong(last) >= number;
+    }
+}
