@@ -15,9 +15,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Options for a deployment. Immutable. By default, all members are targets and activate together. A named environment keeps its
- * selector unless one is set, and its waves unless canaries, a batch size or waves by site are set. With {@code banyan.deploy.strict}, each
- * {@link Option} that has not been set is inherited from the last deployment, except tolerances for failed or offline members that exceed the defaults.
+ * Options for a deployment. Immutable. Each {@link Option} that has not been set is inherited from the last deployment, except tolerances for
+ * failed or offline members that exceed the defaults. The defaults apply to a first deployment: all members are targets and activate together.
  *
  * <p>The {@code with} methods throw {@link IllegalArgumentException} for a value outside its range. Durations may be 0 to 24 hours.
  */
@@ -38,7 +37,7 @@ public final class DeployOptions {
     private static final int SELECTOR_CHARS_MAX = 1000;
     private static final Duration DURATION_MAX = Duration.ofHours(24);
 
-    /** The options that a strict deployment inherits unless they are set. */
+    /** The options that a deployment inherits unless they are set. */
     public enum Option {
         /** {@link DeployOptions#selector} */
         SELECTOR,
@@ -63,7 +62,9 @@ public final class DeployOptions {
         /** {@link DeployOptions#rollbackOnFailure} */
         ON_FAILURE,
         /** {@link DeployOptions#minReachable} */
-        MIN_REACHABLE
+        MIN_REACHABLE,
+        /** {@link DirectoryOptions#keepVersions} */
+        KEEP_VERSIONS
     }
 
     private final Set<Option> set = EnumSet.noneOf(Option.class);
@@ -127,10 +128,10 @@ public final class DeployOptions {
 
     /** Returns whether an option has been set, even if to its default value. */
     public boolean isSet(Option option) {
-        return set.contains(option);
+        return option == Option.KEEP_VERSIONS ? directory.keepVersions() >= 0 : set.contains(option);
     }
 
-    /** Returns the conditions that targets meet; empty for all members or, in a named environment, for its current selector. */
+    /** Returns the conditions that targets meet; empty for those of the last deployment, or after {@link #withAllMembers}. */
     public Optional<Selector> selector() {
         return selector;
     }

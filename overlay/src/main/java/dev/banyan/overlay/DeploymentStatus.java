@@ -17,6 +17,7 @@ import java.util.List;
  * @param settled whether no member that responds is still downloading, verifying, activating or waiting for its turn
  * @param notes a warning about failed members that {@code members} omits and, in the result of a command, warnings about the content and
  *     the targets
+ * @param verification whether this is the result of {@link Deployments#verify} or {@link Deployments#repair}
  */
 public record DeploymentStatus(
         String name,
@@ -29,7 +30,8 @@ public record DeploymentStatus(
         int unnamedOffline,
         List<Failure> failures,
         boolean settled,
-        List<String> notes) {
+        List<String> notes,
+        boolean verification) {
     public DeploymentStatus {
         waveSizes = List.copyOf(waveSizes);
         members = List.copyOf(members);
@@ -117,14 +119,40 @@ public record DeploymentStatus(
         };
     }
 
-    /** Returns whether the command has had its effect: a deployment is stable, or a rollback is current on all targets that respond. */
+    /**
+     * Returns whether every target responds and has its version, and none is known to be modified, unhealthy or failed. Members read their
+     * files only for a {@link #verification}.
+     */
+    public boolean intact() {
+        return generation.state() != DeploymentState.REMOVED
+                && unnamedOffline == 0
+                && members.stream().allMatch(member -> switch (member.state()) {
+                    case CURRENT -> true;
+                    case STAGED, UNCHANGED -> member.detail().isEmpty();
+                    case ACTIVATING, FETCHING, WAITING, BEHIND, FAILED, DRIFTED, REFUSED, OFFLINE -> false;
+                });
+    }
+
+    /**
+     * Returns whether the command has had its effect: a deployment is stable, or a rollback is current on all targets that respond. The result of a
+     * {@link #verification} must also be {@link #intact}.
+     */
     public boolean succeeded() {
+        if (verification && !intact()) {
+            return false;
+        }
         long current = count(MemberState.CURRENT)
                 + members.stream()
                         .filter(member -> member.state() == MemberState.UNCHANGED
                                 && member.detail().isEmpty())
                         .count();
-        int absent = count(MemberState.OFFLINE) - unnamedOffline + count(MemberState.REFUSED);
+        // A member that refuses the command does not catch up, so it must not be running another version.
+        long absent = count(MemberState.OFFLINE)
+                - unnamedOffline
+                + members.stream()
+                        .filter(member -> member.state() == MemberState.REFUSED
+                                && generation.version().startsWith(member.version()))
+                        .count();
         return switch (generation.state()) {
             case SUCCEEDED, REMOVED -> true;
             case ROLLED_BACK ->

@@ -33,7 +33,7 @@ public interface Deployments {
      * Returns a view whose commands are executed for a client.
      *
      * <ul>
-     *   <li>They are strict, as with {@code banyan.deploy.strict}, and the history names the subject and the job.
+     *   <li>The history names the subject and the job.
      *   <li>The requester's limit is the selector of a first deployment, and is added to any other selector. A command fails with {@link
      *       OutsideLimitException} if the deployment currently reaches beyond the limit. Queries are not restricted.
      *   <li>A command whose request key has already taken effect returns that generation's status.
@@ -131,7 +131,7 @@ public interface Deployments {
 
     /**
      * Returns each target to the last stable version that was deployed to it, in batches; a member without one stays as it is. Ends a rollout in progress.
-     * While a rollback is unfinished, a further one continues it.
+     * While a rollback is unfinished, a further one continues it. Once it has finished, a further one is refused unless it names a version.
      *
      * @param version a prefix of a version ID in the history; empty for the version before the desired one
      */
@@ -143,10 +143,12 @@ public interface Deployments {
     /**
      * Has the members compare their files with the version ID. The stage completes when they have; modified copies are {@code DRIFTED}. Members
      * that are starting or activating are awaited for up to 30 s.
+     *
+     * @return a status that has {@link DeploymentStatus#succeeded} only if all targets were verified and are {@link DeploymentStatus#intact}
      */
     CompletionStage<DeploymentStatus> verify(String name);
 
-    /** Has the members verify their files, replace modified copies, and retry a failed activation, in batches. */
+    /** Has the members verify their files, replace modified copies, and retry a failed activation, in batches. {@link #completion} gives the outcome. */
     CompletionStage<DeploymentStatus> repair(String name);
 
     /**

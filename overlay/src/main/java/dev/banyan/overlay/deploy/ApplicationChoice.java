@@ -14,7 +14,6 @@ import dev.banyan.overlay.release.core.VersionId;
 import dev.banyan.overlay.text.NameList;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -134,28 +133,18 @@ record ApplicationChoice(DeploymentKey key, String selector, Ledger ledger, Surv
         if (chosen.equals(Application.NONE)) {
             return chosen;
         }
-        // A member with programs of its own decides when it stages the version, because its flags do not list them all.
-        boolean restarts = chosen.defines(Follower.Program.HOOK) || chosen.defines(Follower.Program.HEALTH_CHECK);
-        boolean migrates = chosen.defines(Follower.Program.BEFORE_ROLLOUT);
-        refuse(
-                report -> !report.is(Report.Flag.APPLICATION_HOOKS)
-                        && ((restarts && !report.is(Report.Flag.CHECKED))
-                                || (migrates && !report.is(Report.Flag.MIGRATES))),
-                "with its hooks: " + DeploySettings.APPLICATION_HOOKS
-                        + " does not match its name on %s; add the name there and restart the node, or select other members with --where");
-        requireImages(chosen);
-        return chosen;
-    }
-
-    private void refuse(Predicate<Report> isUnable, String reason) {
-        List<String> members = survey.targets().entrySet().stream()
-                .filter(target -> isUnable.test(target.getValue()))
+        List<String> unwilling = survey.targets().entrySet().stream()
+                .filter(target -> !target.getValue().is(Report.Flag.APPLICATION_HOOKS))
                 .map(target -> target.getKey())
                 .toList();
-        if (!members.isEmpty()) {
+        if (!unwilling.isEmpty() && Stream.of(Follower.Program.values()).anyMatch(chosen::defines)) {
             throw new OverlayException(
-                    "cannot deploy " + key + " " + reason.formatted(NameList.abbreviated(members, NAMES_MAX)));
+                    "cannot deploy " + key + " with its hooks: " + DeploySettings.APPLICATION_HOOKS
+                            + " does not match its name on " + NameList.abbreviated(unwilling, NAMES_MAX)
+                            + "; add the name there and restart the node, select other members with --where, or rely on the members' own hooks with --no-hooks");
         }
+        requireImages(chosen);
+        return chosen;
     }
 
     /** Checks that all images have been pushed to all targets. */

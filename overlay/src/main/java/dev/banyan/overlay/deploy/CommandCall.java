@@ -22,27 +22,20 @@ import java.util.Optional;
  * @param requestId the ID of the generation, if the command adds one; the same for each repetition of a remote request
  * @param limit the selector of the members that the command may affect; empty for all
  */
-record CommandCall(
-        DeploymentKey key,
-        String requestId,
-        boolean isRemote,
-        boolean isStrict,
-        String limit,
-        Attribution attribution) {
+record CommandCall(DeploymentKey key, String requestId, boolean isRemote, String limit, Attribution attribution) {
     private static final SecureRandom RANDOM = new SecureRandom();
 
     /** @param verb distinguishes the commands that a client sends with one request key */
-    static CommandCall of(DeploymentKey key, String verb, Optional<Requester> requester, DeploySettings settings) {
+    static CommandCall of(DeploymentKey key, String verb, Optional<Requester> requester) {
         String random = HexFormat.of().toHexDigits(RANDOM.nextLong());
         return requester
                 .map(client -> new CommandCall(
                         key,
                         client.requestKey().isEmpty() ? random : derivedId(key, verb, client),
                         true,
-                        true,
                         client.limit().map(Selector::toString).orElse(""),
                         new Attribution(client.subject(), client.job())))
-                .orElseGet(() -> new CommandCall(key, random, false, settings.strict(), "", Attribution.NONE));
+                .orElseGet(() -> new CommandCall(key, random, false, "", Attribution.NONE));
     }
 
     private static String derivedId(DeploymentKey key, String verb, Requester client) {

@@ -21,15 +21,13 @@ import java.util.stream.Stream;
  * @param checkInterval the pause between health checks outside a rollout
  * @param checkThreshold the consecutive failed checks that make the member unhealthy
  * @param applicationHooks the names whose versions may bring their own hooks; {@code *} stands for any characters
- * @param strict whether commands on this node inherit omitted options
  */
 public record DeploySettings(
         List<String> from,
         Map<Follower.Program, List<String>> commands,
         Duration checkInterval,
         int checkThreshold,
-        List<String> applicationHooks,
-        boolean strict) {
+        List<String> applicationHooks) {
     /** The full key, for messages. */
     static final String APPLICATION_HOOKS = "banyan.deploy.application-hooks";
 
@@ -37,6 +35,12 @@ public record DeploySettings(
     public static DeploySettings from(Section banyan) {
         Section deploy = banyan.section("deploy");
         Section receive = banyan.section("receive");
+        if (!deploy.flag("strict", true)) {
+            throw deploy.bad(
+                    "strict",
+                    "cannot be off, because commands always inherit omitted options; remove it, and pass --all-members,"
+                            + " --canary 0, --batch 100% or --version-id where a script relies on the defaults");
+        }
         HookSettings hook = HookSettings.from(receive);
         List<String> from = deploy.has("from") ? deploy.texts("from") : hook.from();
         for (String name : from) {
@@ -63,8 +67,7 @@ public record DeploySettings(
                 receive.durationBetween(
                         Duration.ofSeconds(1), Duration.ofHours(24), "health-interval", Duration.ofSeconds(10)),
                 receive.intBetween(1, 100, "health-threshold", 3),
-                patterns,
-                deploy.flag("strict", false));
+                patterns);
     }
 
     /** The key of a program in {@code banyan.receive}. */

@@ -77,11 +77,6 @@ public final class DeploymentWatch {
         waiting.remove(deployments);
     }
 
-    /** The value of {@code banyan.deploy.strict}. */
-    public boolean isStrict() {
-        return settings.strict();
-    }
-
     /** Returns the ledgers, for deployments that are starting. */
     public synchronized DeploymentRecords records() {
         if (records == null) {

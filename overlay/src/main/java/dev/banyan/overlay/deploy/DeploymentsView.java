@@ -11,7 +11,6 @@ import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.Requester;
 import dev.banyan.overlay.RollbackOptions;
 import dev.banyan.overlay.Savings;
-import dev.banyan.overlay.Selector;
 import dev.banyan.overlay.deploy.core.Attribution;
 import dev.banyan.overlay.deploy.core.CommandRefusedException;
 import dev.banyan.overlay.deploy.core.Commands;
@@ -62,7 +61,7 @@ record DeploymentsView(
     }
 
     private CommandCall call(DeploymentKey key, String verb) {
-        return CommandCall.of(key, verb, requester, context.settings());
+        return CommandCall.of(key, verb, requester);
     }
 
     /** The environments in use or, if there are none, the removed ones. */
@@ -180,7 +179,7 @@ record DeploymentsView(
             String name, String from, Optional<String> version, DeployOptions options) {
         return command(
                 () -> deployed(name),
-                key -> commands.deploy(origin(key, from, version), call(key, "promote"), withSelector(key, options)));
+                key -> commands.deploy(origin(key, from, version), call(key, "promote"), options));
     }
 
     @Override
@@ -188,7 +187,7 @@ record DeploymentsView(
             String name, String from, Optional<String> version, DeployOptions options) {
         return result(() -> {
             DeploymentKey key = deployed(name);
-            return commands.plan(origin(key, from, version), call(key, "promote"), withSelector(key, options));
+            return commands.plan(origin(key, from, version), call(key, "promote"), options);
         });
     }
 
@@ -200,23 +199,12 @@ record DeploymentsView(
         return commands.environment(source, version);
     }
 
-    /** A promotion keeps the selector, also that of the default environment. */
-    private DeployOptions withSelector(DeploymentKey key, DeployOptions options) {
-        return context.trusted(key)
-                .live()
-                .map(Generation::selector)
-                .filter(selector -> !options.isSet(DeployOptions.Option.SELECTOR)
-                        && !selector.isEmpty()
-                        && !call(key, "promote").isStrict())
-                .map(selector -> options.withSelector(Selector.parse(selector)))
-                .orElse(options);
-    }
-
     @Override
     public CompletionStage<DeploymentStatus> completion(DeploymentStatus started) {
         DeploymentKey key = DeploymentKey.decode(started.name());
-        return query(() ->
-                queries.poll(() -> queries.status(key, started.generation().id()), DeploymentStatus::finished));
+        return query(() -> queries.poll(
+                        () -> queries.status(key, started.generation().id()), DeploymentStatus::finished)
+                .thenApply(status -> copy(status, status.notes(), started.verification())));
     }
 
     @Override
@@ -308,12 +296,16 @@ record DeploymentsView(
 
     @Override
     public CompletionStage<DeploymentStatus> verify(String name) {
-        return query(() -> queries.verify(shown(name)));
+        return query(() -> queries.verify(shown(name)).thenApply(DeploymentsView::asVerification));
     }
 
     @Override
     public CompletionStage<DeploymentStatus> repair(String name) {
-        return execute(name, "repair", Commands::repair);
+        return execute(name, "repair", Commands::repair).thenApply(DeploymentsView::asVerification);
+    }
+
+    private static DeploymentStatus asVerification(DeploymentStatus status) {
+        return copy(status, status.notes(), true);
     }
 
     @Override
@@ -348,6 +340,13 @@ record DeploymentsView(
     private DeploymentStatus withNotes(DeploymentStatus status, List<String> notes) {
         List<String> listed =
                 status.members().stream().map(DeploymentStatus.Member::name).toList();
+        return copy(
+                status,
+                UnreachableNote.CATCH_UP.appendTo(notes, context.host().unreachable(), listed),
+                status.verification());
+    }
+
+    private static DeploymentStatus copy(DeploymentStatus status, List<String> notes, boolean isVerification) {
         return new DeploymentStatus(
                 status.name(),
                 status.generation(),
@@ -359,7 +358,8 @@ record DeploymentsView(
                 status.unnamedOffline(),
                 status.failures(),
                 status.settled(),
-                UnreachableNote.CATCH_UP.appendTo(notes, context.host().unreachable(), listed));
+                notes,
+                isVerification);
     }
 
     /** Hands a result to the application, with a refused command or invalid name as an {@link OverlayException}. */

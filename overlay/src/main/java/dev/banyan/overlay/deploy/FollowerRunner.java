@@ -6,6 +6,7 @@ import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.deploy.core.Content;
 import dev.banyan.overlay.deploy.core.Environments;
 import dev.banyan.overlay.deploy.core.Follower;
+import dev.banyan.overlay.deploy.core.Generation;
 import dev.banyan.overlay.deploy.core.Inspection;
 import dev.banyan.overlay.deploy.core.Installed;
 import dev.banyan.overlay.deploy.core.Intent;
@@ -268,8 +269,8 @@ final class FollowerRunner implements Follower.Actions {
 
     @Override
     public void inspect(long number, Content content, boolean verify) {
-        Runnable inspection = () -> {
-            Inspection result = inspection(content, verify);
+        Consumer<Boolean> inspection = isFallback -> {
+            Inspection result = inspection(content, verify, isFallback);
             input(() -> {
                 // The pins could not be stored while the name had no version.
                 if (stored.installed().isEmpty() && result.presence() == Inspection.Presence.INTACT) {
@@ -282,7 +283,22 @@ final class FollowerRunner implements Follower.Actions {
             });
         };
         // After this step has pinned the version, so that pruning cannot delete one that the inspection has found.
-        context.thread().execute(() -> Callbacks.POOL.execute(inspection));
+        context.thread().execute(() -> {
+            boolean isFallback = isFallback(content);
+            Callbacks.POOL.execute(() -> inspection.accept(isFallback));
+        });
+    }
+
+    /** Whether the member runs a version already, or an abort or a rollback takes it there. */
+    private boolean isFallback(Content content) {
+        Follower.Stored state = follower.stored();
+        return state.installed()
+                .filter(last -> last.content().equals(content)
+                        || context.trusted(new DeploymentKey(name, state.environment()))
+                                .head()
+                                .filter(Generation::reverts)
+                                .isPresent())
+                .isPresent();
     }
 
     private void inspectLater() {
@@ -295,12 +311,12 @@ final class FollowerRunner implements Follower.Actions {
         }
     }
 
-    private Inspection inspection(Content content, boolean verify) {
+    private Inspection inspection(Content content, boolean verify, boolean isFallback) {
         try {
             Optional<String> obstacle = conflict.or(
                             () -> Links.system().obstacle(versions.path().resolveSibling("")))
                     .or(() -> SafeName.refusal(NameRules.current(), content.file()))
-                    .or(() -> programs.refusal(content));
+                    .or(() -> programs.refusal(content, isFallback));
             if (obstacle.isPresent()) {
                 return blocked(obstacle.get());
             }

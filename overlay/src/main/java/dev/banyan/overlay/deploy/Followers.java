@@ -216,8 +216,13 @@ final class Followers {
                         .anyMatch(one -> one.intent().author().equals(context.self()));
         return isForAll && isDeployer && !follows(key.name())
                 ? Report.of(Report.State.OTHER, "")
-                : Report.of(
-                        Report.State.REFUSED, "banyan.deploy.from does not name " + probe.author() + " there; add it");
+                : new Report(
+                        Report.State.REFUSED,
+                        "",
+                        standing.in(key.environment()).map(Report::version).orElse(""),
+                        "banyan.deploy.from does not name " + probe.author() + " there; add it",
+                        List.of(),
+                        Set.of());
     }
 
     SupplyPlan.Demand demand(DeployMessages.Want want) {

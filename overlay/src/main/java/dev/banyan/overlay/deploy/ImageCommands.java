@@ -113,16 +113,17 @@ public final class ImageCommands {
     }
 
     /**
-     * The selector of a push that names none: in strict mode that of the last push to its repositories, and otherwise the empty one.
+     * The selector of a push that names none: that of the last push to its repositories. The stage fails with an {@link OverlayException} if they have
+     * different ones, or if a tag would reach members that its own last push did not.
      *
-     * @throws OverlayException if the repositories have different ones
+     * @param limit only the pushes within this selector count, and it is the result if there are none
      */
-    public String defaultSelector(List<Source> sources) {
-        return context.settings().strict() ? inheritedSelector(sources, "") : "";
+    public CompletableFuture<String> inheritedSelector(List<Source> sources, String limit) {
+        // A node that has just started may not know its earlier pushes yet.
+        return upToDate(limit).thenApply(replies -> lastSelector(sources, limit));
     }
 
-    /** As {@link #defaultSelector} in strict mode, among the pushes within a limit. Without such a push, it is the limit. */
-    public String inheritedSelector(List<Source> sources, String limit) {
+    private String lastSelector(List<Source> sources, String limit) {
         List<String> selectors = sources.stream()
                 .flatMap(source -> catalog().of(source.repository()).stream()
                         .filter(image -> Selectors.implies(image.selector(), limit))
@@ -136,7 +137,19 @@ public final class ImageCommands {
                             + selectors.stream().map(Selectors::text).collect(Collectors.joining("; "))
                             + "); select them with --where or --all-members");
         }
-        return selectors.isEmpty() ? limit : selectors.get(0);
+        String selector = selectors.isEmpty() ? limit : selectors.get(0);
+        for (Source source : sources) {
+            catalog().of(source.repository()).stream()
+                    .filter(image -> image.tag().equals(source.tag()) && Selectors.implies(image.selector(), limit))
+                    .findFirst()
+                    .filter(last -> !Selectors.implies(selector, last.selector()))
+                    .ifPresent(last -> {
+                        throw new OverlayException("nothing was pushed, because " + last.name() + " was last pushed to "
+                                + last.selector() + ", and another tag to " + Selectors.text(selector)
+                                + "; select the members with --where or --all-members");
+                    });
+        }
+        return selector;
     }
 
     /** The base of an image is the last one of its repository, preferably for the same members. */

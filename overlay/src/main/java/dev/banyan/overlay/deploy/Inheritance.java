@@ -4,62 +4,67 @@ import dev.banyan.overlay.DeployOptions;
 import dev.banyan.overlay.DeployOptions.Option;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.Selector;
+import dev.banyan.overlay.deploy.core.Environments;
 import dev.banyan.overlay.deploy.core.Generation;
 import dev.banyan.overlay.deploy.core.Intent;
 import dev.banyan.overlay.deploy.core.Ledger;
 import dev.banyan.overlay.deploy.core.Selectors;
 import dev.banyan.overlay.deploy.core.Strategy;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.function.Predicate;
 
-/**
- * Completes the options of a deployment from those of the last one.
- *
- * @param isStrict whether every omitted option is inherited. Otherwise only a named environment inherits, and only its selector and waves
- */
-record Inheritance(DeploymentKey key, Ledger ledger, DeployOptions given, boolean isStrict) {
-    /** The end of each warning that strict mode would have made unnecessary. */
-    static final String REMEDY = "set banyan.deploy.strict = on";
-
+/** Completes the options of a deployment from those of the last one. */
+record Inheritance(DeploymentKey key, Ledger ledger, DeployOptions given) {
     /**
-     * The selector.
+     * Returns the given selector, or else the last one.
      *
-     * @param hasLimit whether the client has a limit, which can select the members of a new environment
+     * @param limit the selector of the members that the client may affect; empty for all
+     * @param hasOtherEnvironments whether the name is or was deployed in another environment
+     * @throws OverlayException if the selector is omitted and the history leaves its value in doubt
      */
-    String selector(boolean hasLimit) {
+    String selector(String limit, boolean hasOtherEnvironments) {
         if (given.isSet(Option.SELECTOR)) {
             return given.selector().map(Selector::toString).orElse("");
         }
-        boolean isNamed = !key.environment().isEmpty();
-        if (isNamed && ledger.live().isEmpty() && !hasLimit) {
-            throw new OverlayException(
-                    key.name() + " has no environment " + key.environment() + " yet; select its members with --where");
+        Generation head = ledger.head().orElse(null);
+        boolean isNew = key.environment().isEmpty()
+                ? head == null && hasOtherEnvironments
+                : ledger.live().isEmpty();
+        if (isNew && limit.isEmpty()) {
+            throw new OverlayException(key.name() + " has no environment " + Environments.text(key.environment())
+                    + " yet; select its members with --where");
         }
-        Generation head = (isStrict ? ledger.head() : ledger.live().filter(any -> isNamed)).orElse(null);
         if (head == null) {
             return "";
         }
+        List<String> deployed = ledger.generations().stream()
+                .map(Generation::intent)
+                .dropWhile(Intent::removes)
+                .takeWhile(intent -> !intent.removes())
+                .filter(intent -> intent.kind() == Intent.Kind.DEPLOY)
+                .map(Intent::selector)
+                .toList();
         // A rollback restores the selector of an earlier deployment, which may include more members.
-        String last = lastDeployment().map(Intent::selector).orElseGet(head::selector);
-        if (isStrict && !Selectors.implies(head.selector(), last)) {
-            throw new OverlayException("the last deployment of " + key + " went to " + Selectors.text(last)
-                    + ", and its rollback has restored the selector of " + Selectors.text(head.selector())
-                    + "; select the members with --where or --all-members");
+        if (!deployed.isEmpty() && !Selectors.implies(head.selector(), deployed.get(0))) {
+            throw doubtful("the last deployment of " + key + " went to " + Selectors.text(deployed.get(0))
+                    + ", and its rollback has restored the selector of " + Selectors.text(head.selector()));
+        }
+        // The name serves several stages in turn, so the last one may be the live servers.
+        if (deployed.size() > 1
+                && Selectors.contradict(deployed.get(0), deployed.get(1))
+                && Selectors.implies(deployed.get(1), limit)) {
+            throw doubtful("the last two deployments of " + key + " went to different members (" + deployed.get(1)
+                    + ", then " + deployed.get(0) + ")");
         }
         return head.selector();
     }
 
-    private Optional<Intent> lastDeployment() {
-        return ledger.generations().stream()
-                .map(Generation::intent)
-                .filter(intent -> intent.kind() == Intent.Kind.DEPLOY)
-                .findFirst();
+    private static OverlayException doubtful(String reason) {
+        return new OverlayException(reason + "; select the members with --where or --all-members");
     }
 
     /** A rollback repeats the strategy of the deployment that it undoes. */
@@ -69,23 +74,6 @@ record Inheritance(DeploymentKey key, Ledger ledger, DeployOptions given, boolea
                 .filter(intent -> !intent.removes())
                 .map(Intent::strategy)
                 .findFirst();
-    }
-
-    Strategy strategy() {
-        if (isStrict) {
-            return inheriting(this::isInheritable);
-        }
-        boolean keepsWaves = !key.environment().isEmpty()
-                && ledger.live().isPresent()
-                && given.canary() == 0
-                && given.batch() == 0
-                && !given.bySite();
-        return inheriting(option -> keepsWaves
-                && switch (option) {
-                    case CANARY, BATCH, PROMOTION, BY_SITE -> true;
-                    case INTERVAL -> given.interval().isZero();
-                    default -> false;
-                });
     }
 
     /** A tolerance that was meant for one emergency must not let every later build fail on more members. */
@@ -101,10 +89,10 @@ record Inheritance(DeploymentKey key, Ledger ledger, DeployOptions given, boolea
                 };
     }
 
-    private Strategy inheriting(Predicate<Option> inherits) {
+    Strategy strategy() {
         Strategy own = strategy(given);
         Strategy last = lastStrategy().orElse(own);
-        Function<Option, Strategy> from = option -> inherits.test(option) ? last : own;
+        Function<Option, Strategy> from = option -> isInheritable(option) ? last : own;
         int canary = from.apply(Option.CANARY).canary();
         return new Strategy(
                 canary,
@@ -119,7 +107,7 @@ record Inheritance(DeploymentKey key, Ledger ledger, DeployOptions given, boolea
                         from.apply(Option.MAX_FAILURES).gate().maxFailures(),
                         from.apply(Option.ON_FAILURE).gate().rollsBack(),
                         from.apply(Option.MIN_REACHABLE).gate().minReachable()),
-                own.keepVersions(),
+                from.apply(Option.KEEP_VERSIONS).keepVersions(),
                 from.apply(Option.BAKE).bake());
     }
 
@@ -137,48 +125,24 @@ record Inheritance(DeploymentKey key, Ledger ledger, DeployOptions given, boolea
                         options.maxFailures(),
                         options.rollbackOnFailure(),
                         options.minReachable()),
-                options.directory().keepVersions(),
+                options.isSet(Option.KEEP_VERSIONS) ? options.directory().keepVersions() : 1,
                 options.bake());
     }
 
-    /** Names the options that are inherited, and those that only strict mode would inherit. */
-    List<String> notes(String selector) {
-        List<String> notes = new ArrayList<>();
-        boolean omitsSelector = !given.isSet(Option.SELECTOR);
-        String lastSelector = ledger.head().map(Generation::selector).orElse("");
-        Strategy used = strategy();
-        List<String> inherited = difference(used, strategy(given), any -> true);
-        if (isStrict
-                && omitsSelector
-                && !lastSelector.isEmpty()
+    /** Names the inherited options that differ from the defaults; empty if there are none. */
+    Optional<String> note(String selector) {
+        Map<Option, String> inherited = arguments(strategy());
+        inherited.entrySet().removeAll(arguments(strategy(given)).entrySet());
+        if (!given.isSet(Option.SELECTOR)
+                && !selector.isEmpty()
+                && ledger.head().isPresent()
                 && key.environment().isEmpty()) {
-            inherited.add(0, "--where " + lastSelector);
+            inherited.put(Option.SELECTOR, "--where " + selector);
         }
-        if (!inherited.isEmpty()) {
-            notes.add(
-                    isStrict
-                            ? "using these options of the last deployment of " + key + ": "
-                                    + String.join(" ", inherited)
-                            : "using the waves of the last deployment of " + key
-                                    + "; --canary or --batch overrides them");
-        }
-        List<String> dropped = difference(inheriting(this::isInheritable), used, this::isInheritable);
-        if (omitsSelector && !Selectors.implies(selector, lastSelector)) {
-            dropped.add(0, "--where " + lastSelector);
-        }
-        if (!dropped.isEmpty() && ledger.live().isPresent()) {
-            notes.add("the last deployment of " + key + " had " + String.join(" ", dropped)
-                    + ", and this one does not; to inherit omitted options, " + REMEDY);
-        }
-        return notes;
-    }
-
-    /** The options of the first strategy that have another value in the second. */
-    private static List<String> difference(Strategy one, Strategy other, Predicate<Option> which) {
-        Map<Option, String> texts = arguments(one);
-        texts.entrySet().removeAll(arguments(other).entrySet());
-        texts.keySet().removeIf(which.negate());
-        return new ArrayList<>(texts.values());
+        return inherited.isEmpty()
+                ? Optional.empty()
+                : Optional.of("using these options of the last deployment of " + key + ": "
+                        + String.join(" ", inherited.values()));
     }
 
     private static Map<Option, String> arguments(Strategy strategy) {
@@ -195,6 +159,7 @@ record Inheritance(DeploymentKey key, Ledger ledger, DeployOptions given, boolea
         texts.put(Option.MAX_FAILURES, "--max-failures " + gate.maxFailures());
         texts.put(Option.ON_FAILURE, "--on-failure " + (gate.rollsBack() ? "rollback" : "pause"));
         texts.put(Option.MIN_REACHABLE, "--min-reachable " + gate.minReachable() + "%");
+        texts.put(Option.KEEP_VERSIONS, "--keep-versions " + strategy.keepVersions());
         return texts;
     }
 

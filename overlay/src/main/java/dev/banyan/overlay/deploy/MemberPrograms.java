@@ -94,9 +94,9 @@ final class MemberPrograms {
                         Objects.requireNonNull(context.settings().commands().get(program)), Optional.empty());
     }
 
-    /** The reason why the member must not activate a version: it would skip one of its hooks. Any thread. */
-    Optional<String> refusal(Content version) {
-        return Optional.of(programs.unmet(version))
+    /** The reason why the member must not activate a version: it has {@link Follower.Programs#unmet} hooks. Any thread. */
+    Optional<String> refusal(Content version, boolean isFallback) {
+        return Optional.of(programs.unmet(version, isFallback))
                 .filter(unmet -> !unmet.isEmpty())
                 .map(unmet -> "the version has hooks ("
                         + unmet.stream().map(Application::key).collect(Collectors.joining(", ")) + "), but "
@@ -137,7 +137,7 @@ final class MemberPrograms {
         Invocation invocation = invocation(installed, intent);
         cancellable = invocation;
         // An activation that a restart has interrupted is not staged again, although the settings may have changed.
-        Optional<String> refusal = refusal(version);
+        Optional<String> refusal = refusal(version, true);
         if (refusal.isPresent()) {
             done.accept(new Follower.Result(refusal.get(), List.of()));
             return;

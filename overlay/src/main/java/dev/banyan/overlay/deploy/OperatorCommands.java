@@ -2,6 +2,7 @@ package dev.banyan.overlay.deploy;
 
 import dev.banyan.overlay.DeployOptions;
 import dev.banyan.overlay.DeploymentPlan;
+import dev.banyan.overlay.DirectoryOptions;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.RollbackOptions;
 import dev.banyan.overlay.bulk.disk.SafeName;
@@ -174,7 +175,7 @@ final class OperatorCommands {
         Commands commands = commands(request.key(), request.survey());
         List<String> notes = new ArrayList<>(build.notes());
         commands.selection(request.selector()).change().ifPresent(notes::add);
-        notes.addAll(request.inheritance().notes(request.selector()));
+        request.inheritance().note(request.selector()).ifPresent(notes::add);
         List<String> before = commands.sharing(List.of(), List.of()).shared();
         Sharing.minus(request.options().unshared(), before)
                 .forEach(path -> notes.add("--unshare names " + path + ", which this deployment does not share"));
@@ -215,9 +216,9 @@ final class OperatorCommands {
         ledger.live().ifPresent(call::requireWithinLimit);
         Optional<String> named = options.selector().map(selector -> call.bounded(selector.toString()));
         requireTurn.run();
-        Inheritance inheritance = new Inheritance(key, ledger, options, call.isStrict());
-        String selector = named.orElseGet(
-                () -> call.bounded(inheritance.selector(!call.limit().isEmpty())));
+        Inheritance inheritance = new Inheritance(key, ledger, options);
+        String selector = named.orElseGet(() -> call.bounded(
+                inheritance.selector(call.limit(), !context.trusted(key.name()).isEmpty())));
         return survey(key, selector).thenApply(survey -> {
             requireTurn.run();
             context.records().requireRoomFor(context.host().group(), key);
@@ -270,7 +271,9 @@ final class OperatorCommands {
         DeployOptions options = request.options();
         ApplicationChoice choice = choice(request);
         Application application = choice.ofBuild(options);
-        try (DeploySource source = opener.open(name, options)) {
+        DirectoryOptions directory =
+                options.directory().withKeepVersions(request.strategy().keepVersions());
+        try (DeploySource source = opener.open(name, options.withDirectory(directory))) {
             if (source.contentBytes() == 0) {
                 throw new OverlayException(
                         "cannot deploy " + path + ": it is empty; check the build and the exclude patterns");
@@ -385,7 +388,7 @@ final class OperatorCommands {
         Function<Commands, Generation> command = commands -> {
             requirePermitted(call, commands);
             Generation planned = commands.rollback(call.stamp(options.message()), request);
-            if (call.isStrict() && request.version().isEmpty() && goesFurtherBack(commands.ledger(), planned)) {
+            if (request.version().isEmpty() && goesFurtherBack(commands.ledger(), planned)) {
                 throw new OverlayException(key
                         + " has already been rolled back, so nothing was changed; to go further back, name the version: --version-id "
                         + VersionId.abbreviate(planned.intent().desired().version()));
@@ -403,7 +406,8 @@ final class OperatorCommands {
                             || head.intent().stable().filter(target::equals).isPresent();
                     List<String> notes = new ArrayList<>();
                     if (request.version().isEmpty() && head.reverts()) {
-                        notes.add(repetition(commands.ledger(), planned));
+                        notes.add(
+                                "continuing the unfinished rollback; to go further back, choose a version with --version-id");
                     }
                     // Ending a rollout must never be refused.
                     if (!planned.id().equals(head.id())) {
@@ -425,14 +429,6 @@ final class OperatorCommands {
     private static boolean goesFurtherBack(Ledger ledger, Generation planned) {
         return ledger.head().filter(Generation::reverts).isPresent()
                 && !ledger.with(planned).stable().equals(ledger.stable());
-    }
-
-    /** Says what a rollback does that follows another one. */
-    private static String repetition(Ledger ledger, Generation planned) {
-        return goesFurtherBack(ledger, planned)
-                ? "the last rollback has finished, so this one undoes a further deployment; to refuse that without --version-id, "
-                        + Inheritance.REMEDY
-                : "continuing the unfinished rollback; to go further back, choose a version with --version-id";
     }
 
     private CompletableFuture<Survey> survey(DeploymentKey key, String selector) {

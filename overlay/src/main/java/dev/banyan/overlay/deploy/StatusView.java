@@ -99,7 +99,8 @@ record StatusView(DeploymentKey key, Ledger ledger, Generation head, Survey surv
                 unnamed,
                 failures,
                 settled,
-                List.of());
+                List.of(),
+                false);
     }
 
     static List<DeploymentGeneration> history(Ledger ledger) {

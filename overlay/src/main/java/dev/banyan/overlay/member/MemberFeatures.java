@@ -109,14 +109,8 @@ final class MemberFeatures {
                 settings.state().messageBytesMax() / 2,
                 host.nanoClock(),
                 lifecycle::awaitsContact));
-        this.releases = new Lazy<>(() -> new Releases(
-                self,
-                state.questions(),
-                valueBytesMax,
-                storage.get(),
-                this::sender,
-                this::resolve,
-                services.deployments().isStrict()));
+        this.releases = new Lazy<>(
+                () -> new Releases(self, state.questions(), valueBytesMax, storage.get(), this::sender, this::resolve));
         this.sessions = new GroupLifecycle<>(
                 new GroupLifecycle.Wiring<>(name, control, source, events, this::createFeatures, lifecycle),
                 host,

@@ -59,7 +59,7 @@ public final class Releases {
     private final UnaryOperator<List<String>> resolver;
     private final ReleaseStamps stamps;
     private final VersionSupply supply;
-    private final boolean isStrict;
+    private final Retention retention;
 
     /**
      * Answers the other members from now on.
@@ -68,7 +68,6 @@ public final class Releases {
      * @param answerBytesMax longest answer
      * @param sender of the group's current session
      * @param resolver turns names, labels and selectors into names of members
-     * @param isStrict whether a rollback after a rollback must name its version
      */
     public Releases(
             String self,
@@ -76,15 +75,14 @@ public final class Releases {
             int answerBytesMax,
             ReceiveStorage storage,
             Supplier<? extends ReleaseSender> sender,
-            UnaryOperator<List<String>> resolver,
-            boolean isStrict) {
+            UnaryOperator<List<String>> resolver) {
         this.questions =
                 desk.reserved(TOPIC, TopicCodec.text(), TopicCodec.cbor(new TypeReference<List<HeldVersion>>() {}));
         this.answerBytesMax = answerBytesMax;
         this.storage = storage;
         this.sender = sender;
         this.resolver = resolver;
-        this.isStrict = isStrict;
+        this.retention = new Retention(desk, storage);
         this.stamps =
                 new ReleaseStamps(desk, this::appliedMillis, storage.files().clock());
         this.supply = new VersionSupply(self, desk, storage, sender);
@@ -93,6 +91,10 @@ public final class Releases {
 
     public ReleaseStamps stamps() {
         return stamps;
+    }
+
+    public Retention retention() {
+        return retention;
     }
 
     public VersionSupply supply() {
@@ -209,20 +211,22 @@ public final class Releases {
         } catch (RollbackRefusedException e) {
             throw new OverlayException(String.valueOf(e.getMessage()), e);
         }
-        boolean goesFurtherBack = version.isEmpty() && RollbackPlan.isRolledBack(survey, selection);
-        if (goesFurtherBack && isStrict) {
+        List<String> bystanders = selection.isEmpty() ? plan.bystanders(survey, version.isPresent()) : List.of();
+        if (version.isEmpty() && RollbackPlan.isRolledBack(survey, selection)) {
             throw new OverlayException(directory
                     + " has already been rolled back, so nothing was changed; to go further back, name the version: --version-id "
                     + plan.version().shortText());
+        }
+        if (!bystanders.isEmpty()) {
+            throw new OverlayException(directory + " was sent to selected members, and this rollback would also switch "
+                    + NameList.abbreviated(bystanders, LISTED_MAX) + " to version "
+                    + plan.version().shortText()
+                    + ", so nothing was changed; select the members with --where or --to");
         }
         List<String> silent = answers.silent().stream()
                 .filter(member -> version.isEmpty() && (selection.isEmpty() || selection.contains(member)))
                 .toList();
         List<String> notes = new ArrayList<>();
-        if (goesFurtherBack) {
-            notes.add(
-                    "the last release has been rolled back, so this undoes a further one; to refuse that without --version-id, set banyan.deploy.strict = on");
-        }
         note(notes, "the version was chosen without a response from ", silent);
         note(notes, "version " + plan.version().shortText() + " is already current on ", plan.unchanged());
         return sender.get().rollBack(directory, plan, selection, options, List.copyOf(notes));

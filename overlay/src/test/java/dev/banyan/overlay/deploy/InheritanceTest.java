@@ -22,42 +22,38 @@ class InheritanceTest {
     private static final Generation LAST = LEDGER.head().orElseThrow();
 
     @Test
-    void aStrictDeploymentInheritsOmittedOptionsExceptToleratedFailuresAndNamesThem() {
-        Inheritance strict = new Inheritance(SHOP, LEDGER, NOTHING, true);
+    void aDeploymentInheritsOmittedOptionsExceptToleratedFailuresAndNamesThem() {
+        Inheritance inheritance = new Inheritance(SHOP, LEDGER, NOTHING);
 
-        assertThat(strict.selector(false)).isEqualTo("role=web");
-        assertThat(strict.strategy())
+        assertThat(inheritance.selector("", false)).isEqualTo("role=web");
+        assertThat(inheritance.strategy())
                 .usingRecursiveComparison()
-                .ignoringFields("keepVersions", "gate.maxFailures")
+                .ignoringFields("gate.maxFailures")
                 .isEqualTo(LAST.intent().strategy());
-        assertThat(strict.strategy().gate().maxFailures()).isZero();
-        assertThat(strict.notes("role=web"))
-                .singleElement()
+        assertThat(inheritance.strategy().gate().maxFailures()).isZero();
+        assertThat(inheritance.note("role=web"))
+                .get()
                 .asString()
-                .endsWith("--where role=web --canary 1 --batch 25% --interval 3s --promote manual");
+                .contains("--where role=web --canary 1 --batch 25% --interval 3s --promote manual");
     }
 
     @Test
     void anOptionThatIsSetWinsEvenWithItsDefaultValue() {
-        Inheritance strict = new Inheritance(
-                SHOP, LEDGER, NOTHING.withAllMembers().withCanary(0).withInterval(Duration.ZERO), true);
+        Inheritance inheritance = new Inheritance(
+                SHOP, LEDGER, NOTHING.withAllMembers().withCanary(0).withInterval(Duration.ZERO));
 
-        assertThat(strict.selector(false)).isEmpty();
-        assertThat(strict.strategy())
+        assertThat(inheritance.selector("", false)).isEmpty();
+        assertThat(inheritance.strategy())
                 .extracting(Strategy::canary, Strategy::manual, Strategy::interval, Strategy::batch)
                 .containsExactly(0, false, Duration.ZERO, 25);
     }
 
     @Test
-    void withoutStrictModeTheDefaultsApplyAndAWarningNamesTheSetting() {
-        Inheritance released = new Inheritance(SHOP, LEDGER, NOTHING.withBatch(2), false);
+    void aNameThatHasHadEnvironmentsDoesNotDefaultToAllMembers() {
+        Inheritance first = new Inheritance(SHOP, Ledger.EMPTY, NOTHING);
 
-        assertThat(released.selector(false)).isEmpty();
-        assertThat(released.strategy().canary()).isZero();
-        assertThat(released.notes(""))
-                .singleElement()
-                .asString()
-                .contains("--where role=web --canary 1 --interval 3s", "banyan.deploy.strict");
+        assertThat(first.selector("", false)).isEmpty();
+        assertThatThrownBy(() -> first.selector("", true)).hasMessageContaining("--where");
     }
 
     @Test
@@ -67,7 +63,7 @@ class InheritanceTest {
                 was.turn(), Progress.Phase.ABORTED, 0, false, was.waves(), was.targets(), List.of(), was.migration());
         Ledger ledger = Ledger.EMPTY.with(new Generation(LAST.intent().withSelectors("stage=test", ""), aborted));
 
-        assertThatThrownBy(() -> new Inheritance(SHOP, ledger, NOTHING, true).selector(false))
+        assertThatThrownBy(() -> new Inheritance(SHOP, ledger, NOTHING).selector("", false))
                 .hasMessageContainingAll("stage=test", "--where");
     }
 }

@@ -23,16 +23,17 @@ public interface ImageBackend {
 
     /** Prepares a push. */
     default Upload upload(ImageRequest request) {
-        return upload(request, Long.MAX_VALUE, repository -> {});
+        return upload(request, Long.MAX_VALUE, "", repository -> {});
     }
 
     /**
      * Prepares a push whose repositories must be permitted.
      *
      * @param unpackedBytesMax the limit of the archive's uncompressed size
+     * @param limit the selector of the client, within which an omitted one is inherited; empty for all members
      * @param permit receives each repository before anything is recorded, and throws to refuse the push
      */
-    Upload upload(ImageRequest request, long unpackedBytesMax, Consumer<String> permit);
+    Upload upload(ImageRequest request, long unpackedBytesMax, String limit, Consumer<String> permit);
 
     /** By repository, the newest first. */
     List<ImageLine> list();

@@ -53,8 +53,8 @@ public final class NodeImages implements ImageBackend {
     }
 
     @Override
-    public Upload upload(ImageRequest request, long unpackedBytesMax, Consumer<String> permit) {
-        return newUpload(request, unpackedBytesMax, Optional.empty(), permit);
+    public Upload upload(ImageRequest request, long unpackedBytesMax, String limit, Consumer<String> permit) {
+        return newUpload(request, unpackedBytesMax, limit, permit);
     }
 
     /**
@@ -63,7 +63,7 @@ public final class NodeImages implements ImageBackend {
      * @param unpackedBytesMax the limit of its uncompressed size
      * @param addresses of the remote port, which are removed from the images' names
      * @param limit the selector of the client, within which an omitted one is inherited; empty for all members
-     * @param permit as in {@link #upload(ImageRequest, long, Consumer)}
+     * @param permit as in {@link #upload(ImageRequest, long, String, Consumer)}
      */
     public PushReport push(
             InputStream archive,
@@ -73,43 +73,40 @@ public final class NodeImages implements ImageBackend {
             ImageRequest request,
             String limit,
             Consumer<String> permit) {
-        return newUpload(request, unpackedBytesMax, Optional.of(limit), permit).finish(archive, bytes, addresses);
+        return newUpload(request, unpackedBytesMax, limit, permit).finish(archive, bytes, addresses);
     }
 
-    private ImageUpload newUpload(
-            ImageRequest request, long unpackedBytesMax, Optional<String> limit, Consumer<String> permit) {
+    private ImageUpload newUpload(ImageRequest request, long unpackedBytesMax, String limit, Consumer<String> permit) {
         return new ImageUpload(
                 uploads.resolve(UUID.randomUUID().toString()), request, unpackedBytesMax, budget, archive -> {
                     archive.sources().forEach(source -> permit.accept(source.repository()));
                     boolean omitsSelector = request.selector().isEmpty() && !request.allMembers();
                     String selector = omitsSelector
-                            ? limit.map(within -> commands.inheritedSelector(archive.sources(), within))
-                                    .orElseGet(() -> commands.defaultSelector(archive.sources()))
+                            ? commands.inheritedSelector(archive.sources(), limit)
+                                    .join()
                             : request.selector();
                     ImageCommands.Options options =
                             new ImageCommands.Options(selector, request.keep(), request.pin(), request.maxFailures());
                     ImageCommands.Result result =
                             commands.push(archive.sources(), options).join();
                     List<String> notes = new ArrayList<>(archive.notes());
-                    if (omitsSelector && !selector.equals(limit.orElse(""))) {
+                    if (omitsSelector && !selector.equals(limit)) {
                         notes.add("using the selector of the last push: --where " + selector);
                     }
                     result.previous()
                             .forEach(previous -> result.added().stream()
                                     .filter(image -> image.overrides(previous))
-                                    .forEach(image -> comparison(previous, image, result.repeated(), omitsSelector)
+                                    .forEach(image -> comparison(previous, image, result.repeated())
                                             .ifPresent(notes::add)));
                     return new PushReport(lines(result.added()), lines(result.expired()), notes, List.of(), null);
                 });
     }
 
     /** Returns a note if a push widens its tag to all members, or repeats an earlier push. */
-    private static Optional<String> comparison(
-            PushedImage previous, PushedImage pushed, List<PushedImage> repeated, boolean omitsSelector) {
+    private static Optional<String> comparison(PushedImage previous, PushedImage pushed, List<PushedImage> repeated) {
         String name = pushed.name();
         if (pushed.selector().isEmpty() && !previous.selector().isEmpty()) {
-            return Optional.of(name + " now targets all members; its last push had --where " + previous.selector()
-                    + (omitsSelector ? "; to inherit an omitted selector, set banyan.deploy.strict = on" : ""));
+            return Optional.of(name + " now targets all members; its last push had --where " + previous.selector());
         }
         String change = pushed.repeats(previous) ? " is unchanged" : " returns to an image that was pushed before";
         return repeated.stream().anyMatch(pushed::repeats)

@@ -196,7 +196,7 @@ public final class UploadCommands {
                                     content,
                                     description.manifestBytes(),
                                     options.directory().withOwners(),
-                                    options.directory().keepVersions(),
+                                    Math.max(0, options.directory().keepVersions()),
                                     List.of())
                             .header());
             SendReport report = node.send(description.label(), content, directory, description.notes(), options);

@@ -262,6 +262,15 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
 
     /** Ends the deployment. */
     public Generation remove(Stamp stamp, boolean deleteFiles) {
+        List<String> remaining = survey.reports().entrySet().stream()
+                .filter(member -> member.getValue().state() == Report.State.REFUSED
+                        && !member.getValue().is(Report.Flag.OVERLAP)
+                        && !member.getValue().version().isEmpty())
+                .map(member -> member.getKey())
+                .toList();
+        if (!remaining.isEmpty()) {
+            throw refusedBy(remaining, "run the command on a node that they follow");
+        }
         Generation last = (deleteFiles
                         ? ledger.head().filter(head -> head.intent().kind() != Intent.Kind.PURGE)
                         : ledger.live())

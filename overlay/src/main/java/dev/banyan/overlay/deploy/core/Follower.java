@@ -78,10 +78,16 @@ public final class Follower {
                     || (runsApplicationHooks && version.application().defines(program));
         }
 
-        /** The hooks of a version for which the member would run nothing. */
-        public List<Program> unmet(Content version) {
+        /**
+         * The hooks of a version that the member would skip. Its own programs may serve another application, so they are no substitute.
+         *
+         * @param isFallback whether the member runs the version or must return to it, so that its own programs are better than none
+         */
+        public List<Program> unmet(Content version, boolean isFallback) {
             return Stream.of(Program.values())
-                    .filter(program -> version.application().defines(program) && !has(program, version))
+                    .filter(program -> version.application().defines(program)
+                            && !runsApplicationHooks
+                            && !(isFallback && has(program)))
                     .toList();
         }
 

@@ -62,6 +62,28 @@ public record RollbackPlan(VersionId version, RollbackTarget offer, List<String>
                 .anyMatch(version -> version.released().isAfter(current));
     }
 
+    /**
+     * The members that this plan would switch if it applied to all, although the release that it concerns was sent to others.
+     *
+     * @param isNamed whether the user has named the version, rather than asked to undo the latest release
+     */
+    public List<String> bystanders(VersionSurvey survey, boolean isNamed) {
+        List<String> running =
+                those(survey.members(), member -> survey.of(member).current().isPresent());
+        VersionId concerned = isNamed
+                ? version
+                : latest(survey, running.stream().map(survey::of).toList());
+        if (survey.versions().anyMatch(one -> one.id().matches(concerned) && one.forAll())) {
+            return List.of();
+        }
+        return those(
+                running,
+                member -> !unchanged.contains(member)
+                        && (isNamed
+                                ? survey.of(member).find(concerned).isEmpty()
+                                : !currentOf(survey.of(member)).id().equals(concerned)));
+    }
+
     /** The result of a member as it counts for this rollback; empty if it does not count. */
     public Optional<MemberState> count(String member, MemberState reported) {
         return reported instanceof MemberState.Verified || !unaffected.contains(member)

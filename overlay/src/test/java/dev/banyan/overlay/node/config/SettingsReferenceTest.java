@@ -59,7 +59,7 @@ class SettingsReferenceTest {
 
     /** Constants that a guide may name to explain a behaviour, without advice to change them. */
     private static final Set<String> ONLY_EXPLAINED =
-            Set.of("banyan.bulk.plan-patience", "banyan.live.tombstone-limit");
+            Set.of("banyan.bulk.plan-patience", "banyan.deploy.strict", "banyan.live.tombstone-limit");
 
     private static final String INTRODUCTION = """
             # Settings

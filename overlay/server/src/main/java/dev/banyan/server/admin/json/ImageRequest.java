@@ -8,8 +8,8 @@ import java.util.OptionalInt;
  *
  * @param tags replace the names in the archive, unless there are none
  * @param image the one to push from an archive with several; empty for all
- * @param selector empty for all members or, in strict mode, for that of the last push
- * @param allMembers whether an empty selector means all members in strict mode too
+ * @param selector empty for that of the last push
+ * @param allMembers whether an empty selector means all members instead
  * @param keep empty for that of the last push
  */
 public record ImageRequest(

@@ -14,7 +14,11 @@ public record PromoteRequest(
     /** Creates the request for these options. */
     public static PromoteRequest of(String from, Optional<String> version, DeployOptions options, boolean dryRun) {
         return new PromoteRequest(
-                RolloutFields.of(options), from, Optional.of(options.directory().keepVersions()), version, dryRun);
+                RolloutFields.of(options),
+                from,
+                DirectoryFields.of(options.directory()).keepVersions(),
+                version,
+                dryRun);
     }
 
     /** Returns the validated options. */

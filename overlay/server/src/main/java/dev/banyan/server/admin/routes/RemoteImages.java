@@ -75,8 +75,9 @@ final class RemoteImages extends AllDirectives {
         return local.push(
                 backend.images()
                         .upload(
-                                given.targeting(selector),
+                                given.selector().isEmpty() && !given.allMembers() ? given : given.targeting(selector),
                                 uploadBytesMax,
+                                request.caller().grant().permissions().selector(),
                                 repository -> request.require(Verb.PUSH, repository)),
                 upload -> RemoteWork.supervised(request, uploadBytesMax, upload));
     }

@@ -23,7 +23,7 @@ final class DeployArguments {
             names = "--where",
             paramLabel = "SELECTOR",
             description =
-                    "Target the members whose labels meet all of these conditions, now or later, such as role=web,zone!=b (default: the last selector in an environment or in strict mode, otherwise all members).")
+                    "Target the members whose labels meet all of these conditions, now or later, such as role=web,zone!=b (default: the last selector; at first, all members).")
     private List<String> where = List.of();
 
     @Option(names = "--all-members", description = "Target all members, whatever the last selector was.")
@@ -111,7 +111,8 @@ final class DeployArguments {
             return;
         }
         // A plan reads all files, so it is made only if the selector may change.
-        if (confirmation.isNeeded(console)
+        if ((allMembers || !where.isEmpty())
+                && confirmation.isNeeded(console)
                 && client.head(name)
                         .filter(head -> !head.selector().equals(String.join(",", where)))
                         .isPresent()) {

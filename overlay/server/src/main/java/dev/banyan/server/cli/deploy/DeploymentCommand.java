@@ -38,13 +38,13 @@ import picocli.CommandLine.Spec;
         subcommands = PromoteCommand.class)
 public final class DeploymentCommand {
     private static final String EXIT_CODE =
-            "With --verify or --repair, the exit code is 1 if a member that responds has modified files, is unhealthy or has failed, or if none responds.";
+            "With --verify or --repair, the exit code is 1 unless every target was verified and is intact and healthy.";
 
     static final String NAME = "The name of the deployment.";
 
     /** Members in these states have not read their files. */
     private static final List<DeploymentStatus.MemberState> UNVERIFIED = List.of(
-            DeploymentStatus.MemberState.OFFLINE,
+            DeploymentStatus.MemberState.REFUSED,
             DeploymentStatus.MemberState.WAITING,
             DeploymentStatus.MemberState.FETCHING,
             DeploymentStatus.MemberState.ACTIVATING);
@@ -74,6 +74,11 @@ public final class DeploymentCommand {
                 description =
                         "Have the members verify their files, replace a modified copy, and activate the version again if it has failed or is unhealthy.")
         private boolean repair;
+
+        @Option(
+                names = "--ignore-offline",
+                description = "With --verify or --repair, succeed although some targets are offline.")
+        private boolean ignoreOffline;
     }
 
     /** The deployment that a command means. */
@@ -176,7 +181,7 @@ public final class DeploymentCommand {
                 .distinct()
                 .forEach(note -> console.note("banyan: " + note));
         if (checks.verify || checks.repair) {
-            reports.forEach(report -> requireIntact(report, checks.repair));
+            reports.forEach(report -> requireIntact(report, checks));
         }
     }
 
@@ -198,17 +203,14 @@ public final class DeploymentCommand {
                 : report;
     }
 
-    private void requireIntact(DeploymentReport report, boolean repair) {
+    private void requireIntact(DeploymentReport report, Checks checks) {
+        if (report.generation().action().equals("remove")) {
+            throw new CommandFailedException(
+                    DeploymentText.title(report) + " was not verified, because it has been removed");
+        }
         if (report.targets() > 0 && report.targets() == report.count(DeploymentStatus.MemberState.OFFLINE)) {
             throw new CommandFailedException(report.name()
                     + " was not verified, because no target responds; check 'banyan member list" + node.typed() + "'");
-        }
-        for (DeploymentStatus.MemberState state : UNVERIFIED) {
-            if (!report.in(state).isEmpty()) {
-                console.note("banyan: " + report.name() + " was not verified on "
-                        + DeploymentText.names(report.in(state)) + " ("
-                        + state.name().toLowerCase(Locale.ROOT) + ")");
-            }
         }
         List<DeploymentReport.Member> bad = DeploymentText.troubled(report);
         if (!bad.isEmpty()) {
@@ -218,10 +220,35 @@ public final class DeploymentCommand {
                             : " is not intact on ")
                     + DeploymentText.names(bad) + " ("
                     + DeploymentText.cause(bad.get(0)) + ")"
-                    + (repair
+                    + (checks.repair
                             ? ""
                             : "; 'banyan deployment status " + DeploymentText.arguments(report) + " --repair"
                                     + node.typed() + "' restores it"));
+        }
+        requireVerified(report, checks.ignoreOffline);
+    }
+
+    private void requireVerified(DeploymentReport report, boolean ignoreOffline) {
+        String unverified = DeploymentText.title(report) + " was not verified on ";
+        for (DeploymentStatus.MemberState state : UNVERIFIED) {
+            List<DeploymentReport.Member> members = report.in(state);
+            if (!members.isEmpty()) {
+                throw new CommandFailedException(unverified
+                        + DeploymentText.names(members)
+                        + (state == DeploymentStatus.MemberState.REFUSED
+                                ? ": " + members.get(0).detail()
+                                : " (" + state.name().toLowerCase(Locale.ROOT) + "); try again later"));
+            }
+        }
+        List<DeploymentReport.Member> named = report.in(DeploymentStatus.MemberState.OFFLINE);
+        int offline = report.count(DeploymentStatus.MemberState.OFFLINE);
+        if (offline > 0) {
+            String text = unverified + (named.size() == offline ? DeploymentText.names(named) : offline + " members")
+                    + " (offline)";
+            if (!ignoreOffline) {
+                throw new CommandFailedException(text + "; try again later, or pass --ignore-offline");
+            }
+            console.note("banyan: " + text);
         }
     }
 

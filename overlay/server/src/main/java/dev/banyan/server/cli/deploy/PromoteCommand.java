@@ -20,7 +20,7 @@ import picocli.CommandLine.Spec;
         name = "promote",
         description = {
             "Deploy one environment's version to another.",
-            "Members supply the tested bytes, so the build is not needed. Without --canary, --batch or --by-site, the environment keeps its waves. To continue after canaries, use 'resume' instead."
+            "Members supply the tested bytes, so the build is not needed. Omitted options keep their last values in the target environment. To continue after canaries, use 'resume' instead."
         },
         footer = {"banyan deployment promote shop --from test --to live"})
 final class PromoteCommand implements Runnable {
@@ -55,8 +55,8 @@ final class PromoteCommand implements Runnable {
     @Option(
             names = "--keep-versions",
             paramLabel = "N",
-            description = "How many previous versions each member retains (default: 1).")
-    private int keepVersions = DirectoryOptions.defaults().keepVersions();
+            description = "How many previous versions each member retains (default: the last value; at first, 1).")
+    private @Nullable Integer keepVersions;
 
     @Mixin
     private final ProjectFile.Locator projects = new ProjectFile.Locator();
@@ -81,7 +81,11 @@ final class PromoteCommand implements Runnable {
         String deployed = projects.name(name, spec);
         projects.find(name).ifPresent(project -> project.applyTo(spec, to));
         DeployOptions options = arguments.options(
-                spec, () -> DirectoryOptions.defaults().withKeepVersions(keepVersions), Optional.empty());
+                spec,
+                () -> keepVersions == null
+                        ? DirectoryOptions.defaults()
+                        : DirectoryOptions.defaults().withKeepVersions(keepVersions),
+                Optional.empty());
         arguments.checkSelector(spec, console, parent.admin());
         DeploymentClient client = parent.client().in(to);
         arguments.execute(

@@ -4,8 +4,6 @@ import dev.banyan.overlay.Selector;
 import dev.banyan.server.admin.json.DeploymentReport;
 import dev.banyan.server.admin.json.GenerationLine;
 import dev.banyan.server.admin.request.DeploymentRollbackRequest;
-import dev.banyan.server.cli.CommandFailedException;
-import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.client.AdminClient;
 import dev.banyan.server.cli.client.DeploymentClient;
 import dev.banyan.server.cli.options.TargetOptions;
@@ -35,8 +33,10 @@ public final class RollbackArguments {
     @Option(names = "--message", paramLabel = "TEXT", description = "A note for the history of a deployment.")
     private @Nullable String message;
 
-    @Mixin
-    private final Confirmation confirmation = new Confirmation();
+    /** Scripts pass it to all commands that change a deployment. */
+    @Option(names = "--yes", hidden = true)
+    @SuppressWarnings("UnusedVariable")
+    private boolean yes;
 
     @Mixin
     private final ProjectFile.Locator projects = new ProjectFile.Locator();
@@ -84,27 +84,12 @@ public final class RollbackArguments {
 
     /** Starts or continues the rollback. */
     public DeploymentReport start(
-            Console console,
-            DeploymentClient deployments,
-            String name,
-            Optional<String> version,
-            Optional<Selector> where) {
-        DeploymentClient client = deployments.in(environment);
-        Optional<GenerationLine> head =
-                version.isEmpty() && confirmation.isNeeded(console) ? client.head(name) : Optional.empty();
-        if (head.filter(last -> last.action().equals("rollback")).isPresent()
-                && client.status(name).succeeded()) {
-            confirmation.require(
-                    console,
-                    name + " has already been rolled back to version "
-                            + DeploymentText.version(head.get().version())
-                            + "; this rollback would undo that version too");
-            if (!client.head(name).equals(head)) {
-                throw new CommandFailedException("another command has changed " + name
-                        + " in the meantime, so nothing was rolled back; check 'banyan deployment list'");
-            }
-        }
-        return client.command(
-                name, "rollback", DeploymentRollbackRequest.of(now, version, where, Optional.ofNullable(message)));
+            DeploymentClient deployments, String name, Optional<String> version, Optional<Selector> where) {
+        return deployments
+                .in(environment)
+                .command(
+                        name,
+                        "rollback",
+                        DeploymentRollbackRequest.of(now, version, where, Optional.ofNullable(message)));
     }
 }

@@ -249,6 +249,13 @@ public final class RolloutMonitor {
         if (generation.state().equals("SUPERSEDED")) {
             return "the rollout of " + DeploymentText.title(report) + " was " + report.reason();
         }
+        List<Member> refusing = report.in(MemberState.REFUSED).stream()
+                .filter(member -> !generation.version().startsWith(member.version()))
+                .toList();
+        if (generation.action().equals("rollback") && troubled.isEmpty() && !refusing.isEmpty()) {
+            return "the rollback of " + DeploymentText.title(report) + " is incomplete on "
+                    + DeploymentText.names(refusing) + ": " + refusing.get(0).detail();
+        }
         if (generation.action().equals("rollback")) {
             return "the rollback of " + DeploymentText.title(report)
                     + (unhealthy.isEmpty()

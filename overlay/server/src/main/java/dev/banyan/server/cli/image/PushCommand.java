@@ -68,7 +68,7 @@ final class PushCommand implements Runnable {
             names = "--where",
             paramLabel = "SELECTOR",
             description =
-                    "Target the members whose labels meet all of these conditions, now or later, such as role=web,zone!=b (default: that of the last push in strict mode, otherwise all members).")
+                    "Target the members whose labels meet all of these conditions, now or later, such as role=web,zone!=b (default: that of the last push; at first, all members).")
     private List<String> where = List.of();
 
     @Option(names = "--all-members", description = "Target all members, whatever the last selector was.")

@@ -2,6 +2,7 @@ package dev.banyan.server.cli.options;
 
 import dev.banyan.overlay.DirectoryOptions;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -38,10 +39,9 @@ public final class DirectoryArguments {
     @Option(
             names = "--keep-versions",
             paramLabel = "N",
-            defaultValue = "1",
             description = "How many previous versions of a directory each member retains (default:"
-                    + " ${DEFAULT-VALUE}). A previous version always remains for at least 10 minutes.")
-    private int keepVersions;
+                    + " the last value; at first, 1). A previous version always remains for at least 10 minutes.")
+    private @Nullable Integer keepVersions;
 
     @Spec(Spec.Target.MIXEE)
     @SuppressWarnings("NullAway.Init") // picocli sets it before any method runs
@@ -60,7 +60,12 @@ public final class DirectoryArguments {
     /** Returns the options, or throws {@link ParameterException}. */
     public DirectoryOptions options() {
         try {
-            return new DirectoryOptions(exclude, include, withOwners, keepVersions).withExecutable(executable);
+            DirectoryOptions options = DirectoryOptions.defaults()
+                    .withExclude(exclude)
+                    .withInclude(include)
+                    .withExecutable(executable)
+                    .withOwners(withOwners);
+            return keepVersions == null ? options : options.withKeepVersions(keepVersions);
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), "--keep-versions: " + e.getMessage());
         }

@@ -28,7 +28,8 @@ import picocli.CommandLine.Spec;
             "Undoes the latest release that is current on a selected member. Each member verifies its"
                     + " copy, switches to it and runs its hook. A member that lacks the version downloads it from"
                     + " another. 'banyan release list NAME' lists the versions.",
-            "In a deployment, each member returns to the last stable version that was deployed to it: unhealthy members at once, the others in batches, and offline ones later. Repeating the command continues an unfinished rollback. 'banyan deployment history NAME' lists its versions."
+            "In a deployment, each member returns to the last stable version that was deployed to it: unhealthy members at once, the others in batches, and offline ones later. 'banyan deployment history NAME' lists its versions.",
+            "Repeating the command continues an unfinished rollback. Going back further requires --version-id."
         },
         footer = {
             "banyan rollback app",
@@ -104,7 +105,7 @@ public final class RollbackCommand implements Runnable {
             new RolloutMonitor(console, signals, node, json)
                     .follow(
                             deployments,
-                            deployment.start(console, deployments, name, Optional.ofNullable(version), targets.where()),
+                            deployment.start(deployments, name, Optional.ofNullable(version), targets.where()),
                             wait.isNone() ? Optional.of(Duration.ZERO) : client.remaining(waiting.limit()));
             return;
         }

@@ -14,15 +14,13 @@ const word = (constant) => (constant === "WAITING" ? "waiting for content" : con
 const short = (version) => version.slice(0, VERSION_DIGITS);
 const isHalted = ({ generation, reason }) => ["PAUSED", "AWAITING_PROMOTION"].includes(generation.state) || reason.startsWith("paused");
 const awaitsDecision = ({ reason }) => reason.startsWith("the outcome of the migration");
-const canRollBack = ({ generation, reason }) => generation.stableVersion !== "" && !reason.startsWith("failed");
+const canRollBack = ({ generation, reason, succeeded }) =>
+    generation.stableVersion !== "" && !reason.startsWith("failed") && !(generation.action === "rollback" && succeeded);
 const describe = ({ action, version, author, subject, created }) =>
     `${action}${version && ` ${action === "rollback" ? "to" : "of"} ${short(version)}`} by ${subject || author} at ${format.time(created)}`;
 const path = ({ name, environment }, verb) =>
     `/v1/deployments/${encodeURIComponent(name)}/${verb}?environment=${encodeURIComponent(environment || DEFAULT_ENVIRONMENT)}`;
-
-function rollbackScope({ environment, generation, succeeded }) {
-    return `all members${environment && ` of ${environment}`}${generation.action === "rollback" && succeeded ? " by a further version" : ""}`;
-}
+const rollbackScope = ({ environment }) => `all members${environment && ` of ${environment}`}`;
 
 /** The verb and body are those of the admin API. A command with a question needs a second click. */
 const COMMANDS = [
@@ -120,7 +118,7 @@ export class DeploymentsView {
         const button = h("button", { type: "button", name: verb, className: verb === "rollback" ? "grave" : "" });
         const send = async (confirmed) => {
             if (confirmed) {
-                // If a rollback has finished since the last poll, another one would go back a further version.
+                // If a deployment has started since the last poll, the command would undo that one instead.
                 await this.poll();
                 if (confirmed !== button.dataset.meaning) throw new Refused(409, "the deployment has changed, so the command was not sent");
             }

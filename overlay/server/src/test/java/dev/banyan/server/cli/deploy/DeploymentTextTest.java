@@ -38,7 +38,18 @@ class DeploymentTextTest {
                 Instant.EPOCH,
                 "Fix login");
         DeploymentStatus status = new DeploymentStatus(
-                "shop", generation, "", "ci", 50, Collections.nCopies(50, 20), members, 0, List.of(), false, List.of());
+                "shop",
+                generation,
+                "",
+                "ci",
+                50,
+                Collections.nCopies(50, 20),
+                members,
+                0,
+                List.of(),
+                false,
+                List.of(),
+                false);
 
         assertThat(DeploymentText.details(DeploymentReport.of(status)))
                 .hasSizeLessThan(24)
@@ -64,7 +75,7 @@ class DeploymentTextTest {
                 Instant.EPOCH,
                 "");
         DeploymentStatus status = new DeploymentStatus(
-                "shop", generation, "", "deploy-1", 0, List.of(), List.of(), 0, List.of(), true, List.of());
+                "shop", generation, "", "deploy-1", 0, List.of(), List.of(), 0, List.of(), true, List.of(), false);
 
         DeploymentReport report = DeploymentReport.of(
                 status,
