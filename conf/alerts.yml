@@ -144,7 +144,7 @@ groups:
         annotations:
           summary: 'The store of durable topics on {{ $labels.instance }} cannot write or read'
           action: >-
-            Run "banyan doctor" on the node for the cause, usually a disk that another program has filled. The store
+            Run "banyan doctor" on the node for the cause, usually a full disk. Once that is corrected, the store
             resumes by itself, and copies what it has missed from the other stores.
 
       - alert: BanyanStoreDamaged
@@ -155,15 +155,6 @@ groups:
           action: >-
             Check the disk of the node. If no other node stores its topics, messages may be lost; consider restoring a
             backup. Then delete the damaged file that "banyan doctor" names.
-
-      - alert: BanyanStoreEvicts
-        expr: increase(banyan_durable_store_evicted_bytes_total[15m]) > 0
-        labels: { severity: warning }
-        annotations:
-          summary: 'The store on {{ $labels.instance }} deletes messages early, because its disk is full'
-          action: >-
-            Run "banyan store usage" on the node. Free some space, or lower banyan.topic.durable-max-bytes to what the
-            disk can hold.
 
       - alert: BanyanDurableNameBehind
         expr: banyan_durable_lag_messages > 1000 and banyan_durable_lag_messages >= banyan_durable_lag_messages offset 15m
@@ -243,7 +234,7 @@ groups:
         annotations:
           summary: 'The disk of {{ $labels.directory }} on {{ $labels.instance }} has {{ $value | humanizePercentage }} free'
           action: >-
-            Run "banyan store usage" on the node. Delete unneeded files, or retain fewer versions and images.
+            Run "banyan store usage" on the node. Delete unneeded files, or retain fewer versions, images and messages.
 
       - alert: BanyanDiskReserveBreached
         expr: banyan_disk_free_bytes < banyan_disk_reserve_bytes

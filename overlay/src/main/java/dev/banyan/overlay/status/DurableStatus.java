@@ -18,8 +18,7 @@ public record DurableStatus(@Nullable Store store, Map<String, Long> lags) {
      *
      * @param failure why it is failing; empty if it works
      * @param failures the number of failed reads and writes
-     * @param evictedBytes the size of the messages that were deleted early, because the disk was full
      * @param damagedCopy the path of a damaged database that was set aside; empty if there is none
      */
-    public record Store(String failure, long failures, long evictedBytes, String damagedCopy) {}
+    public record Store(String failure, long failures, String damagedCopy) {}
 }

@@ -179,10 +179,6 @@ final class GroupMetrics {
                     "banyan_durable_store_damaged",
                     "1 while the node keeps a damaged database that it has replaced, else 0.",
                     store.damagedCopy().isEmpty() ? 0 : 1);
-            all.counter(
-                    "banyan_durable_store_evicted_bytes",
-                    "Stored messages that were deleted early, because the disk was full.",
-                    store.evictedBytes());
         }
         if (!durable.lags().isEmpty()) {
             all.gauges(

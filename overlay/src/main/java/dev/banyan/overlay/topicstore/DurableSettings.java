@@ -11,6 +11,8 @@ import java.util.stream.Collectors;
  * The settings of durable topics in {@code banyan.topic}.
  *
  * @param patterns the topics that this node stores
+ * @param maxAge of a message whose rule has none; {@link RetentionRule#FOREVER} by default
+ * @param maxBytes of all messages; {@link RetentionRule#UNLIMITED} by default
  * @param storeWait how long a subscription waits for a store that is offline
  * @param outageMax how long a store can be down and still obtain all messages from the memory of other nodes
  * @param retention a topic has the first rule that matches it
@@ -25,6 +27,8 @@ public record DurableSettings(
     static final int PATTERNS_MAX = 32;
     static final long BYTES_MAX = 1L << 43;
 
+    private static final String AGE = "durable-max-age";
+    private static final String BYTES = "durable-max-bytes";
     private static final String RETENTION = "durable-retention";
 
     /** Reads {@code banyan.topic}; errors name the full key. */
@@ -40,15 +44,20 @@ public record DurableSettings(
                 throw topic.bad("durable", "'" + pattern + "' is not a topic pattern: " + e.getMessage());
             }
         }
-        Duration maxAge = topic.positiveDuration("durable-max-age", Duration.ofDays(7));
+        Duration maxAge = isLimited(topic, AGE) ? topic.positiveDuration(AGE) : RetentionRule.FOREVER;
         long bytesMin = 2L * messageBytesMax;
         return new DurableSettings(
                 patterns,
                 maxAge,
-                topic.bytesBetween(bytesMin, BYTES_MAX, "durable-max-bytes", Math.max(1L << 30, bytesMin)),
+                isLimited(topic, BYTES) ? topic.bytesBetween(bytesMin, BYTES_MAX, BYTES) : RetentionRule.UNLIMITED,
                 topic.duration("store-wait", Duration.ofMinutes(10)),
                 retain.dividedBy(2),
                 readRetention(topic, patterns, maxAge, bytesMin));
+    }
+
+    /** Acknowledged messages are deleted only by a limit that the operator has set. */
+    private static boolean isLimited(Section topic, String key) {
+        return !topic.text(key, RetentionRule.NO_LIMIT).equals(RetentionRule.NO_LIMIT);
     }
 
     private static List<RetentionRule> readRetention(

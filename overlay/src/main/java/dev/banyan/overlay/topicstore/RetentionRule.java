@@ -20,7 +20,11 @@ import java.util.regex.Pattern;
 public record RetentionRule(TopicFilter pattern, Duration maxAge, long maxBytes, long maxMessages) {
     static final long UNLIMITED = Long.MAX_VALUE;
 
-    private static final Duration FOREVER = Duration.ofMillis(Long.MAX_VALUE / 2);
+    /** How a configuration says that there is no limit. */
+    static final String NO_LIMIT = "unlimited";
+
+    static final Duration FOREVER = Duration.ofMillis(Long.MAX_VALUE / 2);
+
     private static final String AGE = "max-age";
     private static final String BYTES = "max-bytes";
     private static final String MESSAGES = "max-messages";
@@ -50,7 +54,7 @@ public record RetentionRule(TopicFilter pattern, Duration maxAge, long maxBytes,
         try {
             return new RetentionRule(
                     new TopicFilter(form.group(1)),
-                    "unlimited".equals(values.get(AGE))
+                    NO_LIMIT.equals(values.get(AGE))
                             ? FOREVER
                             : limits.has(AGE) ? limits.positiveDuration(AGE) : defaultAge,
                     limits.has(BYTES) ? limits.bytesBetween(bytesMin, DurableSettings.BYTES_MAX, BYTES) : UNLIMITED,

@@ -85,16 +85,15 @@ final class StoreExpiry {
     }
 
     /**
-     * Deletes the oldest messages to make room, in one small transaction of its own. It spares the last messages of the topics whose rule has a number of
-     * messages. It also works on a file that has yet to be migrated.
+     * Deletes the oldest messages of a file that exceeds the size limit and has no room for its migration, in one small transaction of its own. It spares
+     * the topics whose rule has a number of messages.
      *
-     * @param bytes how much to free; one call frees at least one chunk, and may free less than this
+     * @param bytes how much to free; positive. One call frees at least one chunk, and may free less than this
      * @return whether anything was deleted
      */
-    boolean evictOldest(long bytes) throws SQLException {
+    boolean evictUnmigrated(long bytes) throws SQLException {
         long before = counters.get("bytes");
-        Step step = sql.number("PRAGMA user_version") < 3 ? this::evictUnmigrated : () -> evict(false);
-        sql.transaction(() -> repeat(step, Math.max(1, Math.min(bytes, TRANSACTION_BYTES))));
+        sql.transaction(() -> repeat(this::deleteOldestUnmigrated, Math.min(bytes, TRANSACTION_BYTES)));
         return counters.get("bytes") < before;
     }
 
@@ -117,11 +116,11 @@ final class StoreExpiry {
                 return deleteOldest(rule, Long.MAX_VALUE);
             }
         }
-        return counters.get("bytes") + comingBytes > settings.maxBytes() ? evict(true) : 0;
+        return counters.get("bytes") + comingBytes > settings.maxBytes() ? evict() : 0;
     }
 
     /** Takes from the rule that holds the most, so that a busy pattern displaces only its own messages. */
-    private long evict(boolean evenCounted) throws SQLException {
+    private long evict() throws SQLException {
         if (settings.retention().isEmpty()) {
             return deleteOldest(0, Long.MAX_VALUE);
         }
@@ -136,7 +135,7 @@ final class StoreExpiry {
         long largestWeight = 0;
         for (int rule = 1; rule <= settings.retention().size(); rule++) {
             long bytes = counters.get("bytes-" + rule);
-            long weight = !settings.rule(rule).countsMessages() ? bytes : evenCounted ? bytes / COUNTED_WEIGHT : 0;
+            long weight = settings.rule(rule).countsMessages() ? bytes / COUNTED_WEIGHT : bytes;
             unruled -= bytes;
             if (weight > largestWeight) {
                 largest = rule;
@@ -147,7 +146,7 @@ final class StoreExpiry {
     }
 
     /** Before version 3, the index of ages is that of the chunks. */
-    private long evictUnmigrated() throws SQLException {
+    private long deleteOldestUnmigrated() throws SQLException {
         for (int offset = 0; ; offset += ROWS_MAX) {
             List<Map.Entry<Long, String>> oldest = sql.query(
                     "SELECT stream, topic FROM chunks CROSS JOIN streams ON streams.id = stream ORDER BY stored LIMIT ? OFFSET ?",

@@ -85,11 +85,6 @@ final class StoreFile {
         return hasDamagedCopy ? damagedCopy.toString() : "";
     }
 
-    /** See {@link StoreSpace#evictedBytes}. Any thread. */
-    long evictedBytes() {
-        return space.evictedBytes();
-    }
-
     MessageDatabase database() throws SQLException {
         return usable().database();
     }
@@ -105,10 +100,9 @@ final class StoreFile {
         return open;
     }
 
-    /** Makes room for updates. */
+    /** See {@link StoreSpace#admit}. */
     void admit(List<StoreUpdate> updates) throws SQLException {
-        Open current = usable();
-        space.admit(current.sql(), current.database().expiry(), updates);
+        space.admit(connection(), updates);
     }
 
     /** Takes note of a failed access, and returns the cause to report. */
@@ -257,12 +251,15 @@ final class StoreFile {
             into.database().recordUnknownLoss(host.millis());
         }
         long messages = 0;
+        boolean fits = true;
         try (StoreSalvage salvage = new StoreSalvage(damagedCopy)) {
             into.database().purges().apply(salvage.purges());
-            // Messages that are evicted to make room would not be copied from the other stores.
             List<StoreUpdate> first = alone || hasRoomForBoth() ? salvage.next() : List.of();
             for (List<StoreUpdate> batch = first; !batch.isEmpty(); batch = salvage.next()) {
-                space.admit(into.sql(), into.database().expiry(), batch);
+                if (!admitsSalvaged(into, batch)) {
+                    fits = false;
+                    break;
+                }
                 into.database().restoreMarks(salvage.takeMarks());
                 into.database().write(batch, host.millis());
                 messages += batch.stream()
@@ -273,9 +270,21 @@ final class StoreFile {
         } catch (SQLException e) {
             LOG.warn("cannot salvage more from {}: {}", damagedCopy, e.getMessage());
         }
-        counters.set(SALVAGING, 0);
+        counters.set(SALVAGING, fits ? 0 : 1);
         salvaging = false;
         LOG.warn("salvaged {} messages from {}", messages, damagedCopy);
+    }
+
+    private boolean admitsSalvaged(Open into, List<StoreUpdate> batch) {
+        try {
+            space.admit(into.sql(), batch);
+            return true;
+        } catch (SQLException full) {
+            LOG.warn(
+                    "no room for the remaining messages of {}; keep that file, free some space, and restart the node to salvage them",
+                    damagedCopy);
+            return false;
+        }
     }
 
     private boolean hasRoomForBoth() {

@@ -5,25 +5,17 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Keeps {@code messages.db} out of the node's disk reserve. A file that cannot grow reuses the pages of its oldest messages. It does not shrink for
- * the reserve, because a program that fills the disk would take that space too, until no message is left. Blocks; one thread at a time.
+ * Keeps {@code messages.db} out of the node's disk reserve. A write that does not fit is refused; lack of disk space never deletes a message.
+ * Blocks; one thread at a time.
  */
 final class StoreSpace {
-    private static final Logger LOG = LoggerFactory.getLogger(StoreSpace.class);
-
     /** The file stops growing this far from the reserve, so that the log has room for a large transaction. */
     private static final long HEADROOM_BYTES_MAX = 10 << 20;
 
     private static final int HEADROOM_DIVISOR = 8;
-
-    /** The disk never forces the messages below this fraction of the size limit or of the file system. */
-    private static final int FLOOR_DIVISOR = 4;
 
     /** Deleted in one transaction, which needs about as much log. */
     private static final long STEP_BYTES_MAX = 1 << 20;
@@ -37,17 +29,14 @@ final class StoreSpace {
     private static final int MIGRATION_ROW_BYTES_MAX = 8 * MIGRATION_ROW_BYTES;
 
     private static final Duration RECLAIM_PAUSE = Duration.ofSeconds(10);
-    private static final Duration WARNING_INTERVAL = Duration.ofHours(1);
 
     private final StoreHost host;
     private final Path file;
     private final Path directory;
     private final StoreVolume volume;
     private final BooleanSupplier deleteDamagedCopy;
-    private final AtomicLong evictedBytes = new AtomicLong();
     private long migrationRowBytes = MIGRATION_ROW_BYTES;
     private long reclaimFailedNanos;
-    private long warnedNanos;
 
     /** @param deleteDamagedCopy returns whether it has freed space */
     StoreSpace(StoreHost host, Path file, StoreVolume volume, BooleanSupplier deleteDamagedCopy) {
@@ -57,16 +46,10 @@ final class StoreSpace {
         this.volume = volume;
         this.deleteDamagedCopy = deleteDamagedCopy;
         this.reclaimFailedNanos = host.nanos() - RECLAIM_PAUSE.toNanos();
-        this.warnedNanos = host.nanos() - WARNING_INTERVAL.toNanos();
     }
 
-    /** The size of the messages that were deleted for lack of disk space. Any thread. */
-    long evictedBytes() {
-        return evictedBytes.get();
-    }
-
-    /** Makes room for a write, in transactions of its own. Fails if there is none to be had. */
-    void admit(Sqlite sql, StoreExpiry expiry, List<StoreUpdate> updates) throws SQLException {
+    /** Fails unless a write fits, if necessary after the node has evicted its dispensable content. */
+    void admit(Sqlite sql, List<StoreUpdate> updates) throws SQLException {
         // Pages can be half empty.
         long bytes = 2
                 * updates.stream()
@@ -83,15 +66,10 @@ final class StoreSpace {
         if (atLimit || mayGrow(sql, bytes) || reclaim(headroomBytes(room()) + 2 * bytes)) {
             return;
         }
-        StoreVolume.Room room = room();
-        if (room.freeBytes() >= room.reserveBytes() / 2) {
-            while (sql.reusableBytes() < bytes && evict(sql, expiry, bytes - sql.reusableBytes())) {
-                sql.checkpoint();
-            }
-        }
         if (sql.reusableBytes() < bytes && room().spareBytes() < 2 * bytes - sql.reusableBytes()) {
-            throw new SQLException("the disk is full, apart from at most banyan.storage.reserve; free some space in "
-                    + directory + ", see 'banyan store usage'");
+            throw new SQLException("the disk is full; free some space in " + directory
+                    + " (see 'banyan store usage'), delete messages with 'banyan topic purge', or set"
+                    + " banyan.topic.durable-max-bytes or durable-max-age to delete the oldest ones");
         }
     }
 
@@ -101,10 +79,7 @@ final class StoreSpace {
         return room.spareBytes() - onlyInLog >= headroomBytes(room) + 2 * bytes;
     }
 
-    /**
-     * Makes room for a migration, or fails. Earlier releases did not observe the reserve, so the file shrinks if it would breach the reserve on its own. What
-     * other programs have filled costs no message, as in {@link #admit}.
-     */
+    /** Makes room for a migration, or fails. */
     void prepareMigration(Sqlite sql) throws SQLException {
         long added =
                 migrationRowBytes * sql.number("SELECT (SELECT count(*) FROM chunks) + (SELECT count(*) FROM streams)");
@@ -117,29 +92,26 @@ final class StoreSpace {
         if (room().spareBytes() >= wanted || reclaim(wanted)) {
             return;
         }
-        shrink(
-                sql,
-                wanted - room().spareBytes(),
-                room().sizeBytes() - room().reserveBytes() - headroomBytes(room()) - added);
+        shrink(sql, wanted - room().spareBytes());
         if (room().freeBytes() < 2 * added) {
-            throw new SQLException("its migration needs " + 2 * added + " bytes, but the disk has " + room().freeBytes()
-                    + "; free some space, or lower banyan.topic.durable-max-bytes");
+            throw new SQLException(
+                    "its migration needs " + 2 * added + " bytes, but the disk has " + room().freeBytes()
+                            + "; free some space, or set banyan.topic.durable-max-bytes below the store's size to delete the oldest messages");
         }
     }
 
-    /** Returns up to so many bytes to the file system. Deletes only the messages beyond the size limit, or beyond a size of the file. */
-    private void shrink(Sqlite sql, long bytes, long fileBytesMax) throws SQLException {
+    /** Returns up to so many bytes to the file system. Deletes only the messages beyond {@code banyan.topic.durable-max-bytes}. */
+    private void shrink(Sqlite sql, long bytes) throws SQLException {
         StoreExpiry expiry = new StoreExpiry(sql, host.settings());
         long target = sql.sizeBytes() - bytes;
         for (long size = sql.sizeBytes(); size > target; size = sql.sizeBytes()) {
-            long excess = Math.max(
-                    size - fileBytesMax, storedBytes(sql) - host.settings().maxBytes());
+            long excess = storedBytes(sql) - host.settings().maxBytes();
             if (sql.reusableBytes() > 0) {
                 sql.shrink(stepBytes());
                 if (sql.sizeBytes() == size) {
                     return;
                 }
-            } else if (excess <= 0 || !evict(sql, expiry, excess)) {
+            } else if (excess <= 0 || !expiry.evictUnmigrated(Math.min(excess, stepBytes()))) {
                 return;
             }
             sql.truncateLog();
@@ -163,21 +135,6 @@ final class StoreSpace {
         return enough;
     }
 
-    private boolean evict(Sqlite sql, StoreExpiry expiry, long bytes) throws SQLException {
-        long before = storedBytes(sql);
-        if (before <= floorBytes() || !expiry.evictOldest(Math.max(STEP_BYTES_MIN, Math.min(bytes, stepBytes())))) {
-            return false;
-        }
-        evictedBytes.addAndGet(before - storedBytes(sql));
-        if (host.hasElapsed(WARNING_INTERVAL, warnedNanos)) {
-            warnedNanos = host.nanos();
-            LOG.warn(
-                    "the disk of {} is full, so the oldest stored messages are deleted before they expire; free some space, or lower banyan.topic.durable-max-bytes",
-                    directory);
-        }
-        return true;
-    }
-
     private StoreVolume.Room room() {
         return volume.room(directory);
     }
@@ -188,10 +145,6 @@ final class StoreSpace {
 
     private static long headroomBytes(StoreVolume.Room room) {
         return Math.min(HEADROOM_BYTES_MAX, room.sizeBytes() / HEADROOM_DIVISOR);
-    }
-
-    private long floorBytes() {
-        return Math.min(host.settings().maxBytes(), room().sizeBytes()) / FLOOR_DIVISOR;
     }
 
     private long stepBytes() {

@@ -130,10 +130,7 @@ final class TopicStore {
     DurableStatus.Store status() {
         String unavailable = file.unavailable();
         return new DurableStatus.Store(
-                unavailable.isEmpty() ? health.current() : unavailable,
-                health.count(),
-                file.evictedBytes(),
-                file.damagedCopy());
+                unavailable.isEmpty() ? health.current() : unavailable, health.count(), file.damagedCopy());
     }
 
     /** See {@link StoreBackup#writeTo}. Any thread. */

@@ -130,15 +130,12 @@ class StoreExpiryTest {
     }
 
     @Test
-    void aLastValueOutlivesABusyTopicAFullDiskAndTheAgeLimit() throws Exception {
+    void aLastValueOutlivesABusyTopicAndTheAgeLimit() throws Exception {
         store("a", key("config.x", 1), chunk(1, 1, 100));
         for (int number = 1; number <= 30; number++) {
             store("a", key("busy", 2), chunk(number, number, 100_000));
         }
         assertThat(served("a", key("busy", 2))).startsWith(21L);
-        while (rig.databases.get("a").expiry().evictOldest(1)) {
-            assertThat(served("a", key("config.x", 1))).containsExactly(1L);
-        }
         rig.pass(Duration.ofDays(4000));
 
         assertThat(served("a", key("config.x", 1))).containsExactly(1L);
@@ -174,9 +171,33 @@ class StoreExpiryTest {
         }
     }
 
+    @Test
+    void withoutAConfiguredLimitNeitherAgeNorSizeDeletesAMessage() throws Exception {
+        Sqlite sql = new Sqlite(directory.resolve("default.db"));
+        try (MessageDatabase database = new MessageDatabase(sql, settings(), new StoreClock(() -> 0, () -> 0))) {
+            database.write(List.of(StoreUpdate.received(key("orders.eu", 1), chunk(1, 5))), 1);
+            new StoreCounters(sql).add("bytes", DurableSettings.BYTES_MAX);
+
+            database.expiry().expire(Duration.ofDays(40_000).toMillis(), Long.MAX_VALUE, StoreExpiry.TOMBSTONES_MAX);
+
+            assertThat(sql.number("SELECT messages FROM streams")).isEqualTo(5);
+        }
+    }
+
+    @Test
+    void configuredLimitsApply() {
+        Map<String, Object> values = Map.of("topic.durable-max-age", "7d", "topic.durable-max-bytes", 1 << 30);
+
+        assertThat(settings(values))
+                .extracting(DurableSettings::maxAge, DurableSettings::maxBytes)
+                .containsExactly(Duration.ofDays(7), 1L << 30);
+    }
+
     private static DurableSettings settings(String... rules) {
-        Map<String, List<String>> values =
-                Map.of("topic.durable", List.of("orders.>"), "topic.durable-retention", List.of(rules));
+        return settings(Map.of("topic.durable", List.of("orders.>"), "topic.durable-retention", List.of(rules)));
+    }
+
+    private static DurableSettings settings(Map<String, Object> values) {
         return DurableSettings.from(Section.at(ConfigFactory.parseMap(values), "topic"), 1024, Duration.ofMinutes(3));
     }
 
@@ -200,8 +221,13 @@ class StoreExpiryTest {
 
     @Test
     void aStoreIsRememberedForItsLongestAge() {
-        assertThat(settings("orders.a max-age=30d", "orders.b max-age=1h").longestAge())
-                .isEqualTo(Duration.ofDays(30));
+        Map<String, Object> values = Map.of(
+                "topic.durable-max-age",
+                "7d",
+                "topic.durable-retention",
+                List.of("orders.a max-age=30d", "orders.b max-age=1h"));
+
+        assertThat(settings(values).longestAge()).isEqualTo(Duration.ofDays(30));
     }
 
     @Test

@@ -91,6 +91,19 @@ class StoreFileTest {
     }
 
     @Test
+    void aSalvageThatDoesNotFitContinuesAtTheNextStart() throws Exception {
+        eraseRootOf("counters");
+        node.foreignBytes = node.freeBytes() - LoneStore.RESERVE_BYTES;
+        node.pass(SECOND);
+        assertThat(node.numbers()).isEmpty();
+
+        node.foreignBytes = 0;
+        node.start();
+
+        assertThat(node.numbers()).hasSize(10);
+    }
+
+    @Test
     void messagesStampsAndPurgesAreSalvagedBecauseAnotherStoreMayLackThem() throws Exception {
         node.isOnlyCopy = false;
         Purge purge = new Purge("orders.secret", node.store.clock().next(), "self", 0);

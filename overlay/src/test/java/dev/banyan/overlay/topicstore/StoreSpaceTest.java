@@ -1,6 +1,5 @@
 package dev.banyan.overlay.topicstore;
 
-import static dev.banyan.overlay.topicstore.LoneStore.DISK_BYTES;
 import static dev.banyan.overlay.topicstore.LoneStore.MESSAGE_BYTES;
 import static dev.banyan.overlay.topicstore.LoneStore.MIB;
 import static dev.banyan.overlay.topicstore.LoneStore.RESERVE_BYTES;
@@ -37,16 +36,37 @@ class StoreSpaceTest {
     }
 
     @Test
-    void aStoreThatFillsItsDiskReplacesItsOldestMessagesAndLeavesTheReserve() throws Exception {
+    void aStoreThatFillsItsDiskKeepsItsMessagesAndRefusesNewOnesUntilAPurge() throws Exception {
         start();
-        for (int number = 1; number <= 200; number++) {
-            assertThat(node.write(number, number)).isTrue();
-            assertThat(node.freeBytes()).isGreaterThanOrEqualTo(RESERVE_BYTES);
+        int acknowledged = 0;
+        while (acknowledged < 200 && node.write(acknowledged + 1, acknowledged + 1)) {
+            acknowledged++;
         }
+        assertThat(node.write(acknowledged + 2, acknowledged + 20)).isFalse();
+        node.pass(Duration.ofMinutes(1));
 
-        assertThat(node.numbers()).hasSizeBetween(80, 140).endsWith(200L);
-        assertThat(node.store.status().evictedBytes()).isPositive();
-        assertThat(node.store.status().failure()).isEmpty();
+        assertThat(acknowledged).isBetween(80, 140);
+        assertThat(node.numbers()).startsWith(1L).hasSize(acknowledged);
+        assertThat(node.freeBytes()).isGreaterThanOrEqualTo(RESERVE_BYTES);
+        assertThat(node.store.status().failure())
+                .contains("disk is full", "banyan topic purge", "banyan.topic.durable-max-bytes");
+
+        node.ask(new StoreMessage.ApplyPurges(
+                List.of(new Purge("orders.eu", node.store.clock().next(), "self", 0))));
+        node.pass(Duration.ofSeconds(1));
+        assertThat(node.write(201, 210)).isTrue();
+    }
+
+    @Test
+    void aSizeLimitMakesRoomOnAFullDisk() throws Exception {
+        start();
+        assertThat(node.write(1, 200)).isFalse();
+
+        node.maxBytes = 2 * MIB;
+        start();
+        node.pass(Duration.ofSeconds(1));
+
+        assertThat(node.write(201, 300)).isTrue();
     }
 
     @Test
@@ -93,16 +113,6 @@ class StoreSpaceTest {
     }
 
     @Test
-    void aSmallStoreIsNotRotatedOnADiskThatOthersHaveFilledUpToTheReserve() throws Exception {
-        start();
-        node.write(1, 10);
-        node.foreignBytes = node.freeBytes() - RESERVE_BYTES;
-
-        assertThat(node.write(11, 20)).isFalse();
-        assertThat(node.numbers()).startsWith(1L).hasSize(10);
-    }
-
-    @Test
     void aStoreAtItsSizeLimitNeedsNoFurtherSpace() throws Exception {
         node.maxBytes = MIB;
         start();
@@ -110,7 +120,6 @@ class StoreSpaceTest {
         node.foreignBytes = node.freeBytes() - RESERVE_BYTES / 4;
 
         assertThat(node.write(26, 30)).isTrue();
-        assertThat(node.store.status().evictedBytes()).isZero();
     }
 
     @Test
@@ -148,16 +157,13 @@ class StoreSpaceTest {
     }
 
     @Test
-    void aFileOfAnEarlierReleaseShrinksOutOfTheReserveBeforeItsMigration() throws Exception {
+    void aFileOfAnEarlierReleaseThatHasTakenTheReserveIsMigratedWhole() throws Exception {
         storeAsEarlierRelease(155);
         assertThat(node.freeBytes()).isLessThan(RESERVE_BYTES / 2);
 
         start();
 
-        assertThat(node.freeBytes()).isBetween(RESERVE_BYTES, DISK_BYTES / 2);
-        List<Long> kept = node.numbers();
-        assertThat(kept).endsWith(155L).hasSizeGreaterThan(90);
-        assertThat(node.write(156, 170)).isTrue();
+        assertThat(node.numbers()).startsWith(3L).hasSize(153);
     }
 
     @Test
@@ -171,7 +177,6 @@ class StoreSpaceTest {
         node.pass(Duration.ofSeconds(5));
 
         assertThat(node.numbers()).hasSize(97).startsWith(4L);
-        assertThat(node.store.status().evictedBytes()).isZero();
     }
 
     @Test

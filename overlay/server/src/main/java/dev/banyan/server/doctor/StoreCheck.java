@@ -4,7 +4,7 @@ import dev.banyan.overlay.status.DurableStatus;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Reports a store of durable topics that fails, has been damaged or is short of disk space. */
+/** Reports a store of durable topics that fails or has been damaged. */
 final class StoreCheck {
     private static final String NAME = "store";
 
@@ -25,14 +25,6 @@ final class StoreCheck {
                     false,
                     "the store of durable topics was damaged and has been replaced; check the disk, then delete "
                             + store.damagedCopy()));
-        }
-        if (store.evictedBytes() > 0) {
-            findings.add(
-                    new Finding(
-                            NAME,
-                            false,
-                            "since the node started, " + store.evictedBytes()
-                                    + " bytes of stored messages were deleted early, because the disk was full; free some space, or lower banyan.topic.durable-max-bytes"));
         }
         return findings;
     }

@@ -8,16 +8,16 @@ import org.junit.jupiter.api.Test;
 class StoreCheckTest {
     @Test
     void aFailingStoreIsAProblem() {
-        assertThat(StoreCheck.run(new DurableStatus.Store("the disk is full", 3, 0, "")))
+        assertThat(StoreCheck.run(new DurableStatus.Store("the disk is full", 3, "")))
                 .singleElement()
                 .matches(finding -> finding.problem() && finding.text().contains("the disk is full"));
     }
 
     @Test
-    void aStoreThatHasRecoveredGetsNotesAboutWhatItLost() {
-        assertThat(StoreCheck.run(new DurableStatus.Store("", 3, 0, ""))).isEmpty();
-        assertThat(StoreCheck.run(new DurableStatus.Store("", 3, 100, "/state/messages.db.damaged")))
-                .hasSize(2)
+    void aStoreThatHasRecoveredGetsANoteAboutItsDamagedFile() {
+        assertThat(StoreCheck.run(new DurableStatus.Store("", 3, ""))).isEmpty();
+        assertThat(StoreCheck.run(new DurableStatus.Store("", 3, "/state/messages.db.damaged")))
+                .hasSize(1)
                 .noneMatch(Finding::problem);
     }
 }

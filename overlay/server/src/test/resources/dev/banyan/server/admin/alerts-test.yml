@@ -118,12 +118,11 @@ tests:
           - { labels: '{alertname="BanyanDeploymentBehind", instance="a"}', value: 1 }
           - { labels: '{alertname="BanyanRolloutUnfinished"}', value: 1 }
 
-  - name: one store fails for ten minutes, one is damaged, one evicts, and one has a single failure
+  - name: one store fails for ten minutes, one is damaged, and one has a single failure
     interval: 1m
     input_series:
       - { series: 'banyan_durable_store_failing{job="banyan", instance="a"}', values: '0x4 1x9 0x40' }
       - { series: 'banyan_durable_store_damaged{job="banyan", instance="b"}', values: '1x20 0x30' }
-      - { series: 'banyan_durable_store_evicted_bytes_total{job="banyan", instance="c"}', values: '0+1000x12 12000x40' }
       - { series: 'banyan_durable_store_failing{job="banyan", instance="d"}', values: '0x8 1 0x40' }
       - { series: 'banyan_durable_store_failures_total{job="banyan", instance="d"}', values: '0x8 1x40' }
       - { series: 'banyan_durable_store_failures_total{job="banyan", instance="e"}', values: '0+5x14 70x40' }
@@ -133,7 +132,6 @@ tests:
         exp_samples:
           - { labels: '{alertname="BanyanStoreFailing", instance="a"}', value: 1 }
           - { labels: '{alertname="BanyanStoreDamaged", instance="b"}', value: 1 }
-          - { labels: '{alertname="BanyanStoreEvicts", instance="c"}', value: 1 }
           - { labels: '{alertname="BanyanStoreFailing", instance="e"}', value: 1 }
       - { expr: 'count(ALERTS{alertstate="firing"})', eval_time: 40m, exp_samples: [] }
 

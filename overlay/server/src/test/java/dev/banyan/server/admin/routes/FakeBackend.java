@@ -208,7 +208,7 @@ final class FakeBackend implements AdminBackend, TransferBackend, TopicBackend {
             new NodeStatus.SiteStatus("eu", 0, 700, 300),
             List.of(new NodeStatus.Deployment("shop", 3, "CURRENT", "3f2a", false, false, "", false)),
             List.of("node-4"),
-            new DurableStatus(new DurableStatus.Store("", 2, 4096, ""), Map.of("billing", 7L)),
+            new DurableStatus(new DurableStatus.Store("", 2, ""), Map.of("billing", 7L)),
             new NodeStatus.Signatures(
                     false,
                     new TreeMap<>(Map.of("state", 2L)),
