@@ -7,12 +7,19 @@ import dev.banyan.overlay.deploy.core.PushedImage;
 import dev.banyan.overlay.digest.FieldReader;
 import dev.banyan.overlay.digest.FieldWriter;
 import dev.banyan.overlay.digest.Sha256;
+import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Set;
+import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 
 /**
  * The body of one durable record: a part of the images that its author has pushed.
+ *
+ * <p>It ends with a bit for each image, set if a user has chosen its number of pushes to keep. Release 0.3.0 neither reads nor writes these bits, and accepts
+ * no number above {@link ImageCatalog#KEEP_MAX}.
  *
  * @param removed the {@link PushedImage#id}s of other authors' images that it has removed
  */
@@ -25,6 +32,9 @@ record ImagePage(List<PushedImage> images, List<Long> removed) {
 
     /** The end of the year 9999. */
     private static final long MILLIS_MAX = 253_402_300_799_000L;
+
+    /** What 0.3.0 recorded without {@code --keep}: its default, or what it inherited from a later release. */
+    private static final Set<Integer> UNCHOSEN_KEEP = Set.of(10, ImageCatalog.KEEP_MAX);
 
     private static final HexFormat HEX = HexFormat.of();
 
@@ -39,10 +49,15 @@ record ImagePage(List<PushedImage> images, List<Long> removed) {
     }
 
     byte[] encode() {
+        BitSet expiring = new BitSet();
+        for (int i = 0; i < images.size(); i++) {
+            expiring.set(i, images.get(i).keep() != ImageCatalog.KEEP_ALL);
+        }
         return new FieldWriter()
                 .text(FORMAT)
                 .list(images, ImagePage::write)
                 .list(removed, FieldWriter::number)
+                .bytes(expiring.toByteArray())
                 .toBytes();
     }
 
@@ -57,7 +72,7 @@ record ImagePage(List<PushedImage> images, List<Long> removed) {
                 .bytes(HEX.parseHex(image.content().digest()))
                 .number(image.content().streamBytes())
                 .flag(image.pinned())
-                .number(image.keep());
+                .number(Math.min(image.keep(), ImageCatalog.KEEP_MAX));
     }
 
     /** Throws {@link IllegalArgumentException} if the body is malformed or has a later format. */
@@ -66,7 +81,17 @@ record ImagePage(List<PushedImage> images, List<Long> removed) {
         if (!in.text().equals(FORMAT)) {
             throw new IllegalArgumentException("its format is not '" + FORMAT + "'; upgrade this node");
         }
-        return new ImagePage(in.list(BYTES_MAX, one -> image(author, one)), in.list(BYTES_MAX, FieldReader::number));
+        List<PushedImage> images = new ArrayList<>(in.list(BYTES_MAX, one -> image(author, one)));
+        List<Long> removed = in.list(BYTES_MAX, FieldReader::number);
+        IntPredicate expires = in.hasMore()
+                ? BitSet.valueOf(in.bytes())::get
+                : i -> !UNCHOSEN_KEEP.contains(images.get(i).keep());
+        for (int i = 0; i < images.size(); i++) {
+            if (!expires.test(i)) {
+                images.set(i, images.get(i).keepingAll());
+            }
+        }
+        return new ImagePage(List.copyOf(images), removed);
     }
 
     private static PushedImage image(String author, FieldReader in) {

@@ -9,6 +9,8 @@ import dev.banyan.overlay.deploy.core.PushedImage;
 import dev.banyan.overlay.digest.Sha256;
 import dev.banyan.overlay.records.core.RecordId;
 import dev.banyan.overlay.release.store.StoredImages;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +21,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ImagePagesTest {
     private static final Content CONTENT = new Content("b".repeat(64), "c".repeat(64), 99, false, "", List.of());
@@ -62,7 +66,7 @@ class ImagePagesTest {
     }
 
     @Test
-    void readsFormat1() {
+    void theDefaultOfAnEarlierReleaseIsReadAsKeepingAllPushes() {
         byte[] stored = Base64.getMimeDecoder().decode("""
                 AAAAD2Jhbnlhbi1pbWFnZXMgMQAAAAEAAAAAAAAABwAAAAAAAAPoAAAACHJvbGU9d2ViAAAABHNob3AAAAADMS4yAAAAIKqqqqqq
                 qqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqAAAAILu7u7u7u7u7u7u7u7u7u7u7u7u7u7u7u7u7u7u7u7u7AAAAIMzMzMzMzMzM
@@ -75,10 +79,44 @@ class ImagePagesTest {
                 "sha256:" + "a".repeat(64),
                 CONTENT,
                 true,
-                10);
+                ImageCatalog.KEEP_ALL);
         assertThat(ImagePage.decode("ci", stored)).isEqualTo(new ImagePage(List.of(image), List.of(5L)));
         assertThat(image.id()).isEqualTo(0x7e250621bbd002a4L);
         assertThat(StoredImages.name("main", "team/shop")).isEqualTo("banyan-image-team_shop-19a8508874d296db");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, 2, 2", "10, 10, 2147483647", "1000, 1000, 2147483647", "2147483647, 1000, 2147483647"})
+    void theNumberToKeepIsRecordedSoThatAnEarlierReleaseCanReadAndRewriteIt(int keep, long seen, int rewritten) {
+        PushedImage image = new PushedImage(
+                new PushedImage.Push(1, "ci", 1, ""), "shop", "1", "sha256:" + "a".repeat(64), CONTENT, false, keep);
+        byte[] body = new ImagePage(List.of(image), List.of()).encode();
+        byte[] earlier = Arrays.copyOf(body, body.length - Integer.BYTES - (keep == ImageCatalog.KEEP_ALL ? 0 : 1));
+
+        assertThat(ImagePage.decode("ci", body).images()).containsExactly(image);
+        assertThat(ByteBuffer.wrap(earlier).getLong(earlier.length - Integer.BYTES - Long.BYTES))
+                .isEqualTo(seen);
+        assertThat(ImagePage.decode("ci", earlier).images().get(0).keep()).isEqualTo(rewritten);
+    }
+
+    @Test
+    void noImageExpiresUntilAPushNamesANumberToKeep() {
+        for (int build = 0; build < 30; build++) {
+            List<PushedImage> added = List.of(new PushedImage(
+                    new PushedImage.Push(++pushes, "ci", pushes, ""),
+                    "shop",
+                    build == 0 ? "1.0" : "latest",
+                    Sha256.PREFIX + Sha256.hex("build " + build),
+                    CONTENT,
+                    false,
+                    catalog().keep("shop", "")));
+            write("ci", added, catalog().expiredBy(added));
+        }
+        assertThat(catalog().all()).hasSize(30);
+
+        push("ci", "2.0", "", false);
+        assertThat(catalog().all()).hasSize(2);
+        assertThat(catalog().keep("shop", "")).isEqualTo(2);
     }
 
     @Test
@@ -100,7 +138,8 @@ class ImagePagesTest {
                         image("ci", "team/service-" + index % 200, "0123456789abcdef-" + index, "role=web", false))
                 .toList();
         write("ci", tags.apply(1500), List.of());
-        assertThatThrownBy(() -> write("ci", tags.apply(500), List.of())).hasMessageContaining("no room");
+        assertThatThrownBy(() -> write("ci", tags.apply(500), List.of()))
+                .hasMessageContainingAll("no room", "banyan image remove", "--keep");
         assertThat(catalog().all()).hasSize(1500);
     }
 

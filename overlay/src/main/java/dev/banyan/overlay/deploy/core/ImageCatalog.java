@@ -12,10 +12,13 @@ import java.util.stream.Stream;
  * other. Immutable.
  */
 public final class ImageCatalog {
-    /** The pushes that are kept of a repository and selector, unless a push names another number. */
+    /** The number of pushes to keep of a repository and selector until a push names one: nothing expires. */
+    public static final int KEEP_ALL = Integer.MAX_VALUE;
+
+    /** Used by the help of the push command. */
     public static final int KEEP_DEFAULT = 10;
 
-    /** The highest such number. */
+    /** The highest number that a push can name. */
     public static final int KEEP_MAX = 1000;
 
     private final SortedMap<String, List<PushedImage>> repositories = new TreeMap<>();
@@ -83,9 +86,9 @@ public final class ImageCatalog {
         return all().stream().mapToLong(image -> image.push().millis() + 1).reduce(nowMillis, Math::max);
     }
 
-    /** The number of pushes to keep, which a push inherits so that a forgotten option deletes nothing. */
+    /** The number of pushes to keep, which a push inherits unless it names another. */
     public int keep(String repository, String selector) {
-        return series(repository, selector).findFirst().map(PushedImage::keep).orElse(KEEP_DEFAULT);
+        return series(repository, selector).findFirst().map(PushedImage::keep).orElse(KEEP_ALL);
     }
 
     /** Whether a tag is pinned, which a push inherits too. */

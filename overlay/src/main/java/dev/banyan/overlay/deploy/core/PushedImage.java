@@ -10,7 +10,7 @@ import java.util.HexFormat;
  * @param digest of the manifest or index, as {@code sha256:HEX}
  * @param content the OCI layout that holds only this image
  * @param pinned whether it is exempt from expiry until the tag is pushed again
- * @param keep the number of pushes to keep of this repository and selector
+ * @param keep the number of pushes to keep of this repository and selector, or {@link ImageCatalog#KEEP_ALL}
  */
 public record PushedImage(
         Push push, String repository, String tag, String digest, Content content, boolean pinned, int keep) {
@@ -33,6 +33,11 @@ public record PushedImage(
     /** Identifies it in another author's removal. */
     public long id() {
         return HexFormat.fromHexDigitsToLong(Sha256.hex(push.id() + " " + name()), 0, 2 * Long.BYTES);
+    }
+
+    /** Returns a copy whose push lets no image expire. */
+    public PushedImage keepingAll() {
+        return new PushedImage(push, repository, tag, digest, content, pinned, ImageCatalog.KEEP_ALL);
     }
 
     /** Repository and tag. */
