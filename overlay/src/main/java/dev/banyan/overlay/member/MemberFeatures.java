@@ -136,7 +136,8 @@ final class MemberFeatures {
                 id -> session().features().sample(id)));
         this.usage = new Lazy<>(() -> new StorageSurvey(state.questions(), services.usage()));
         this.interruptions = new InterruptionWatch(streams);
-        this.topics = new Topics(name, streams, settings.topic(), host.nanoClock(), addressees, durableTopics);
+        this.topics = new Topics(
+                name, streams, settings.topic(), host.nanoClock(), addressees, durableTopics, state.questions());
         this.deployments = new Lazy<>(this::startDeployments);
         events.onEvent(lifecycle::onEvent);
     }
