@@ -208,6 +208,12 @@ public final class DurableTopics implements PacketListener {
                         .toList();
     }
 
+    /** Returns a test for whether a known node stores the topic, which is cheap enough for every batch. For one thread at a time. */
+    public BooleanSupplier presence(String topic) {
+        Lazy<BooleanSupplier> known = new Lazy<>(() -> service.get().presence(topic));
+        return () -> !isUnused() && known.get().getAsBoolean();
+    }
+
     /** Returns whether a known node stores the topic. */
     public CompletionStage<Boolean> isStored(String topic) {
         return isUnused()

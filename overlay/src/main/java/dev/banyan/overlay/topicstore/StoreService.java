@@ -364,6 +364,10 @@ final class StoreService {
         return CompletableFuture.supplyAsync(() -> !catalog.of(topic).isEmpty(), host.loop());
     }
 
+    BooleanSupplier presence(String topic) {
+        return catalog.presence(topic);
+    }
+
     CompletionStage<Void> save(String name) {
         CompletableFuture<Void> saved = new CompletableFuture<>();
         host.loop().execute(() -> names.flush(name, saved));
