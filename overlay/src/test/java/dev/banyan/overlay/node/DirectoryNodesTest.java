@@ -138,7 +138,7 @@ class DirectoryNodesTest {
 
         Nodes.assertVerified(rollback(party, Optional.empty()), "b", "c");
         assertArrived(versions.get(1), party, "b", "c");
-        Nodes.assertVerified(rollback(party, Optional.empty()), "b", "c");
+        Nodes.assertVerified(rollback(party, Optional.of(suggestedVersion(party.at("a")))), "b", "c");
         assertArrived(versions.get(0), party, "b", "c");
         assertThatThrownBy(() -> rollback(party, Optional.empty()))
                 .hasMessageContaining("no member has the version of app that preceded");
@@ -163,14 +163,30 @@ class DirectoryNodesTest {
         assertThat(party.target("a").resolve("app"))
                 .as("at the node that only sent it")
                 .doesNotExist();
-        Nodes.assertVerified(rollbackAt(party.at("b"), "b"), "b");
+        Nodes.assertVerified(
+                party.at("b")
+                        .rollback(
+                                "app",
+                                Optional.of(suggestedVersion(party.at("b"))),
+                                SendOptions.defaults().withReceivers(List.of("b")))
+                        .toCompletableFuture()
+                        .join(),
+                "b");
         assertArrived(versions.get(0), party, "b");
         assertArrived(versions.get(1), party, "c");
     }
 
-    private static Transfer rollbackAt(Group group, String... members) {
-        SendOptions all = SendOptions.defaults();
-        return group.rollback("app", Optional.empty(), members.length == 0 ? all : all.withReceivers(List.of(members)))
+    /** Repeats a finished rollback, and returns the earlier version that the refusal names. */
+    private static String suggestedVersion(Group group) {
+        String refusal = assertThatThrownBy(() -> rollbackAt(group))
+                .hasMessageContaining("has already been rolled back")
+                .actual()
+                .getMessage();
+        return refusal.substring(refusal.lastIndexOf(' ') + 1);
+    }
+
+    private static Transfer rollbackAt(Group group) {
+        return group.rollback("app", Optional.empty(), SendOptions.defaults())
                 .toCompletableFuture()
                 .join();
     }

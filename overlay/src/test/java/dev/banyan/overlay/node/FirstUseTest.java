@@ -82,6 +82,7 @@ class FirstUseTest {
                 "image-report",
                 "releases",
                 "release-clock",
+                "release-retention",
                 "release-supply",
                 "transfer-links",
                 "patch-offer",

@@ -36,7 +36,7 @@ final class Deployer implements Workload {
 
     private boolean rolledBack;
 
-    /** Whether the last deployment was broken. Its automatic rollback precludes a manual one. */
+    /** Whether the last deployment has been rolled back, which precludes another rollback. */
     private boolean withdrawn;
 
     Deployer(Clients clients) {
@@ -85,9 +85,7 @@ final class Deployer implements Workload {
         List<String> words = new ArrayList<>(List.of("deploy", path.toString(), "--name", NAME, "--where", selector));
         words.addAll(List.of("--batch", percent + "%", "--supersede", "--json"));
         words.addAll(HEALTH_GATE);
-        if (waves.canaries() > 0) {
-            words.addAll(List.of("--canary", Integer.toString(waves.canaries())));
-        }
+        words.addAll(List.of("--canary", Integer.toString(waves.canaries())));
         long start = clients.recorder().now();
         Reply reply = clients.command(deployer, words.toArray(String[]::new));
         withdrawn = SHOP.broken(version) && reply.json().path("finished").asBoolean();
@@ -113,6 +111,7 @@ final class Deployer implements Workload {
         long start = clients.recorder().now();
         Reply reply = clients.command(deployer, "rollback", NAME, "--json");
         stable--;
+        withdrawn = reply.result().succeeded();
         rolledBack |= reply.result().succeeded();
         clients.recorder()
                 .add(

@@ -225,9 +225,14 @@ class DeploymentConsoleTest {
             assertThat(fleet.versions()).containsOnly("1");
             assertThat(directory.resolve("2.drained")).hasContent("1");
 
-            clickIn("live", "Roll back");
-            assertThat(texts("[data-sure]")).containsExactly("Roll back all members of live by a further version?");
+            await("a finished rollback cannot be repeated")
+                    .until(() -> texts("button[name=rollback]:not([hidden])").isEmpty());
+
             fleet.deploy(checkedBuild("3"), "--min-healthy 0s --environment live")
+                    .assertSucceeded();
+            clickIn("live", "Roll back");
+            assertThat(texts("[data-sure]")).containsExactly("Roll back all members of live?");
+            fleet.deploy(checkedBuild("4"), "--min-healthy 0s --environment live")
                     .assertSucceeded();
             await("the question lapses").until(() -> texts("[data-sure]").isEmpty());
             assertThat(browser.manage().logs().get(LogType.BROWSER).getAll()).isEmpty();

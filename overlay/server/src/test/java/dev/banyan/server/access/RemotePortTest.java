@@ -202,6 +202,18 @@ class RemotePortTest {
     }
 
     @Test
+    void aPushOverAWebSocketInheritsItsSelector() throws IOException {
+        String token = cluster.grant("heir", "--names=heir", "--all-members", "--can=push");
+        cluster.upload(token, "/v1/images/push?where=role%3Dweb").finish(image("heir:1"));
+
+        assertThat(cluster.upload(token, "/v1/images/push")
+                        .finish(image("heir:2"))
+                        .at("/pushed/images/0/selector")
+                        .asText())
+                .isEqualTo("role=web");
+    }
+
+    @Test
     void aSendReachesOnlyTheNamesAndMembersOfItsGrant() {
         String token = cluster.grant("sender", "--names=notes*", WEB, "--can=send");
 

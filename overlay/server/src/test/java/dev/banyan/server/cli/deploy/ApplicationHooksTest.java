@@ -167,21 +167,54 @@ class ApplicationHooksTest {
     }
 
     @Test
-    void aMemberThatHasNotOptedInRefusesUnlessItsOwnHooksCoverEveryStage() throws IOException {
+    void aMemberThatHasNotOptedInRefusesHooksEvenIfItHasItsOwn() throws IOException {
         Path build = cluster.build("other", "1");
-        String activate = "hooks.activate = " + log("ran");
+        String hooks = "hooks { activate = " + log("ran") + ", health-check = false }";
 
-        Run unlisted = deploy(build, "other", activate);
-        Run uncovered = deploy(build, "other", "hooks.after-healthy = " + log("ran"), "--where", "role=legacy");
+        deploy(build, "other", hooks).fails("banyan.deploy.application-hooks does not match its name on web");
+        deploy(build, "other", hooks, "--where", "role=legacy").fails("--no-hooks");
         assertThat(cluster.hookRuns("legacy", "other")).isEmpty();
-        Run covered = deploy(build, "other", activate, "--where", "role=legacy").succeeds();
 
-        assertThat(List.of(unlisted.exitCode(), uncovered.exitCode())).containsOnly(1);
-        assertThat(unlisted.err()).contains("banyan.deploy.application-hooks", "on web");
-        assertThat(uncovered.err()).contains("banyan.deploy.application-hooks", "legacy", "after-healthy");
-        assertThat(covered.err()).contains("on legacy, the hooks of banyan.receive ran instead");
+        deploy(build, "other", hooks, "--where", "role=legacy", "--no-hooks").succeeds();
         assertThat(cluster.hookRuns("legacy", "other")).containsExactly("1");
         assertThat(logged("other")).isEmpty();
+    }
+
+    @Test
+    void aMemberThatJoinsLaterDoesNotSubstituteItsOwnHooks() throws IOException {
+        deploy(
+                        cluster.build("later", "1"),
+                        "later",
+                        "hooks.activate = true",
+                        "--where",
+                        "role=later",
+                        "--min-reachable",
+                        "0",
+                        "--detach")
+                .succeeds();
+
+        cluster.add("later", "banyan.labels.role=later");
+
+        await().untilAsserted(() ->
+                assertThat(cluster.status("later").toString()).contains("the version has hooks (activate)"));
+        assertThat(cluster.received("later", "later")).doesNotExist();
+    }
+
+    @Test
+    void aMemberThatNoLongerOptsInCanStillReturnToAVersionWithHooks() throws IOException {
+        cluster.add("former", "banyan.labels.role=former", OPT_IN);
+        await().until(() -> cluster.run("member", "list").out().contains("role=former"));
+        deploy(cluster.build("app-former", "1"), "app-former", "hooks.activate = true", "--where", "role=former")
+                .succeeds();
+        cluster.nodes.stop("former");
+        cluster.start("former", "banyan.labels.role=former");
+        await().untilAsserted(() ->
+                cluster.run("deployment", "status", "app-former", "--verify").succeeds());
+
+        cluster.deploy(cluster.build("app-former", "bad", "hook", "exit 1"), "--where", "role=former", "--no-hooks")
+                .fails("rolled back");
+
+        assertThat(cluster.hookRuns("former", "app-former")).containsExactly("bad", "1");
     }
 
     @Test

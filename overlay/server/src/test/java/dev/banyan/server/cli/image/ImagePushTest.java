@@ -63,7 +63,7 @@ class ImagePushTest {
     }
 
     private static void startCi() {
-        nodes.start("ci", "banyan.labels.role=ci", "banyan.bulk.receive-directory=\"\"", "banyan.deploy.strict=on");
+        nodes.start("ci", "banyan.labels.role=ci", "banyan.bulk.receive-directory=\"\"");
     }
 
     private static void startWeb() {
@@ -317,18 +317,22 @@ class ImagePushTest {
     }
 
     @Test
-    void reportsThatAForgottenSelectorWidensATag() throws Exception {
+    void aPushWithoutASelectorDoesNotWidenItsTag() throws Exception {
         push("issuer", "wide:1", "1", "--where", "role=web").succeeds();
+        assertThat(push("issuer", "wide:1", "experiment").succeeds().err()).contains("--where role=web");
         assertThat(nodes.at("issuer", "image", "status", "wide:1").succeeds().err())
                 .contains("where role=web");
-        assertThat(push("issuer", "wide:1", "1").succeeds().err())
-                .contains("wide:1 now targets all members", "--where role=web", "banyan.deploy.strict")
+
+        push("issuer", "wide:2", "2", "--all-members").succeeds();
+        push("issuer", "wide:1", "1").fails("wide:1 was last pushed to role=web");
+
+        assertThat(push("issuer", "wide:1", "1", "--all-members").succeeds().err())
+                .contains("wide:1 now targets all members", "--where role=web")
                 .doesNotContain("unchanged");
-        assertThat(nodes.at("issuer", "image", "list", "wide").succeeds().out()).containsOnlyOnce("(was 1)");
     }
 
     @Test
-    void aStrictPushInheritsTheSelectorOfItsRepository() throws Exception {
+    void aPushInheritsTheSelectorOfItsRepository() throws Exception {
         push("ci", "strict:1", "1", "--where", "role=web").succeeds();
 
         assertThat(json(push("ci", "strict:2", "2")).at("/images/0/selector").asText())
