@@ -21,7 +21,7 @@ public record HookResult(State state, OptionalInt exitCode, List<String> output)
         RUNNING,
         /** The hook exited with code 0. */
         WORKED,
-        /** The hook exited with another code, timed out, or could not be started. */
+        /** The hook exited with another code, timed out, could not be started, or may not be started by the source. */
         FAILED
     }
 }

@@ -1,8 +1,12 @@
 package dev.banyan.overlay;
 
 import dev.banyan.tree.config.BitRate;
+import java.util.Arrays;
 import java.util.Collection;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.OptionalInt;
+import java.util.Set;
 
 /**
  * Options for sending a file or directory. Immutable.
@@ -15,9 +19,28 @@ import java.util.List;
  *     ({@code banyan.bulk.keep})
  * @param directory the options that apply if a directory is sent
  * @param rehearsal whether this is a dry run, in which members only report {@link MemberResult#lackingBytes}
+ * @param allowed the conditions that do not fail this send
+ * @param streamMode the POSIX permissions, 0 to 0777, of the file that a stream becomes; see {@link #withStreamMode}
  */
 public record SendOptions(
-        long limitBitsPerSecond, List<String> receivers, DirectoryOptions directory, boolean rehearsal) {
+        long limitBitsPerSecond,
+        List<String> receivers,
+        DirectoryOptions directory,
+        boolean rehearsal,
+        Set<Allow> allowed,
+        OptionalInt streamMode) {
+    /** The conditions that fail a send unless it {@linkplain #allowing allows} them. */
+    public enum Allow {
+        /** The file, stream or directory is empty. Otherwise it is refused, and the members keep what they have. */
+        EMPTY,
+        /** A member failed in the 24 hours before the send and has not returned. Otherwise it is reported as gone. */
+        UNREACHABLE,
+        /** A recipient has a hook that this node may not start. Otherwise that hook is reported as failed. */
+        SKIPPED_HOOK
+    }
+
+    private static final int MODE_MAX = 0777;
+
     /** The highest rate limit, in bits per second. */
     public static final long LIMIT_MAX = BitRate.HIGHEST;
 
@@ -26,6 +49,16 @@ public record SendOptions(
     public SendOptions {
         requireLimit(limitBitsPerSecond);
         receivers = List.copyOf(receivers);
+        allowed = Set.copyOf(allowed);
+        if (streamMode.orElse(0) < 0 || streamMode.orElse(0) > MODE_MAX) {
+            throw new IllegalArgumentException(
+                    "a mode must be 0 to 777 in octal, was " + Integer.toOctalString(streamMode.getAsInt()));
+        }
+    }
+
+    /** Creates options that allow nothing and have no stream mode. */
+    public SendOptions(long limitBitsPerSecond, List<String> receivers, DirectoryOptions directory, boolean rehearsal) {
+        this(limitBitsPerSecond, receivers, directory, rehearsal, Set.of(), OptionalInt.empty());
     }
 
     /** Creates options that address all members, with this rate limit. */
@@ -55,7 +88,7 @@ public record SendOptions(
      * @throws IllegalArgumentException if the rate is negative or above {@value #LIMIT_MAX}
      */
     public SendOptions withLimit(long bitsPerSecond) {
-        return new SendOptions(bitsPerSecond, receivers, directory, rehearsal);
+        return new SendOptions(bitsPerSecond, receivers, directory, rehearsal, allowed, streamMode);
     }
 
     /**
@@ -70,7 +103,8 @@ public record SendOptions(
             throw new IllegalArgumentException(
                     "the list of recipients is empty; to send to all members, do not call withReceivers");
         }
-        return new SendOptions(limitBitsPerSecond, Selector.replaceNames(receivers, names), directory, rehearsal);
+        return new SendOptions(
+                limitBitsPerSecond, Selector.replaceNames(receivers, names), directory, rehearsal, allowed, streamMode);
     }
 
     /**
@@ -78,12 +112,13 @@ public record SendOptions(
      * {@link #withReceivers}, a member must match both. The transfer is rejected if no member matches.
      */
     public SendOptions withSelector(Selector selector) {
-        return new SendOptions(limitBitsPerSecond, selector.restrict(receivers), directory, rehearsal);
+        return new SendOptions(
+                limitBitsPerSecond, selector.restrict(receivers), directory, rehearsal, allowed, streamMode);
     }
 
     /** Returns a copy with these directory options. */
     public SendOptions withDirectory(DirectoryOptions options) {
-        return new SendOptions(limitBitsPerSecond, receivers, options, rehearsal);
+        return new SendOptions(limitBitsPerSecond, receivers, options, rehearsal, allowed, streamMode);
     }
 
     /**
@@ -91,7 +126,25 @@ public record SendOptions(
      * many bytes it would have to receive. Streams do not support dry runs.
      */
     public SendOptions asRehearsal() {
-        return new SendOptions(limitBitsPerSecond, receivers, directory, true);
+        return new SendOptions(limitBitsPerSecond, receivers, directory, true, allowed, streamMode);
+    }
+
+    /** Returns a copy that also allows these conditions. */
+    public SendOptions allowing(Allow... conditions) {
+        Set<Allow> all = EnumSet.noneOf(Allow.class);
+        all.addAll(allowed);
+        all.addAll(Arrays.asList(conditions));
+        return new SendOptions(limitBitsPerSecond, receivers, directory, rehearsal, all, streamMode);
+    }
+
+    /**
+     * Returns a copy that stores a stream with these POSIX permissions, such as {@code 0600}. Without them, each
+     * recipient applies its umask, and grants no permission that the replaced file lacked. Files keep their own mode.
+     *
+     * @throws IllegalArgumentException if the mode is not between 0 and 0777
+     */
+    public SendOptions withStreamMode(int mode) {
+        return new SendOptions(limitBitsPerSecond, receivers, directory, rehearsal, allowed, OptionalInt.of(mode));
     }
 
     /**

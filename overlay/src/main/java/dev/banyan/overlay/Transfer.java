@@ -15,7 +15,7 @@ public interface Transfer {
 
     /**
      * Returns warnings about the content, such as symbolic links that will not resolve or metadata that is dropped, and
-     * about members that are not counted because they failed in the 24 hours before the transfer. As results arrive,
+     * about unreachable members that are not counted. As results arrive,
      * a last note names the members that are skipped because they have no receive directory.
      */
     default List<String> notes() {
@@ -55,13 +55,13 @@ public interface Transfer {
     /**
      * Returns a stage that completes when every recipient has the file, has failed, has left or is gone. It completes
      * immediately if this node is alone in the group. A recipient's failure does not fail the stage: check
-     * {@link TransferResult#missing}. The stage can fail if the transfer is cancelled or superseded before all
+     * {@link TransferResult#succeeded}. The stage can fail if the transfer is cancelled or superseded before all
      * recipients are known.
      */
     CompletionStage<TransferResult> completion();
 
     /**
-     * Blocks until the transfer is complete; see {@link #completion}. A recipient's failure does not throw: check {@link TransferResult#missing}. After a timeout the transfer continues, unless you {@link #cancel} it.
+     * Blocks until the transfer is complete; see {@link #completion}. A recipient's failure does not throw: check {@link TransferResult#succeeded}. After a timeout the transfer continues, unless you {@link #cancel} it.
      *
      * @throws OverlayException on timeout, or if the transfer fails on this node; see {@link Await#result}
      */

@@ -72,6 +72,11 @@ public final class Hooks implements AutoCloseable {
         return header.kind().runsHooks() && areStartedBy(header.source().name());
     }
 
+    /** Whether this node has a hook, but the source of the transfer may not start it. */
+    public boolean areSkippedBy(TransferHeader header) {
+        return header.kind().runsHooks() && !settings.command().isEmpty() && !areStartedBy(header);
+    }
+
     /** Whether the hook runs for content from this sender. */
     public boolean areStartedBy(String sender) {
         return settings.isStartedBy(sender);

@@ -14,6 +14,7 @@ import dev.banyan.overlay.link.pacing.Pacer;
 import dev.banyan.overlay.proxy.ConnectExchange;
 import dev.banyan.overlay.proxy.HttpProxy;
 import dev.banyan.overlay.security.NodeTls;
+import dev.banyan.overlay.security.Revocation;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.WireVersions;
 import io.netty.channel.Channel;
@@ -393,6 +394,11 @@ public final class LinkService implements AutoCloseable {
      */
     public void attach(SideChannel channel) {
         runtime.side(channel);
+    }
+
+    /** Returns the revocations of a node's name that this node enforces; none without TLS. */
+    public List<Revocation> revocationsOf(String node) {
+        return runtime.tls().map(tls -> tls.trust().revocationsOf(node)).orElse(List.of());
     }
 
     /** Serves certificate requests on the connections that are accepted from now on. Has no effect without TLS. */

@@ -10,7 +10,9 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** Remembers the members of a group that became unreachable without leaving, also after the cluster has removed them. Any thread. */
@@ -21,14 +23,20 @@ final class LostMembers {
 
     /** Cluster members that have been in the group: the group can drop a failed member before the cluster does. */
     private final Set<String> inGroup = new HashSet<>();
-    /** Oldest first. */
-    private final Map<String, Instant> lostSince = new LinkedHashMap<>();
+    /** By name; oldest first. */
+    private final Map<String, LostMember> lost = new LinkedHashMap<>();
 
-    /** @param restored the members that were lost before this node started */
-    LostMembers(List<LostMember> restored) {
+    private final Function<String, Optional<Map<String, String>>> labels;
+
+    /**
+     * @param restored the members that were lost before this node started
+     * @param labels returns the labels of a member, which the group retains for a short time after its failure
+     */
+    LostMembers(List<LostMember> restored, Function<String, Optional<Map<String, String>>> labels) {
+        this.labels = labels;
         restored.stream()
                 .sorted(Comparator.comparing(LostMember::since))
-                .forEach(member -> lostSince.put(member.name(), Instant.parse(member.since())));
+                .forEach(member -> lost.put(member.name(), member));
     }
 
     /** Updates the list from the members of the cluster and the names of those in the group. */
@@ -39,11 +47,11 @@ final class LostMembers {
                 .filter(member -> !member.reachable() && !LEAVING.contains(member.status()))
                 .map(ClusterView.Member::name)
                 .filter(inGroup::contains)
-                .forEach(name -> lostSince.putIfAbsent(name, now));
+                .forEach(name -> add(name, now));
         // Last: a restarted node is listed twice until its old incarnation is removed.
         cluster.stream()
                 .filter(member -> member.reachable() && !member.status().equals("Down"))
-                .forEach(member -> lostSince.remove(member.name()));
+                .forEach(member -> lost.remove(member.name()));
         prune(now);
     }
 
@@ -54,34 +62,39 @@ final class LostMembers {
      * @param present the names of those that are in the group
      */
     synchronized void observeTable(Instant now, Collection<String> vanished, Set<String> present) {
-        vanished.forEach(name -> lostSince.putIfAbsent(name, now));
-        lostSince.keySet().removeIf(present::contains);
+        vanished.forEach(name -> add(name, now));
+        lost.keySet().removeIf(present::contains);
         prune(now);
     }
 
+    private void add(String name, Instant now) {
+        lost.computeIfAbsent(
+                name,
+                absent ->
+                        new LostMember(name, now.truncatedTo(ChronoUnit.SECONDS).toString(), labels.apply(name)));
+    }
+
     private void prune(Instant now) {
-        lostSince.values().removeIf(since -> since.plus(KEEP).isBefore(now));
-        while (lostSince.size() > KEPT_MAX) {
-            lostSince.remove(lostSince.keySet().iterator().next());
+        lost.values()
+                .removeIf(member -> Instant.parse(member.since()).plus(KEEP).isBefore(now));
+        while (lost.size() > KEPT_MAX) {
+            lost.remove(lost.keySet().iterator().next());
         }
     }
 
     synchronized boolean isEmpty() {
-        return lostSince.isEmpty();
+        return lost.isEmpty();
     }
 
     /** Sorted. */
     synchronized List<String> names() {
-        return lostSince.keySet().stream().sorted().toList();
+        return lost.keySet().stream().sorted().toList();
     }
 
     /** By name. */
     synchronized List<LostMember> all() {
-        return lostSince.entrySet().stream()
-                .sorted(Map.Entry.comparingByKey())
-                .map(lost -> new LostMember(
-                        lost.getKey(),
-                        lost.getValue().truncatedTo(ChronoUnit.SECONDS).toString()))
+        return lost.values().stream()
+                .sorted(Comparator.comparing(LostMember::name))
                 .toList();
     }
 }

@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores the {@link LostMembers} in the state directory, because the group cannot tell a restarted node about members that it has removed. The list
- * is used only in reports, so I/O errors are logged and not thrown. Blocking and thread-safe.
+ * Stores the {@link LostMembers} in the state directory, because the group cannot tell a restarted node about members that it has removed. A node
+ * must also work with a full disk, so I/O errors are logged and not thrown. Blocking and thread-safe.
  */
 final class LostMembersFile {
     private static final Logger LOG = LoggerFactory.getLogger(LostMembersFile.class);

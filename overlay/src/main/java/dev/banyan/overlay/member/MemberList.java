@@ -1,7 +1,9 @@
 package dev.banyan.overlay.member;
 
 import dev.banyan.overlay.TopicCodec;
+import dev.banyan.overlay.group.LabelText;
 import dev.banyan.overlay.group.core.MemberEntry;
+import dev.banyan.overlay.group.core.SiteSettings;
 import dev.banyan.overlay.state.Tables;
 import dev.banyan.overlay.state.core.Value;
 import dev.banyan.tree.protocol.Connectivity;
@@ -79,6 +81,13 @@ final class MemberList {
         // Sorted, so that the newest incarnation decides while the cluster lists two.
         all().forEach(member -> versions.compute(member.name(), (name, earlier) -> stated.get(member)));
         return versions;
+    }
+
+    /** The labels of a member that is in the group or has {@link #vanished}; empty if they have not arrived. */
+    Optional<Map<String, String>> lastLabels(String member) {
+        return tables.reserved(SiteSettings.TABLE, TopicCodec.text())
+                .get(member)
+                .map(entry -> LabelText.decode(entry.value()));
     }
 
     /** The link address of that incarnation of a member, according to the member table. */

@@ -11,6 +11,7 @@ import dev.banyan.overlay.transfers.FileSender;
 import dev.banyan.overlay.transfers.GroupTransfers;
 import dev.banyan.overlay.transfers.TransferWiring;
 import java.util.List;
+import java.util.Set;
 
 /** The transfers of one session, and the features that build on them, each of which starts on its own first use. Any thread. */
 final class SessionTransfers {
@@ -89,8 +90,14 @@ final class SessionTransfers {
         }
 
         @Override
-        public List<String> unreachable() {
-            return member.unreachable.names();
+        public List<String> unreachable(List<String> recipients) {
+            List<String> failed = member.unreachable.selectedBy(recipients, host.links()::revocationsOf);
+            if (failed.isEmpty()) {
+                return failed;
+            }
+            // The list lags behind a member that has returned.
+            Set<String> live = member.labels.known().keySet();
+            return failed.stream().filter(name -> !live.contains(name)).toList();
         }
     }
 }

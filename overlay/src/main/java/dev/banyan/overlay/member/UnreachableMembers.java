@@ -2,21 +2,29 @@ package dev.banyan.overlay.member;
 
 import dev.banyan.overlay.ClusterView;
 import dev.banyan.overlay.bulk.disk.DiskPool;
+import dev.banyan.overlay.recipients.Recipients;
+import dev.banyan.overlay.security.Revocation;
 import dev.banyan.tree.protocol.NodeId;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * Tracks and stores a group's {@link LostMembers}, for the warnings of transfers, deployments and pushed images. The cluster and the member table
+ * Tracks and stores a group's {@link LostMembers}, for the results of transfers and the warnings of deployments and pushed images. The cluster and the member table
  * forget a failed member after about a minute, so the node polls both. Thread-safe; only the constructor, {@link #close} and
  * {@link #abandon} block.
  */
 public final class UnreachableMembers {
+    /** A revoked member is disconnected, and noticed as lost, within this time. */
+    private static final Duration REVOCATION_DELAY = Duration.ofMinutes(5);
+
     private final MemberList members;
     private final boolean isEdge;
     private final DiskPool disk;
@@ -33,7 +41,7 @@ public final class UnreachableMembers {
         this.disk = services.disk();
         this.file =
                 services.stateDirectory().map(directory -> new LostMembersFile(directory, group, services.mainGroup()));
-        this.lost = new LostMembers(file.map(LostMembersFile::read).orElse(List.of()));
+        this.lost = new LostMembers(file.map(LostMembersFile::read).orElse(List.of()), members::lastLabels);
     }
 
     /** The sorted names of the members that failed in the last 24 hours and are no longer in the group. */
@@ -41,6 +49,32 @@ public final class UnreachableMembers {
         return lost.names().stream()
                 .filter(name -> !members.names().contains(name))
                 .toList();
+    }
+
+    /**
+     * The sorted names of the failed members that these recipients would select, by their last labels. Includes those that
+     * failed since the last poll, and omits revoked ones, which will not return.
+     */
+    List<String> selectedBy(List<String> recipients, Function<String, List<Revocation>> revocations) {
+        Stream<LostMember> recent = members.hasVanished()
+                ? members.vanished().stream()
+                        .map(node ->
+                                new LostMember(node.name(), Instant.now().toString(), members.lastLabels(node.name())))
+                : Stream.empty();
+        return Stream.concat(lost.all().stream(), recent)
+                .filter(member -> Recipients.maySelect(recipients, member.name(), member.labels()))
+                .filter(member -> !isRevoked(member, revocations.apply(member.name())))
+                .map(LostMember::name)
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    private static boolean isRevoked(LostMember member, List<Revocation> revocations) {
+        Instant earliest = Instant.parse(member.since()).minus(REVOCATION_DELAY);
+        return revocations.stream()
+                .anyMatch(
+                        revocation -> !revocation.replaced() && revocation.at().isAfter(earliest));
     }
 
     /** The members that failed in the last 24 hours, sorted by name. Unlike {@link #names}, includes those that the group still lists. */

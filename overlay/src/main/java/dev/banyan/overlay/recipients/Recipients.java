@@ -43,10 +43,28 @@ public final class Recipients {
         return matching;
     }
 
-    /** Whether the receivers list every possible recipient by name, rather than by a label or a selector alone. */
-    public static boolean areNamed(List<String> receivers) {
+    /**
+     * Whether the receivers would select a member that is not in the group.
+     *
+     * @param labels its last labels; if they are unknown, it may match any label and selector
+     */
+    public static boolean maySelect(List<String> receivers, String member, Optional<Map<String, String>> labels) {
         List<String> listed = Selector.namesAndLabels(receivers);
-        return !listed.isEmpty() && listed.stream().noneMatch(receiver -> receiver.contains("="));
+        boolean isListed = listed.isEmpty()
+                || listed.contains(member)
+                || listed.stream()
+                        .filter(entry -> entry.contains("="))
+                        .anyMatch(
+                                label -> labels.map(known -> has(known, label)).orElse(true));
+        return isListed
+                && Selector.in(receivers)
+                        .flatMap(selector -> labels.map(selector::matches))
+                        .orElse(true);
+    }
+
+    private static boolean has(Map<String, String> labels, String label) {
+        int end = label.indexOf('=');
+        return label.substring(end + 1).equals(labels.get(label.substring(0, end)));
     }
 
     /** For messages, as in {@code stage=test among web-1,role=db}. */
@@ -58,11 +76,9 @@ public final class Recipients {
     }
 
     private static List<String> having(String label, SortedMap<String, Map<String, String>> labels) {
-        int end = label.indexOf('=');
-        String name = label.substring(0, end);
-        String value = label.substring(end + 1);
+        String name = label.substring(0, label.indexOf('='));
         List<String> members = labels.entrySet().stream()
-                .filter(member -> value.equals(member.getValue().get(name)))
+                .filter(member -> has(member.getValue(), label))
                 .map(Map.Entry::getKey)
                 .toList();
         if (members.isEmpty()) {

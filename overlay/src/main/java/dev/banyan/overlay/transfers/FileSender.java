@@ -4,6 +4,7 @@ import dev.banyan.overlay.DirectoryOptions;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.Selector;
 import dev.banyan.overlay.SendOptions;
+import dev.banyan.overlay.SendOptions.Allow;
 import dev.banyan.overlay.Transfer;
 import dev.banyan.overlay.TransferTracer;
 import dev.banyan.overlay.bulk.coordinator.InlineContent;
@@ -26,6 +27,7 @@ import dev.banyan.overlay.release.ReleaseStamps;
 import dev.banyan.overlay.release.Rollback;
 import dev.banyan.overlay.release.core.RollbackPlan;
 import dev.banyan.overlay.release.scan.AttributeCheck;
+import dev.banyan.overlay.release.scan.EmptyContent;
 import dev.banyan.overlay.release.scan.SentDirectory;
 import dev.banyan.overlay.release.scan.SentFile;
 import dev.banyan.overlay.text.UnreachableNote;
@@ -71,8 +73,8 @@ public final class FileSender implements ReleaseSender {
         /** See {@link Recipients#resolve}. */
         List<String> resolve(List<String> recipients);
 
-        /** The sorted names of the members that failed in the last 24 hours and are no longer in the group. */
-        List<String> unreachable();
+        /** The sorted names of the members that failed in the last 24 hours, and that the recipients would select. */
+        List<String> unreachable(List<String> recipients);
     }
 
     private final TransferWiring wiring;
@@ -187,9 +189,9 @@ public final class FileSender implements ReleaseSender {
 
     /** Adds a note that names the failed members that might otherwise be recipients of a new transfer. */
     public void warnOfUnreachable(Transfer transfer, SendOptions options) {
-        if (transfer instanceof OutgoingTransfer outgoing && !Recipients.areNamed(options.receivers())) {
-            outgoing.noteUnreachable(
-                    UnreachableNote.REPEAT.appendTo(List.of(), members.unreachable(), options.receivers()));
+        if (transfer instanceof OutgoingTransfer outgoing) {
+            outgoing.noteUnreachable(UnreachableNote.REPEAT.appendTo(
+                    List.of(), members.unreachable(options.receivers()), options.receivers()));
         }
     }
 
@@ -257,7 +259,7 @@ public final class FileSender implements ReleaseSender {
         return begin(
                 new GroupTransfers.Sending(version.content(), transfer),
                 inline(version.content()),
-                SendOptions.defaults());
+                SendOptions.defaults().allowing(Allow.UNREACHABLE));
     }
 
     /**
@@ -297,13 +299,15 @@ public final class FileSender implements ReleaseSender {
         RecipientSet recipients = recipients(fileName, options);
         // Now, so that slow input does not overtake a send that begins before its first chunk is complete.
         long stamp = fileStamp();
+        FileMetadata metadata = FileMetadata.ofStream(options.streamMode());
         TransferTracer.Caller caller = traces.caller();
         return new Spool.Sender() {
             @Override
             public OutgoingTransfer begin(StreamedFile stream) {
                 requireMember(fileName, stream);
                 OutgoingTransfer transfer = caller.call(() -> FileSender.this.begin(
-                        new GroupTransfers.Sending(null, stream, transfer(fileName, stream, recipients, stamp)),
+                        new GroupTransfers.Sending(
+                                null, stream, transfer(fileName, stream, metadata, recipients, stamp)),
                         Optional.empty(),
                         options));
                 begun.accept(transfer);
@@ -314,7 +318,7 @@ public final class FileSender implements ReleaseSender {
             public OutgoingTransfer begin(SourceFile whole) {
                 requireMember(fileName, whole);
                 OutgoingTransfer transfer =
-                        caller.call(() -> beginFile(fileName, whole, FileMetadata.UNKNOWN, stamp, recipients, options));
+                        caller.call(() -> beginFile(fileName, whole, metadata, stamp, recipients, options));
                 begun.accept(transfer);
                 return transfer;
             }
@@ -328,14 +332,15 @@ public final class FileSender implements ReleaseSender {
         requireMember(fileName);
     }
 
-    private OutgoingTransfer transfer(String fileName, StreamedFile stream, RecipientSet recipients, long stamp) {
+    private OutgoingTransfer transfer(
+            String fileName, StreamedFile stream, FileMetadata metadata, RecipientSet recipients, long stamp) {
         long most = spool.bytesMax();
         TransferHeader header = new TransferHeader(
                 wiring.nextId(),
                 wiring.self(),
                 fileName,
                 most,
-                FileMetadata.UNKNOWN,
+                metadata,
                 spool.chunkBytes(),
                 stripes(most, recipients),
                 recipients,
@@ -356,6 +361,26 @@ public final class FileSender implements ReleaseSender {
         }
     }
 
+    /** Closes the content if it is refused. */
+    private void requireContent(
+            String fileName, SourceContent source, Optional<DirectoryHeader> directory, SendOptions options) {
+        try {
+            if (!options.allowed().contains(Allow.EMPTY)
+                    && (directory.isPresent()
+                            ? EmptyContent.isDirectory(source, directory.get())
+                            : EmptyContent.isFile(source))) {
+                throw new StoreException(
+                        StoreException.Kind.IO,
+                        "cannot send " + fileName + ": it is empty, so the members keep what they have; check "
+                                + (directory.isPresent() ? "the build and the exclude patterns" : "what produced it")
+                                + ", or add --allow-empty");
+            }
+        } catch (IOException e) {
+            wiring.factory().abandon(source);
+            throw new OverlayException(String.valueOf(e.getMessage()), e);
+        }
+    }
+
     private OutgoingTransfer beginFile(
             String fileName,
             SourceContent source,
@@ -363,6 +388,7 @@ public final class FileSender implements ReleaseSender {
             long stamp,
             RecipientSet recipients,
             SendOptions options) {
+        requireContent(fileName, source, Optional.empty(), options);
         TransferHeader header = header(
                 fileName, source, traits, new TransferKind.File(stamp), recipients, dryRun(options, Optional.empty()));
         return begin(header, source, options);
@@ -374,6 +400,7 @@ public final class FileSender implements ReleaseSender {
             TransferKind.Directory kind,
             RecipientSet recipients,
             SendOptions options) {
+        requireContent(fileName, source, Optional.of(kind.directory()), options);
         return begin(
                 header(
                         fileName,
@@ -395,7 +422,14 @@ public final class FileSender implements ReleaseSender {
 
     private OutgoingTransfer begin(GroupTransfers.Sending send, Optional<InlineContent> content, SendOptions options) {
         OutgoingTransfer transfer = send.transfer();
-        warnOfUnreachable(transfer, options);
+        if (options.allowed().contains(Allow.UNREACHABLE)) {
+            warnOfUnreachable(transfer, options);
+        } else {
+            transfer.expect(members.unreachable(options.receivers()));
+        }
+        if (options.allowed().contains(Allow.SKIPPED_HOOK)) {
+            transfer.allowSkippedHooks();
+        }
         traces.sends(transfer.header());
         var unused = transfer.completion().whenComplete((result, failure) -> {
             if (failure != null) {

@@ -53,6 +53,8 @@ public final class OutgoingTransfer implements Transfer {
 
     private volatile List<String> notes = List.of();
     private volatile List<String> unreachableNotes = List.of();
+    private volatile List<String> expected = List.of();
+    private volatile boolean allowsSkippedHooks;
     private volatile Optional<String> skippedNote = Optional.empty();
     private volatile Optional<TransferSignature> presigned = Optional.empty();
     private volatile long endNanos = Long.MAX_VALUE;
@@ -204,6 +206,16 @@ public final class OutgoingTransfer implements Transfer {
                 p.hooks());
     }
 
+    /** Counts these members as recipients, although they are not in the group. Call before the transfer begins. */
+    void expect(List<String> unreachable) {
+        expected = unreachable;
+    }
+
+    /** Call before the transfer begins. */
+    void allowSkippedHooks() {
+        allowsSkippedHooks = true;
+    }
+
     /** Call before the transfer begins. */
     void isRollback(Rollback what) {
         rollback = Optional.of(what);
@@ -234,9 +246,12 @@ public final class OutgoingTransfer implements Transfer {
         return Optional.ofNullable(latest);
     }
 
-    /** The results as they count for a rollback; unchanged for other transfers. */
+    /** The results as they count for the command that started the transfer. */
     synchronized TransferOutcome counted(TransferOutcome others) {
-        return rollback.map(what -> what.results(others, ownState)).orElse(others);
+        TransferOutcome all = rollback.map(what -> what.results(others, ownState))
+                .orElse(others)
+                .expecting(expected);
+        return allowsSkippedHooks ? all.withoutSkippedHooks() : all;
     }
 
     private TransferOutcome ofRecipients(TransferOutcome others) {

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -16,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("long")
 class LostMembersFileTest {
-    private static final List<LostMember> B = List.of(new LostMember("b", "1970-01-01T00:00:10Z"));
+    private static final List<LostMember> B = List.of(new LostMember("b", "1970-01-01T00:00:10Z", Optional.empty()));
 
     @TempDir
     Path state;
@@ -25,7 +26,7 @@ class LostMembersFileTest {
 
     private LostMembers restart() {
         file = new LostMembersFile(state, "g", "g");
-        return new LostMembers(file.read());
+        return new LostMembers(file.read(), name -> Optional.empty());
     }
 
     private void failB(LostMembers lost) {
@@ -103,5 +104,14 @@ class LostMembersFileTest {
         file.close(B);
         file.write(List.of());
         assertThat(restart().all()).isEqualTo(B);
+    }
+
+    @Test
+    void aFileWithoutLabelsIsRead() throws Exception {
+        Files.writeString(
+                state.resolve("unreachable"),
+                "{\"format\":1,\"group\":\"g\",\"members\":[{\"name\":\"b\",\"since\":\"1970-01-01T00:00:10Z\"}]}");
+
+        assertThat(new LostMembersFile(state, "g", "g").read()).isEqualTo(B);
     }
 }

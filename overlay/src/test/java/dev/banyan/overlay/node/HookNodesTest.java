@@ -105,12 +105,26 @@ class HookNodesTest {
     }
 
     @Test
-    void othersThanThoseThatAreNamedStartNoHook() throws Exception {
+    void aSendThatMayNotStartTheHookFailsUnlessThatIsAllowed() throws Exception {
         Nodes.Party party = nodes.party("others").receiveEverywhere();
         Path file = Files.writeString(directory.resolve("of-b"), "exit 1");
         Map<String, MemberResult> results = Nodes.results(party.at("b").send(file));
         assertThat(results).containsOnlyKeys("a", "c");
-        assertThat(results.values()).allMatch(member -> member.hook().isEmpty());
+        HookResult skipped = new HookResult(
+                HookResult.State.FAILED,
+                OptionalInt.empty(),
+                List.of("not run: banyan.receive.hook-from does not name b"));
+        assertThat(results.values())
+                .allSatisfy(member -> assertThat(member.hook()).contains(skipped));
+        assertThat(result(party.at("b").send(file)).succeeded())
+                .as("a repetition")
+                .isFalse();
+        Path app = Files.createDirectories(directory.resolve("app-of-b"));
+        Files.writeString(app.resolve("version"), "1");
+        assertThat(result(party.at("b").send(app)).hookFailures()).hasSize(2);
+
+        SendOptions allowing = SendOptions.defaults().allowing(SendOptions.Allow.SKIPPED_HOOK);
+        assertThat(result(party.at("b").send(file, allowing)).succeeded()).isTrue();
         assertThat(runs("c", "b of-b")).isZero();
     }
 

@@ -9,8 +9,12 @@ import dev.banyan.overlay.DeployOptions;
 import dev.banyan.overlay.DeploymentStatus;
 import dev.banyan.overlay.Deployments;
 import dev.banyan.overlay.Group;
+import dev.banyan.overlay.MemberResult;
 import dev.banyan.overlay.Overlay;
+import dev.banyan.overlay.Selector;
 import dev.banyan.overlay.SendOptions;
+import dev.banyan.overlay.Transfer;
+import dev.banyan.overlay.TransferResult;
 import dev.banyan.overlay.member.GroupMember;
 import java.nio.file.Path;
 import java.util.List;
@@ -18,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The Java API names failed members that a transfer or a deployment omits. */
+/** A member that has failed counts as a recipient of a transfer, and is named by a deployment. */
 @Tag("long")
 class UnreachableWarningsTest {
     private static final String WARNING = "unreachable and not counted: edge; ";
@@ -39,7 +43,13 @@ class UnreachableWarningsTest {
                         .withEdgeSeeds(List.of(nodes.node("source").dataAddress()))
                         .withStateDirectory(directory.resolve("state-" + name))
                         .withReceiveDirectory(directory.resolve("received-" + name))
+                        .with("banyan.labels.role", "web")
+                        .with("banyan.labels.host", name)
                         .with("banyan.deploy.from", List.of("source")));
+    }
+
+    private static SendOptions where(String selector) {
+        return SendOptions.defaults().withSelector(Selector.parse(selector));
     }
 
     /** Closes the source as soon as it notices the failure, which is usually before its next poll. */
@@ -48,7 +58,7 @@ class UnreachableWarningsTest {
             Overlay source = startSource(nodes);
             startEdge(nodes, "edge");
             Group group = nodes.party("g").at("source");
-            await().until(() -> group.members().size() == 2);
+            await().until(() -> ((GroupMember) group).membersWithKnownLabels().size() == 2);
             nodes.node("edge").crash();
             await().until(() -> group.members().size() == 1);
             source.close();
@@ -56,20 +66,30 @@ class UnreachableWarningsTest {
     }
 
     @Test
-    void aFailedMemberIsNamedAfterARestartUntilItReturns() throws Exception {
+    void aFailedMemberIsCountedByItsLastLabelsAfterARestartUntilItReturns() throws Exception {
         failEdgeAndCloseSource();
         try (Nodes nodes = new Nodes(directory)) {
             startSource(nodes);
             startEdge(nodes, "web");
             Nodes.Party party = nodes.party("g");
             Group group = party.at("source");
-            await().until(() -> group.members().size() == 2);
+            await().until(() -> ((GroupMember) group).membersWithKnownLabels().size() == 2);
             Path file = nodes.file("file", 100);
 
-            assertThat(group.send(file).notes()).containsExactly(REPEAT);
+            for (SendOptions options : List.of(SendOptions.defaults(), where("role=web"))) {
+                TransferResult result = group.send(file, options).waitFor(SOON);
+                assertThat(result.verified()).isEqualTo(1);
+                assertThat(result.missing()).extracting(MemberResult::member).containsExactly("edge");
+            }
+            assertThat(group.send(file, where("host=web")).waitFor(SOON).succeeded())
+                    .isTrue();
+            Transfer allowing = group.send(file, SendOptions.defaults().allowing(SendOptions.Allow.UNREACHABLE));
+            assertThat(allowing.notes()).containsExactly(REPEAT);
+            assertThat(allowing.waitFor(SOON).succeeded()).isTrue();
             assertThat(group.send(file, SendOptions.defaults().withReceivers(List.of("web")))
-                            .notes())
-                    .isEmpty();
+                            .waitFor(SOON)
+                            .succeeded())
+                    .isTrue();
 
             Deployments deployments = group.deployments();
             assertThat(Await.result(deployments.plan(file, "app", DeployOptions.defaults()), SOON)
@@ -88,21 +108,20 @@ class UnreachableWarningsTest {
             await().untilAsserted(() -> assertThat(directory.resolve("state/unreachable-g"))
                     .content()
                     .doesNotContain("edge"));
-            assertThat(group.send(file).notes()).isEmpty();
+            assertThat(group.send(file).waitFor(SOON).succeeded()).isTrue();
         }
     }
 
     @Test
-    void aFailedCoreNodeIsNamed() throws Exception {
+    void aFailedCoreNodeIsCounted() throws Exception {
         try (Nodes nodes = new Nodes(directory).startAll(List.of("a", "b"), settings -> settings)) {
             GroupMember group = (GroupMember) nodes.party("g").at("a");
             nodes.node("b").crash();
             await().until(() -> !group.unreachable().names().isEmpty());
 
-            assertThat(group.send(nodes.file("file", 100)).notes())
-                    .singleElement()
-                    .asString()
-                    .startsWith("unreachable and not counted: b;");
+            assertThat(group.send(nodes.file("file", 100)).waitFor(SOON).missing())
+                    .extracting(MemberResult::member)
+                    .containsExactly("b");
         }
     }
 }

@@ -70,7 +70,7 @@ class FileSenderTest {
         }
 
         @Override
-        public List<String> unreachable() {
+        public List<String> unreachable(List<String> recipients) {
             return List.of();
         }
 

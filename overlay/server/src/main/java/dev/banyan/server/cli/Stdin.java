@@ -1,13 +1,35 @@
 package dev.banyan.server.cli;
 
+import dev.banyan.overlay.platform.FileModes;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.OptionalInt;
 
 /** Wraps stdin so that read errors include advice for the user. */
 public final class Stdin extends FilterInputStream {
     public Stdin(InputStream in) {
         super(in);
+    }
+
+    /** Returns the permissions of the file from which the stdin of this process is redirected; empty for a pipe or a terminal. */
+    public OptionalInt mode() {
+        return in.equals(System.in) ? modeOf(Path.of("/dev/stdin")) : OptionalInt.empty();
+    }
+
+    static OptionalInt modeOf(Path descriptor) {
+        try {
+            // Shells pass a here-document as a private file that they have unlinked.
+            return Files.isRegularFile(descriptor)
+                            && !Files.getAttribute(descriptor, "unix:nlink").equals(0)
+                    ? OptionalInt.of(FileModes.of(descriptor))
+                    : OptionalInt.empty();
+        } catch (IOException | UnsupportedOperationException e) {
+            throw new CommandFailedException(
+                    "cannot read the permissions of stdin (" + e + "); give them with --mode", e);
+        }
     }
 
     @Override

@@ -9,8 +9,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * The state of a file transfer as its <em>source</em>, the sending node, sees it: which members have received and
@@ -92,6 +94,41 @@ public record TransferOutcome(
                 succeeded,
                 others,
                 absent.stream().filter(name -> !name.equals(id.source())).toList(),
+                sourceFailure,
+                runs,
+                lackingBytes,
+                summedBytes,
+                saved);
+    }
+
+    /** Returns a copy in which these members are {@link #absent}, unless they have a result. */
+    public TransferOutcome expecting(List<String> members) {
+        if (members.isEmpty()) {
+            return this;
+        }
+        Set<String> missing = new TreeSet<>(members);
+        verified.forEach(node -> missing.remove(node.name()));
+        unverified.forEach(entry -> missing.remove(entry.node().name()));
+        missing.addAll(absent);
+        return with(List.copyOf(missing), hooks);
+    }
+
+    /** Returns a copy without the hooks that the source was not permitted to start. */
+    public TransferOutcome withoutSkippedHooks() {
+        SortedMap<String, HookRun> runs = new TreeMap<>(hooks);
+        runs.values().removeIf(HookRun::wasSkipped);
+        return with(absent, runs);
+    }
+
+    private TransferOutcome with(List<String> missing, SortedMap<String, HookRun> runs) {
+        return new TransferOutcome(
+                id,
+                membersCount,
+                verifiedCount,
+                complete,
+                verified,
+                unverified,
+                missing,
                 sourceFailure,
                 runs,
                 lackingBytes,

@@ -29,7 +29,7 @@ final class FileAttributes {
     /**
      * Applies the metadata to a file. A failure is only logged, because the content is still intact.
      *
-     * @param target the file's final path, which is used only in the log message
+     * @param target the file's final path
      */
     static void give(Path file, FileMetadata metadata, Path target) {
         give(file, metadata, target, false);
@@ -37,17 +37,20 @@ final class FileAttributes {
 
     /**
      * Like {@link #give}, for a file that only its owner could read until now. If the metadata has no mode, the file
-     * gets the default mode of new files.
+     * gets the default mode of new files, but no permission that the file it replaces lacks.
      */
     static void giveNew(Path file, FileMetadata metadata, Path target) {
         give(file, metadata, target, true);
     }
 
+    private static int defaultMode(Path file, Path target) throws IOException {
+        int mode = FileModes.ofNewFiles(file.resolveSibling(""));
+        return Files.isRegularFile(target) ? mode & FileModes.of(target) : mode;
+    }
+
     private static void give(Path file, FileMetadata metadata, Path target, boolean isNew) {
         try {
-            FileModes.set(
-                    file,
-                    isNew && !metadata.hasMode() ? FileModes.ofNewFiles(file.resolveSibling("")) : metadata.mode());
+            FileModes.set(file, isNew && !metadata.hasMode() ? defaultMode(file, target) : metadata.mode());
             if (metadata.hasModifiedTime()) {
                 Files.setLastModifiedTime(file, FileTime.from(metadata.modifiedNanos(), TimeUnit.NANOSECONDS));
             }

@@ -89,7 +89,7 @@ public final class SourceFile implements SourceContent {
             throw new StoreException(
                     Kind.IO,
                     cannotSend(path) + "user " + System.getProperty("user.name")
-                            + ", who runs this node, has no read permission; grant it, or pipe the content to 'banyan send -'",
+                            + ", who runs this node, has no read permission; grant it, or use 'banyan send - --name NAME <FILE'",
                     e);
         } catch (IOException e) {
             throw StoreException.of("open", path, e);

@@ -1,5 +1,7 @@
 package dev.banyan.overlay.bulk.transfer;
 
+import java.util.OptionalInt;
+
 /**
  * The metadata that recipients apply to their copy of a single file.
  *
@@ -17,6 +19,11 @@ public record FileMetadata(int mode, long modifiedNanos) {
             throw new IllegalArgumentException(
                     "the mode of a file must be 0..0777, was 0" + Integer.toOctalString(mode));
         }
+    }
+
+    /** Returns the metadata of piped input, which has no modification time. */
+    public static FileMetadata ofStream(OptionalInt mode) {
+        return new FileMetadata(mode.orElse(UNKNOWN.mode), UNKNOWN.modifiedNanos);
     }
 
     public boolean hasMode() {

@@ -5,10 +5,10 @@ import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.transfer.HookRun;
 import dev.banyan.overlay.bulk.transfer.MemberState;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.bulk.transfer.TransferKind;
 import dev.banyan.overlay.hook.Hooks;
 import dev.banyan.overlay.release.core.VersionId;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -152,7 +152,8 @@ public final class ReceiveCompletion implements Activation.Listener {
             next.accept(new MemberState.Verified(Optional.of(HookRun.UNDER_WAY)));
             hooks.run(owed, run -> hookEnded(run, next));
         } else {
-            next.accept(activation == null ? state : new MemberState.Verified(skippedHook()));
+            next.accept(
+                    activation == null && skippedHook().isEmpty() ? state : new MemberState.Verified(skippedHook()));
         }
     }
 
@@ -166,7 +167,7 @@ public final class ReceiveCompletion implements Activation.Listener {
 
     private void reportAgain(ReceivedFiles.Delivery file, Consumer<MemberState> next) {
         Optional<HookRun> last = file.hook();
-        next.accept(new MemberState.Verified(last.map(run -> HookRun.UNDER_WAY)));
+        next.accept(new MemberState.Verified(last.map(run -> HookRun.UNDER_WAY).or(this::skippedHook)));
         last.ifPresent(
                 known -> hooks.report(file.target(), header.id().toString(), known, run -> hookEnded(run, next)));
     }
@@ -177,17 +178,16 @@ public final class ReceiveCompletion implements Activation.Listener {
         next.accept(new MemberState.Verified(Optional.of(run)));
     }
 
-    /** A rollback that bypasses the hook leaves the application running the version that was to be withdrawn. */
+    /**
+     * Without its hook, the application does not learn of the new content. A rollback needs the hook only if it ran for one of the
+     * two versions.
+     */
     private Optional<HookRun> skippedHook() {
         Activation about = activation;
-        boolean isSkipped = about != null && about.senders().stream().anyMatch(hooks::areStartedBy);
-
-        return isSkipped
-                ? Optional.of(HookRun.failed(
-                        "not run: banyan.receive.hook-from does not name "
-                                + header.source().name(),
-                        List.of()))
-                : Optional.empty();
+        boolean isSkipped = header.kind() instanceof TransferKind.Rollback
+                ? about != null && about.senders().stream().anyMatch(hooks::areStartedBy)
+                : (about != null || delivery != null) && hooks.areSkippedBy(header);
+        return isSkipped ? Optional.of(HookRun.skipped(header.source().name())) : Optional.empty();
     }
 
     /** What the sender is told of a state: a rollback to a modified copy has happened, but is not verified. */

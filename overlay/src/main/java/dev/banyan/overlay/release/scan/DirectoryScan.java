@@ -72,6 +72,12 @@ public final class DirectoryScan {
         default boolean takes(String path, boolean isDirectory) {
             return true;
         }
+
+        /** Takes note of a path that is left out. */
+        default void skip(String path) {}
+
+        /** Examines a readable regular file that is taken. */
+        default void check(Path file, String path) throws IOException {}
     }
 
     /**
@@ -147,7 +153,7 @@ public final class DirectoryScan {
             Path file = directory.resolve(RawNames.toPath(name));
             String below = path.isEmpty() ? name : path + "/" + name;
             if (!rules.takes(below, false) && !rules.takes(below, true)) {
-                exclude(path, below); // Not looked at: it may come and go.
+                exclude(rules, path, below); // Not looked at: it may come and go.
                 continue;
             }
             FileStatus facts = FileStatus.of(file);
@@ -156,14 +162,17 @@ public final class DirectoryScan {
                 add(file, below, facts);
                 if (isDirectory) {
                     enter(file, below, rules);
+                } else if (facts.type() == FileStatus.Type.FILE) {
+                    rules.check(file, below);
                 }
             } else {
-                exclude(path, below);
+                exclude(rules, path, below);
             }
         }
     }
 
-    private void exclude(String directory, String path) {
+    private void exclude(Selection rules, String directory, String path) {
+        rules.skip(path);
         partial.add(directory);
         if (excluded.size() < EXCLUDED_MAX) {
             excluded.add(path);

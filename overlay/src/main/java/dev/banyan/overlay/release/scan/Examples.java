@@ -1,11 +1,13 @@
 package dev.banyan.overlay.release.scan;
 
+import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.transfer.UntrustedText;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Counts findings of one kind and keeps the first few for a warning. One thread at a time. */
+/** Counts findings of one kind and keeps the first few for a message. One thread at a time. */
 final class Examples {
     private static final int KEPT_MAX = 5;
 
@@ -16,6 +18,14 @@ final class Examples {
         count++;
         if (first.size() < KEPT_MAX) {
             first.add(UntrustedText.reason(example));
+        }
+    }
+
+    /** Fails the send of a directory if there are findings. */
+    void refuse(Path directory, String problem, String advice) throws StoreException {
+        Optional<String> reason = warning(problem, advice);
+        if (reason.isPresent()) {
+            throw new StoreException(StoreException.Kind.IO, "cannot send " + directory + ": " + reason.get());
         }
     }
 

@@ -38,7 +38,7 @@ final class LinkCheck {
     }
 
     /** The git working tree that contains a directory, or else the directory. Build tools link to files anywhere in it. */
-    private static Path checkout(Path directory) {
+    static Path checkout(Path directory) {
         for (Path above = directory; above != null && above.getParent() != null; above = above.getParent()) {
             if (Files.exists(above.resolve(".git"))) {
                 return above;

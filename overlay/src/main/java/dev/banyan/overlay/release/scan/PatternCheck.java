@@ -1,5 +1,6 @@
 package dev.banyan.overlay.release.scan;
 
+import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.platform.RawNames;
 import dev.banyan.overlay.release.manifest.ManifestEntry;
 import java.nio.file.Files;
@@ -10,7 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** Finds ignore patterns that probably do not do what their author meant. They keep the meaning that git gives them. One thread. */
+/** Finds ignore patterns that probably do not do what their author meant. They fail the send, because a file that was sent by mistake cannot be recalled. One thread. */
 final class PatternCheck {
     /** Patterns with a path that are kept until the scan has ended. */
     private static final int ANCHORED_MAX = 1000;
@@ -30,7 +31,7 @@ final class PatternCheck {
             new Mistake("(?<!\\\\)\\s#", "a comment needs a line of its own"),
             new Mistake("^\\s+\\S|\\t *$", "leading white space and trailing tabs are part of the pattern"),
             new Mistake("^([\"']).*\\1$", "quotes are part of the pattern"),
-            new Mistake("\\{[^}]*,[^}]*}", "braces are not expanded; write one pattern for each alternative"));
+            new Mistake("(?<!\\\\)\\{[^}]*,[^}]*}", "braces are not expanded; write one pattern for each alternative"));
 
     /** @param path raw pattern of a whole path below the directory that is sent */
     private record Anchored(String place, String path, boolean isException, boolean isOption) {}
@@ -41,7 +42,7 @@ final class PatternCheck {
     /** The value of {@code --exclude} or {@code --include}. */
     void option(String name, String glob, boolean isException) {
         String place = name + " '" + glob + "'";
-        if (!hasMistake(place, glob) && glob.contains(",")) {
+        if (!hasMistake(place, glob) && glob.replace("\\,", "").contains(",")) {
             doubt(place, "a comma is part of the pattern; repeat the option");
         }
         remember(place, "", RawNames.ofText(glob), isException, true);
@@ -54,7 +55,7 @@ final class PatternCheck {
         }
     }
 
-    void doubt(String place, String reason) {
+    private void doubt(String place, String reason) {
         doubtful.add(place + " (" + reason + ")");
     }
 
@@ -79,12 +80,12 @@ final class PatternCheck {
     }
 
     /**
-     * The warning, if there are findings. Call once, after the scan.
+     * Ends the scan, and fails if there are findings.
      *
      * @param directory absolute path of the directory that is sent
      * @param excluded raw paths that were not entered or sent
      */
-    Optional<String> warning(Path directory, Set<String> excluded) {
+    void finish(Path directory, Set<String> excluded) throws StoreException {
         for (Anchored pattern : anchored) {
             if (pattern.isOption() && startsOutside(pattern.path(), directory)) {
                 doubt(pattern.place(), "patterns are relative to the directory that is sent");
@@ -92,7 +93,10 @@ final class PatternCheck {
                 doubt(pattern.place(), "no effect inside an excluded directory; exclude DIR/* instead of DIR");
             }
         }
-        return doubtful.warning("ignore patterns that may not match as intended", "");
+        doubtful.refuse(
+                directory,
+                "these patterns may not match as intended",
+                "correct them, or put a backslash before a character that is meant literally");
     }
 
     /** As in {@code send build/app --exclude build/app/.env}, which is how tar wants it. */

@@ -35,7 +35,7 @@ public record SentDirectory(
     private static final int BLOCK_BYTES = 64 * 1024;
 
     /**
-     * Reads all names of a directory.
+     * Reads all names of a directory. Refuses a node's state, and {@linkplain SecretCheck secrets} that are not included explicitly.
      *
      * @param exclude patterns of what is left out, as in {@code .gitignore}
      * @param include patterns of what is taken nevertheless
@@ -55,11 +55,18 @@ public record SentDirectory(
             throws StoreException {
         try {
             Path root = directory.toRealPath();
-            IgnoreRules rules = IgnoreRules.of(exclude, include);
+            if (directory.toString().isEmpty() || root.toString().equals("/")) {
+                throw new StoreException(
+                        StoreException.Kind.IO,
+                        "cannot send '" + directory + "': name a directory; is a variable unset?");
+            }
+            NodeState.requireOutside(root);
+            IgnoreRules rules = IgnoreRules.of(root, exclude, include);
             SentModes modes = new SentModes(executable);
             DirectoryScan.Found found = DirectoryScan.of(root, rules, withOwners, modes, manifest);
-            List<String> notes =
-                    joined(modes.finish(directory), SendWarnings.of(root, directory, manifest, found, rules));
+            List<String> notes = joined(
+                    joined(rules.finish(directory, found.excluded()), modes.finish(directory)),
+                    SendWarnings.of(root, directory, manifest, found));
             DirectoryContent content =
                     DirectoryContent.of(root, manifest, found.contentBytes(), FileOpener.SYSTEM, () -> {});
             DirectoryHeader header =
@@ -89,6 +96,7 @@ public record SentDirectory(
         try {
             // For its explanation of a file that is missing, unreadable or no regular file.
             SourceFile.open(file, FileOpener.SYSTEM).close();
+            NodeState.requireOutside(file);
             Path real = file.toRealPath();
             SentModes modes = new SentModes(executable);
             DirectoryScan.Found found = DirectoryScan.ofFile(real, withOwners, modes, manifest);

@@ -22,6 +22,7 @@ public record SentFile(SourceFile content, List<String> notes) {
     public static SentFile open(Path file, List<String> executable) throws StoreException {
         SourceFile content = SourceFile.open(file, FileOpener.SYSTEM);
         try {
+            NodeState.requireOutside(file);
             SentModes modes = new SentModes(executable);
             int mode = modes.ofFile(file, RawNames.of(file), content.metadata().mode());
             // Any other file without a mode follows the umask of each recipient.

@@ -88,7 +88,7 @@ class IgnoreRulesTest {
         String name = isDirectory ? path.substring(0, path.length() - 1) : path;
         String raw = new String(name.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
 
-        assertThat(IgnoreRules.of(List.of(pattern), List.of()).takes(raw, isDirectory))
+        assertThat(IgnoreRules.of(temp, List.of(pattern), List.of()).takes(raw, isDirectory))
                 .isEqualTo(!isLeftOut);
     }
 
@@ -157,7 +157,8 @@ class IgnoreRulesTest {
     @Test
     void aLegacyEncodingAndThePatternForFolderIconsMatchWhatTheyMean() throws IOException {
         Files.write(temp.resolve(".banyanignore"), "größe\nIcon\r\r\n".getBytes(StandardCharsets.ISO_8859_1));
-        DirectoryScan.Selection rules = IgnoreRules.of(List.of(), List.of()).in(temp, "");
+        DirectoryScan.Selection rules =
+                IgnoreRules.of(temp, List.of(), List.of()).in(temp, "");
         assertThat(rules.takes(RawNames.ofText("größe"), false)).isFalse();
         assertThat(rules.takes("Icon\r", false)).isFalse();
         assertThat(rules.takes("Icon", true)).isTrue();
@@ -167,7 +168,7 @@ class IgnoreRulesTest {
         Path table = Files.createTempFile("table", "");
         try (var file = FileChannel.open(
                 table, StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE)) {
-            DirectoryScan.of(root, IgnoreRules.of(exclude, include), false, file);
+            DirectoryScan.of(root, IgnoreRules.of(root, exclude, include), false, file);
             ManifestReader reader = new ManifestReader(
                     (position, length, into) -> Positional.read(file, position, length, into), 0, file.size(), 0);
             List<String> names = new ArrayList<>();

@@ -1,9 +1,11 @@
 package dev.banyan.overlay.release.scan;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.junit.jupiter.api.Assumptions.abort;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.banyan.overlay.bulk.disk.StoreException;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -39,6 +41,11 @@ class SendWarningsTest {
         }
     }
 
+    private String refusal(String... exclude) {
+        return catchThrowableOfType(StoreException.class, () -> warnings(exclude))
+                .getMessage();
+    }
+
     private void link(String name, String target) throws IOException {
         Files.createSymbolicLink(root.resolve(name), Path.of(target));
     }
@@ -50,13 +57,6 @@ class SendWarningsTest {
         link("loop", "loop");
         Files.writeString(root.resolve(".banyanignore"), "# a comment\n\n*.log \n\\#*\n!keep.log\n/tmp/\n**/a\\ b\n");
         assertThat(warnings()).isEmpty();
-    }
-
-    @Test
-    void aReleaseWithoutFilesIsReported() throws IOException {
-        assertThat(warnings("*")).contains("no files that are not excluded");
-        Files.move(root.resolve("main"), root.resolve(".gitkeep"));
-        assertThat(warnings()).contains("has no files: an empty release");
     }
 
     @ParameterizedTest
@@ -89,10 +89,10 @@ class SendWarningsTest {
                 "*.{pem,key}",
                 "[ab"
             })
-    void aPatternInTheSyntaxOfAnotherToolIsReportedWithItsLine(String pattern) throws IOException {
-        assertThat(warnings(pattern)).contains("may not match", "--exclude");
+    void aPatternInTheSyntaxOfAnotherToolIsRefusedWithItsLine(String pattern) throws IOException {
+        assertThat(refusal(pattern)).contains("may not match", "--exclude");
         Files.writeString(root.resolve("lib/.banyanignore"), "*.log\r\n" + pattern + "\r\n");
-        assertThat(warnings()).contains("lib/.banyanignore:2");
+        assertThat(refusal()).contains("lib/.banyanignore:2");
     }
 
     @Test
@@ -104,26 +104,27 @@ class SendWarningsTest {
     }
 
     @Test
-    void optionsWrittenAsForTarOrAsAListAreReported() throws IOException {
-        assertThat(warnings("app/.env")).contains("relative to the directory");
-        assertThat(warnings(root + "/.env")).contains("relative to the directory");
-        assertThat(warnings(".env,*.log")).contains("repeat the option");
+    void optionsWrittenAsForTarOrAsAListAreRefused() throws IOException {
+        assertThat(refusal("app/.env")).contains("relative to the directory");
+        assertThat(refusal(root + "/.env")).contains("relative to the directory");
+        assertThat(refusal(".env,*.log")).contains("repeat the option");
+        assertThat(warnings("a\\,b", "\\{a\\,b}")).isEmpty();
         Files.createDirectory(root.resolve("app"));
         assertThat(warnings("app/.env")).isEmpty();
     }
 
     @Test
-    void anExceptionInsideAnExcludedDirectoryIsReported() throws IOException {
+    void anExceptionInsideAnExcludedDirectoryIsRefused() throws IOException {
         Files.writeString(root.resolve(".banyanignore"), "lib/\n!lib/keep\n");
-        assertThat(warnings()).contains(".banyanignore:2 (no effect");
+        assertThat(refusal()).contains(".banyanignore:2 (no effect");
         Files.writeString(root.resolve(".banyanignore"), "lib/*\n!lib/keep\n");
         assertThat(warnings()).isEmpty();
     }
 
     @Test
-    void anIgnoreFileThatNotepadRenamedIsReported() throws IOException {
+    void anIgnoreFileThatNotepadRenamedIsRefused() throws IOException {
         Files.writeString(root.resolve(".banyanignore.txt"), ".env");
-        assertThat(warnings()).contains("not used as ignore files: .banyanignore.txt");
+        assertThat(refusal()).contains("not read as ignore files: .banyanignore.txt");
     }
 
     @ParameterizedTest

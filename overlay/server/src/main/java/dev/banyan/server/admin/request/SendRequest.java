@@ -5,6 +5,7 @@ import static dev.banyan.server.admin.request.RequestValues.onlyIf;
 import dev.banyan.overlay.SendOptions;
 import dev.banyan.tree.config.BitRate;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -14,7 +15,7 @@ import java.util.Optional;
  */
 @RequestBody(
         usage = "send {\"file\": \"/absolute/path\"}; optional fields: \"limit\": \"40mbit\","
-                + " \"to\": [\"node-2\", \"node-3\"], \"dryRun\": true, and for a directory \"exclude\": [\"*.log\"],"
+                + " \"to\": [\"node-2\", \"node-3\"], \"dryRun\": true, \"allow\": [\"empty\"], and for a directory \"exclude\": [\"*.log\"],"
                 + " \"include\": [], \"executable\": [], \"owners\": false, \"keepVersions\": 1")
 public record SendRequest(
         String file,
@@ -22,7 +23,8 @@ public record SendRequest(
         Optional<String> limit,
         RecipientFields recipients,
         DirectoryFields directory,
-        Optional<Boolean> dryRun) {
+        Optional<Boolean> dryRun,
+        Optional<List<String>> allow) {
     /** Creates the request for these options. */
     public static SendRequest of(Path file, Optional<String> name, SendOptions options) {
         long limit = options.limitBitsPerSecond();
@@ -32,7 +34,8 @@ public record SendRequest(
                 limit > 0 ? Optional.of(new BitRate(limit).toString()) : Optional.empty(),
                 RecipientFields.of(options.receivers()),
                 DirectoryFields.of(options.directory()),
-                onlyIf(options.rehearsal(), true));
+                onlyIf(options.rehearsal(), true),
+                AllowField.of(options));
     }
 
     /** Returns the validated path on the node. */
@@ -46,6 +49,6 @@ public record SendRequest(
                 .options(getClass())
                 .withLimit(RequestValues.rate("limit", limit.orElse("0")))
                 .withDirectory(directory.options());
-        return dryRun.orElse(false) ? options.asRehearsal() : options;
+        return AllowField.apply(allow, dryRun.orElse(false) ? options.asRehearsal() : options);
     }
 }

@@ -21,7 +21,6 @@ import dev.banyan.server.admin.request.BadRequestException;
 import dev.banyan.server.admin.request.LimitsRequest;
 import dev.banyan.server.admin.request.ReleaseRollbackRequest;
 import dev.banyan.server.admin.request.RequestReader;
-import dev.banyan.server.admin.request.RequestValues;
 import dev.banyan.server.admin.request.RevokeRequest;
 import dev.banyan.server.admin.request.SendRequest;
 import dev.banyan.server.admin.request.TransferLimitRequest;
@@ -379,9 +378,7 @@ final class AdminRoutes extends AllDirectives implements PortRoutes {
                         segment("v1").slash("send"),
                         () -> concat(
                                 post(() -> withoutParameters(() -> body(this::send))),
-                                get(() -> parameters(
-                                        List.of(SendRoutes.NAME, SendRoutes.LIMIT, SendRoutes.TO, RequestValues.WHERE),
-                                        sending::content)))),
+                                get(() -> parameters(SendRoutes.PARAMETERS, sending::content)))),
                 path(
                         segment("v1").slash("releases").slash(segment()).slash("rollback"),
                         name -> post(() -> withoutParameters(() -> body(bytes -> rollback(name, bytes))))),

@@ -16,7 +16,6 @@ import dev.banyan.server.access.http.Rule;
 import dev.banyan.server.admin.AdminBackend;
 import dev.banyan.server.admin.AdminSettings;
 import dev.banyan.server.admin.json.MemberLine;
-import dev.banyan.server.admin.request.RequestValues;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -123,7 +122,7 @@ final class RemoteTable {
         Rule own = Rule.can(SEND, ROLLBACK).and(transfers::requireOwn);
         return List.of(
                 get("/v1/send", Rule.named(SEND, name), transfers::send)
-                        .withParameters(SendRoutes.NAME, SendRoutes.LIMIT, SendRoutes.TO, RequestValues.WHERE)
+                        .withParameters(SendRoutes.PARAMETERS.toArray(String[]::new))
                         .audited("send"),
                 get("/v1/transfers", Rule.can(READ), transfers::list),
                 get(TRANSFER, own, transfers::status),

@@ -5,11 +5,13 @@ import dev.banyan.server.admin.AdminBackend;
 import dev.banyan.server.admin.console.SessionKey;
 import dev.banyan.server.admin.json.SendReport;
 import dev.banyan.server.admin.json.UploadReport;
+import dev.banyan.server.admin.request.AllowField;
 import dev.banyan.server.admin.request.BadRequestException;
 import dev.banyan.server.admin.request.RequestValues;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.http.javadsl.model.ws.Message;
 import org.apache.pekko.http.javadsl.model.ws.TextMessage;
@@ -24,8 +26,11 @@ import org.apache.pekko.util.ByteString;
  */
 final class SendRoutes extends AllDirectives {
     static final String NAME = "name";
-    static final String LIMIT = "limit";
-    static final String TO = "to";
+    private static final String LIMIT = "limit";
+    private static final String TO = "to";
+    private static final String ALLOW = "allow";
+    private static final String MODE = "mode";
+    static final List<String> PARAMETERS = List.of(NAME, LIMIT, TO, RequestValues.WHERE, ALLOW, MODE);
     /** Maximum size of one message; several may be buffered while the disk is busy. */
     private static final int PART_BYTES_MAX = 1 << 20;
 
@@ -54,13 +59,28 @@ final class SendRoutes extends AllDirectives {
         long limit = parameters.containsKey(LIMIT)
                 ? RequestValues.rate(LIMIT, parameters.get(LIMIT).get(0))
                 : 0;
-        SendOptions limited = SendOptions.defaults().withLimit(limit);
+        SendOptions limited = AllowField.apply(
+                Optional.ofNullable(parameters.get(ALLOW))
+                        .map(values -> List.of(values.get(0).split(",", -1))),
+                withMode(parameters).withLimit(limit));
         SendOptions toAll =
                 RequestValues.selector(parameters).map(limited::withSelector).orElse(limited);
         return parameters.containsKey(TO)
                 ? toAll.withReceivers(RequestValues.receivers(
                         List.of(parameters.get(TO).get(0).split(",", -1))))
                 : toAll;
+    }
+
+    private static SendOptions withMode(Map<String, List<String>> parameters) {
+        if (!parameters.containsKey(MODE)) {
+            return SendOptions.defaults();
+        }
+        String mode = parameters.get(MODE).get(0);
+        if (!mode.matches("0?[0-7]{1,3}")) {
+            throw new BadRequestException("the parameter '" + MODE + "' must be octal permissions such as 600, was "
+                    + BadRequestException.quoted(mode));
+        }
+        return SendOptions.defaults().withStreamMode(Integer.parseInt(mode, 8));
     }
 
     /** Upgrades to a WebSocket whose messages are the input of a transfer. */

@@ -1,6 +1,5 @@
 package dev.banyan.server.cli.client;
 
-import dev.banyan.overlay.DirectoryOptions;
 import dev.banyan.overlay.SendOptions;
 import dev.banyan.server.admin.json.BottleneckReport;
 import dev.banyan.server.admin.json.ReleasesReport;
@@ -9,6 +8,7 @@ import dev.banyan.server.admin.json.TransferLinks;
 import dev.banyan.server.admin.json.TransferMembers;
 import dev.banyan.server.admin.json.TransferReport;
 import dev.banyan.server.admin.json.UploadReport;
+import dev.banyan.server.admin.request.AllowField;
 import dev.banyan.server.admin.request.EmptyRequest;
 import dev.banyan.server.admin.request.RecipientFields;
 import dev.banyan.server.admin.request.ReleaseRollbackRequest;
@@ -101,21 +101,21 @@ public final class TransferClient {
 
     /**
      * Uploads a stream to the node, and returns when it has ended. A local node sends it as it arrives.
-     *
-     * @param limit each node's upload limit for this transfer
-     * @param to names and labels of the recipients; empty for all members
      */
-    public SendReport send(InputStream content, String name, Optional<BitRate> limit, List<String> to) {
+    public SendReport send(InputStream content, String name, SendOptions options) {
         if (connection.remote().isPresent()) {
-            return upload(
-                    () -> UploadSource.buffered(name, content::transferTo),
-                    name,
-                    new SendOptions(
-                            limit.map(BitRate::bitsPerSecond).orElse(0L), to, DirectoryOptions.defaults(), false));
+            return upload(() -> UploadSource.piped(name, content, options.streamMode()), name, options);
         }
+        long limit = options.limitBitsPerSecond();
         String target = "/v1/send?name=" + UrlText.encoded(name)
-                + limit.map(rate -> "&limit=" + UrlText.encoded(rate.toString()))
-                        .orElse("") + UrlText.recipients(to);
+                + (limit == 0 ? "" : "&limit=" + UrlText.encoded(new BitRate(limit).toString()))
+                + UrlText.recipients(options.receivers())
+                + AllowField.of(options)
+                        .map(names -> "&allow=" + String.join(",", names))
+                        .orElse("")
+                + (options.streamMode().isEmpty()
+                        ? ""
+                        : "&mode=" + Integer.toOctalString(options.streamMode().getAsInt()));
         Messages parts = sink -> {
             for (byte[] part = content.readNBytes(UPLOAD_PART_BYTES);
                     part.length > 0;

@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipException;
 
@@ -103,14 +104,25 @@ record UploadSource(SourceContent content, long manifestBytes, boolean singleFil
         }
     }
 
+    /** Piped input for a transfer. */
+    static UploadSource piped(String name, InputStream in, OptionalInt mode) throws IOException {
+        return buffered(name, in::transferTo, mode);
+    }
+
+    private static UploadSource buffered(String name, ImageClient.Archive stream) throws IOException {
+        return buffered(name, stream, OptionalInt.empty());
+    }
+
     /** Buffers a stream in a temporary file, because its digests come first and chunks may have to be repeated. */
-    static UploadSource buffered(String name, ImageClient.Archive stream) throws IOException {
+    private static UploadSource buffered(String name, ImageClient.Archive stream, OptionalInt mode) throws IOException {
         FileChannel file = temporaryFile();
         try {
             OutputStream out = new BufferedOutputStream(Channels.newOutputStream(file), BUFFER_BYTES);
             stream.writeTo(out);
             out.flush();
-            return new UploadSource(SourceFile.nameless(Path.of(name), file, file.size()), 0, false, List.of());
+            SourceFile content = SourceFile.nameless(Path.of(name), file, file.size());
+            mode.ifPresent(content::announceMode);
+            return new UploadSource(content, 0, false, List.of());
         } catch (IOException | RuntimeException e) {
             file.close();
             throw e;

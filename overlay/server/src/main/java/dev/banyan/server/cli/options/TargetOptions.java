@@ -95,6 +95,15 @@ public final class TargetOptions {
         return others(to(), console, client);
     }
 
+    /**
+     * As {@link #others(Console, AdminClient)}, but returns the selection instead of the names, so that the node also counts the
+     * matching members that are down.
+     */
+    public List<String> selection(Console console, AdminClient client) {
+        var unused = others(console, client);
+        return where().map(selector -> selector.restrict(to())).orElse(to());
+    }
+
     /** As {@link #others(Console, AdminClient)}, for a command that interprets some values of {@code --to} itself. */
     public List<String> others(List<String> listed, Console console, AdminClient client) {
         return choose(listed, console, client, false);

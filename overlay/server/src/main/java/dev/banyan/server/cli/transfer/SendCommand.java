@@ -2,6 +2,7 @@ package dev.banyan.server.cli.transfer;
 
 import dev.banyan.overlay.DirectoryOptions;
 import dev.banyan.overlay.SendOptions;
+import dev.banyan.overlay.SendOptions.Allow;
 import dev.banyan.overlay.fetch.origin.core.HttpUrl;
 import dev.banyan.server.admin.json.ReleasesReport;
 import dev.banyan.server.admin.json.SendReport;
@@ -22,8 +23,11 @@ import dev.banyan.tree.config.BitRate;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -40,8 +44,8 @@ import picocli.CommandLine.Spec;
         name = "send",
         description = {
             "Send a file or a directory to the group.",
-            "Sends FILE to all other members and waits until they have verified it. Machines that are"
-                    + " down are not counted; use --wait with a number to require a minimum. Members that join"
+            "Sends FILE to all other members and waits until they have verified it and run their hooks. A member that"
+                    + " has failed in the last 24 hours and is still down fails the command. Members that join"
                     + " within banyan.bulk.keep (10 minutes by default) also receive the file.",
             "The node reads FILE itself, so it must be readable by the node's user and must not change"
                     + " during the transfer; with BANYAN_TOKEN or 'banyan login', FILE is uploaded first. Interrupting this command does not stop the transfer; 'banyan"
@@ -65,7 +69,7 @@ public final class SendCommand implements Runnable {
             Pattern.compile("[a-zA-Z][a-zA-Z0-9+.-]*://[^/]*(/([^?#]*/)?(?<last>[^/?#]+)?.*)?");
 
     private final Console console;
-    private final InputStream stdin;
+    private final Stdin stdin;
     private final Signals signals;
 
     @Parameters(paramLabel = "FILE", description = "The file or directory, or '-' for stdin.")
@@ -110,6 +114,25 @@ public final class SendCommand implements Runnable {
                     + " sending or changing anything.")
     private boolean dryRun;
 
+    @Option(
+            names = "--mode",
+            paramLabel = "OCTAL",
+            description =
+                    "With '-': the permissions of the stored file, such as 600 (default: those of a redirected file;"
+                            + " for a pipe, each member's umask).")
+    private @Nullable String mode;
+
+    @Option(names = "--allow-empty", description = "Send an empty file, input or directory instead of refusing it.")
+    private boolean allowEmpty;
+
+    @Option(names = "--allow-unreachable", description = "Do not count the members that were down before the send.")
+    private boolean allowUnreachable;
+
+    @Option(
+            names = "--allow-skipped-hook",
+            description = "Succeed even if a member's banyan.receive.hook-from does not let this node start its hook.")
+    private boolean allowSkippedHook;
+
     @Option(names = "--json", description = "Print the final state as a JSON object.")
     private boolean json;
 
@@ -137,27 +160,24 @@ public final class SendCommand implements Runnable {
         AdminClient client = node.localOrRemoteClient(console);
         client.waitAtMost(waiting.limit());
         SendReport begun = begin(client);
-        if (begun.fileBytes() == 0) {
-            console.note("banyan: " + begun.fileName() + " is empty (0 bytes), and replaces any file of that name");
-        }
         if (dryRun) {
             new DryRunMonitor(console, json).follow(client, begun);
             return;
         }
-        try {
-            new TransferMonitor(console, signals, node, wait, json)
-                    .within(client.remaining(waiting.limit()))
-                    .follow(client, begun);
-        } finally {
-            if (directories.withOwners() && !wait.isNone()) {
-                warnOfMissingOwners(client, begun);
-            }
+        new TransferMonitor(console, signals, node, wait, json)
+                .within(client.remaining(waiting.limit()))
+                .advising("send it again when they return, or add --allow-unreachable to ignore members that are down")
+                .follow(client, begun);
+        if (directories.withOwners() && !wait.isNone()) {
+            requireOwners(client, begun);
         }
     }
 
     private SendReport begin(AdminClient client) {
         if (file.toString().isEmpty()) {
-            console.note("banyan: FILE is an empty string, which means the working directory; is a variable unset?");
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "FILE is an empty string; is a variable unset? Use . for the working directory");
         }
         boolean piped = file.toString().equals(STDIN);
         Optional.ofNullable(name).flatMap(FileNames::violation).ifPresent(rule -> {
@@ -169,10 +189,15 @@ public final class SendCommand implements Runnable {
         }
         if (!piped) {
             requireNoUrl();
-            DirectoryOptions directory = directories.options();
-            SendOptions options = new SendOptions(
-                    limit == null ? 0 : limit.bitsPerSecond(), targets.others(console, client), directory, dryRun);
-            return client.transfers().send(file.toAbsolutePath().normalize(), Optional.ofNullable(name), options);
+            if (mode != null) {
+                throw new ParameterException(
+                        spec.commandLine(), "--mode applies only to stdin; a file keeps its own mode");
+            }
+            return client.transfers()
+                    .send(
+                            file.toAbsolutePath().normalize(),
+                            Optional.ofNullable(name),
+                            options(client, OptionalInt.empty()));
         }
         if (name == null) {
             throw new ParameterException(spec.commandLine(), "sending stdin requires a name: send - --name NAME");
@@ -183,17 +208,43 @@ public final class SendCommand implements Runnable {
         if (directories.namesExecutables()) {
             throw new ParameterException(spec.commandLine(), "--executable cannot be used with stdin");
         }
-        return client.transfers().send(stdin, name, Optional.ofNullable(limit), targets.others(console, client));
+        if (mode != null && !mode.matches("0?[0-7]{3}")) {
+            throw new ParameterException(
+                    spec.commandLine(), "--mode must be octal permissions such as 600, was '" + mode + "'");
+        }
+        OptionalInt permissions = mode == null ? stdin.mode() : OptionalInt.of(Integer.parseInt(mode, 8));
+        return client.transfers().send(stdin, name, options(client, permissions));
     }
 
-    private void warnOfMissingOwners(AdminClient client, SendReport sent) {
+    private SendOptions options(AdminClient client, OptionalInt streamMode) {
+        Set<Allow> allowed = EnumSet.noneOf(Allow.class);
+        if (allowEmpty) {
+            allowed.add(Allow.EMPTY);
+        }
+        if (allowUnreachable) {
+            allowed.add(Allow.UNREACHABLE);
+        }
+        if (allowSkippedHook) {
+            allowed.add(Allow.SKIPPED_HOOK);
+        }
+        DirectoryOptions directory = directories.options();
+        return new SendOptions(
+                limit == null ? 0 : limit.bitsPerSecond(),
+                targets.selection(console, client),
+                directory,
+                dryRun,
+                allowed,
+                streamMode);
+    }
+
+    private void requireOwners(AdminClient client, SendReport sent) {
         List<String> without = client.transfers().releases(Optional.of(sent.fileName())).versions().stream()
                 .filter(version -> version.transfer().equals(sent.id()) && !version.owners())
                 .map(ReleasesReport.Version::member)
                 .toList();
         if (!without.isEmpty()) {
-            console.note("banyan: owners were not applied on " + Format.names(without)
-                    + ": these nodes must run as root with banyan.bulk.receive-owners = on");
+            throw new CommandFailedException("owners were not applied on " + Format.names(without)
+                    + ": these nodes must run as root with banyan.bulk.receive-owners = on; otherwise omit --owner");
         }
     }
 

@@ -28,7 +28,7 @@ public final class TransferMonitor {
     /** The maximum number of members in an error message. */
     private static final int FAILURES_MAX = 5;
 
-    /** Outcomes of members that still get the file if they return. */
+    /** Outcomes of members that may return. */
     private static final List<String> AWAY = List.of("GONE", "LEFT");
 
     private final Console console;
@@ -37,6 +37,7 @@ public final class TransferMonitor {
     private final WaitTarget wait;
     private final Optional<Duration> limit;
     private final boolean json;
+    private String advice = "; members that return within the source's banyan.bulk.keep still receive it";
 
     /** @param json whether to print the result as JSON */
     public TransferMonitor(Console console, Signals signals, NodeOptions node, WaitTarget wait, boolean json) {
@@ -61,6 +62,12 @@ public final class TransferMonitor {
     /** Returns a monitor that fails when it has waited this long for a transfer. The transfer continues. */
     public TransferMonitor within(Optional<Duration> timeout) {
         return new TransferMonitor(console, signals, node, wait, timeout, json);
+    }
+
+    /** Sets the advice for the case that recipients are down. Call it last. */
+    TransferMonitor advising(String text) {
+        advice = "; " + text;
+        return this;
     }
 
     /**
@@ -246,9 +253,17 @@ public final class TransferMonitor {
         throw new CommandFailedException("the hook for " + report.fileName() + " failed on "
                 + Format.names(where, FAILURES_MAX)
                 + (report.rollbackVersion() == null
-                        ? "; send it again to rerun the hook"
+                        ? rerunAdvice(report.hooks().failures())
                         : "; to run it again, use " + retry(report)
                                 + " with the same members, on a node that hook-from names"));
+    }
+
+    private static String rerunAdvice(List<SendReport.HookFailure> failures) {
+        return "; send it again to rerun the hook"
+                + (failures.stream()
+                                .anyMatch(failure -> HookText.of(failure.hook()).contains("hook-from"))
+                        ? " once hook-from names this node, or add --allow-skipped-hook"
+                        : "");
     }
 
     private void requireAll(SendReport report) {
@@ -270,7 +285,7 @@ public final class TransferMonitor {
             boolean mayReturn = report.missing().stream().anyMatch(member -> AWAY.contains(member.outcome()));
             throw new CommandFailedException(report.fileName() + " is missing on " + missing + " of " + report.members()
                     + " members"
-                    + (mayReturn ? "; members that return within the source's banyan.bulk.keep still receive it" : ""));
+                    + (mayReturn ? advice : ""));
         }
         requireHooks(report);
     }

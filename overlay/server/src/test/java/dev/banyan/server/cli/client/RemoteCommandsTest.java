@@ -312,7 +312,7 @@ class RemoteCommandsTest {
                 AccessToken.parse(token), "the token", console(Map.of()).console());
         String id = node.client()
                 .transfers()
-                .send(new ByteArrayInputStream(new byte[] {'a'}), "shop.sql", Optional.empty(), List.of())
+                .send(new ByteArrayInputStream(new byte[] {'a'}), "shop.sql", SendOptions.defaults())
                 .id();
 
         await().atMost(SOON).until(() -> node.client().transfers().progress(id).done());

@@ -1,0 +1,39 @@
+package dev.banyan.server.admin.request;
+
+import dev.banyan.overlay.SendOptions;
+import dev.banyan.overlay.SendOptions.Allow;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/** The field or parameter {@code allow} of a send: {@link SendOptions#allowed}, named like the options {@code --allow-*}. */
+public final class AllowField {
+    private AllowField() {}
+
+    /** Returns the names; empty if there are none, because older nodes do not know the field. */
+    public static Optional<List<String>> of(SendOptions options) {
+        return RequestValues.onlyIf(
+                !options.allowed().isEmpty(),
+                options.allowed().stream().sorted().map(AllowField::name).toList());
+    }
+
+    /** Returns options that also allow the named conditions, or throws {@link BadRequestException}. */
+    public static SendOptions apply(Optional<List<String>> names, SendOptions options) {
+        return options.allowing(
+                names.orElse(List.of()).stream().map(AllowField::parse).toArray(Allow[]::new));
+    }
+
+    private static Allow parse(String text) {
+        return Arrays.stream(Allow.values())
+                .filter(condition -> name(condition).equals(text))
+                .findFirst()
+                .orElseThrow(() -> new BadRequestException("'allow' may contain only "
+                        + Arrays.stream(Allow.values()).map(AllowField::name).toList() + ", but contains "
+                        + BadRequestException.quoted(text)));
+    }
+
+    private static String name(Allow condition) {
+        return condition.name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+}

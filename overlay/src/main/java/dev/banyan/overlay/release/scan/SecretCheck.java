@@ -1,0 +1,133 @@
+package dev.banyan.overlay.release.scan;
+
+import dev.banyan.overlay.bulk.disk.StoreException;
+import dev.banyan.overlay.platform.FileModes;
+import dev.banyan.overlay.platform.RawNames;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+
+/**
+ * Finds the secrets that a directory probably contains by accident: credential files that Git ignores, private keys that
+ * their owner has hidden from other users, and Banyan's tokens. Only files with a typical name are examined. One scan;
+ * one thread.
+ */
+final class SecretCheck {
+    private static final Pattern CREDENTIALS = Pattern.compile("\\.env\\..*|.*\\.(env|key|p12|pfx|jks|keystore)"
+            + "|\\.(envrc|netrc|npmrc|pypirc|pgpass|git-credentials)|id_(rsa|dsa|ecdsa|ed25519)");
+    private static final Pattern SAMPLE = Pattern.compile(".*\\b(example|sample|template|dist)\\b.*");
+    private static final Pattern KEY_NAME = Pattern.compile(".*\\.(key|pem)|id_(rsa|dsa|ecdsa|ed25519)");
+    private static final Pattern KEY = Pattern.compile("-----BEGIN [A-Z ]*PRIVATE KEY-----");
+    private static final Pattern TOKEN_NAME = Pattern.compile("(.*[._-])?token(\\.txt)?");
+    private static final Pattern TOKEN = Pattern.compile("^banyan(-access)?1\\.");
+    /** Published packages, whose keys are test data. */
+    private static final Pattern DEPENDENCY = Pattern.compile("(^|/)(node_modules|vendor|site-packages)/");
+
+    /** Enough for a key that follows its certificate chain. */
+    private static final int HEAD_BYTES = 32 * 1024;
+
+    private static final int OTHERS_READ = 04;
+
+    private final Path root;
+    private final Path checkout;
+    /** By ignore file, last line first. */
+    private final Map<Path, List<IgnorePattern>> gitPatterns = new HashMap<>();
+
+    private final Examples found = new Examples();
+
+    /** @param root real path of the directory that is sent */
+    SecretCheck(Path root) {
+        this.root = root;
+        this.checkout = LinkCheck.checkout(root);
+    }
+
+    /** @param path raw path of a regular file below the root, which no pattern includes explicitly */
+    void check(Path file, String path) throws IOException {
+        String name = path.substring(path.lastIndexOf('/') + 1);
+        boolean isCredential =
+                CREDENTIALS.matcher(name).matches() && !SAMPLE.matcher(name).matches();
+        boolean mayBeKey = KEY_NAME.matcher(name).matches();
+        if (TOKEN_NAME.matcher(name).matches() && contains(file, TOKEN)) {
+            found.add(RawNames.text(path) + " (a Banyan token)");
+        } else if ((isCredential || mayBeKey) && !DEPENDENCY.matcher(path).find()) {
+            boolean isKey = mayBeKey && contains(file, KEY);
+            if ((isCredential || isKey) && isIgnored(file)) {
+                found.add(RawNames.text(path) + " (ignored by Git)");
+            } else if (isKey && isPrivate(FileModes.of(file))) {
+                found.add(RawNames.text(path) + " (a private key)");
+            }
+        }
+    }
+
+    /** Ends the scan, and fails if it has found a secret. */
+    void finish() throws StoreException {
+        found.refuse(
+                root,
+                "it contains secrets",
+                "omit each with --exclude or in " + IgnoreRules.FILE + ", or send it with --include");
+    }
+
+    private static boolean isPrivate(int mode) {
+        return mode == FileModes.NONE || (mode & OTHERS_READ) == 0;
+    }
+
+    private static boolean contains(Path file, Pattern text) throws IOException {
+        try (InputStream in = Files.newInputStream(file)) {
+            return text.matcher(new String(in.readNBytes(HEAD_BYTES), StandardCharsets.ISO_8859_1))
+                    .find();
+        }
+    }
+
+    /** The root itself does not count, because Git ignores most build directories. */
+    private boolean isIgnored(Path file) throws IOException {
+        for (Path at = file; at != null && !at.equals(root); at = at.getParent()) {
+            if (matchesGitPattern(at, !at.equals(file))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean matchesGitPattern(Path file, boolean isDirectory) throws IOException {
+        String path = RawNames.of(file);
+        for (Path above = file.getParent(); above != null; above = above.getParent()) {
+            List<IgnorePattern> patterns = new ArrayList<>(patterns(above.resolve(".gitignore")));
+            if (above.equals(checkout)) {
+                patterns.addAll(patterns(above.resolve(".git/info/exclude")));
+            }
+            for (IgnorePattern pattern : patterns) {
+                if (pattern.matches(path, isDirectory)) {
+                    return !pattern.isException();
+                }
+            }
+            if (above.equals(checkout)) {
+                break;
+            }
+            path = RawNames.of(above) + "/" + path;
+        }
+        return false;
+    }
+
+    private List<IgnorePattern> patterns(Path file) throws IOException {
+        List<IgnorePattern> patterns = gitPatterns.get(file);
+        if (patterns == null) {
+            patterns = new ArrayList<>();
+            for (String line : Files.isRegularFile(file) ? IgnoreFile.lines(file) : List.<String>of()) {
+                if (!line.startsWith("#")) {
+                    IgnorePattern.of(line).ifPresent(patterns::add);
+                }
+            }
+            Collections.reverse(patterns);
+            gitPatterns.put(file, patterns);
+        }
+        return patterns;
+    }
+}
