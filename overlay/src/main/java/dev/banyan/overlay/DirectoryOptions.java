@@ -13,26 +13,36 @@ import java.util.List;
  * @param withOwners whether recipients apply the owners, groups, and setuid and setgid bits of the originals. Only
  *     recipients that run as root with {@code banyan.bulk.receive-owners} do so
  * @param keepVersions the number of previous versions that each recipient retains for {@link Group#rollback}; 0 to
- *     {@value #KEEP_VERSIONS_MAX}. A replaced version is always retained for 10 minutes
+ *     {@value #KEEP_VERSIONS_MAX}, or {@link #KEEP_VERSIONS_INHERITED}. A replaced version is always retained for 10 minutes
  */
 public record DirectoryOptions(List<String> exclude, List<String> include, boolean withOwners, int keepVersions) {
     /** The maximum number of previous versions that a recipient retains. */
     public static final int KEEP_VERSIONS_MAX = 100;
 
+    /** The default of {@link #keepVersions}: the number of the name's last release or deployment, or 1 for the first. */
+    public static final int KEEP_VERSIONS_INHERITED = -1;
+
     private static final String EXECUTABLE = ":(executable)";
 
-    private static final DirectoryOptions DEFAULTS = new DirectoryOptions(List.of(), List.of(), false, 1);
+    private static final DirectoryOptions DEFAULTS =
+            new DirectoryOptions(List.of(), List.of(), false, KEEP_VERSIONS_INHERITED);
 
     public DirectoryOptions {
         exclude = List.copyOf(exclude);
         include = List.copyOf(include);
+        if (keepVersions != KEEP_VERSIONS_INHERITED) {
+            requireCount(keepVersions);
+        }
+    }
+
+    private static void requireCount(int keepVersions) {
         if (keepVersions < 0 || keepVersions > KEEP_VERSIONS_MAX) {
             throw new IllegalArgumentException("the number of previous versions to keep must be 0 to "
                     + KEEP_VERSIONS_MAX + ", was " + keepVersions);
         }
     }
 
-    /** Returns options that send the whole directory without owners and retain one previous version. */
+    /** Returns options that send the whole directory without owners and retain as many previous versions as before. */
     public static DirectoryOptions defaults() {
         return DEFAULTS;
     }
@@ -86,6 +96,7 @@ public record DirectoryOptions(List<String> exclude, List<String> include, boole
      * @throws IllegalArgumentException if the count is not between 0 and {@value #KEEP_VERSIONS_MAX}
      */
     public DirectoryOptions withKeepVersions(int count) {
+        requireCount(count);
         return new DirectoryOptions(exclude, include, withOwners, count);
     }
 }

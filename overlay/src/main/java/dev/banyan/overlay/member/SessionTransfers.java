@@ -53,6 +53,7 @@ final class SessionTransfers {
                 transfers,
                 new KnownMembers(parts.member(), group.host()),
                 parts.releases().stamps(),
+                parts.releases().retention(),
                 patches.offers()));
     }
 

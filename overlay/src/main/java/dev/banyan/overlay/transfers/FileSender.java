@@ -24,6 +24,7 @@ import dev.banyan.overlay.platform.NameRules;
 import dev.banyan.overlay.recipients.Recipients;
 import dev.banyan.overlay.release.ReleaseSender;
 import dev.banyan.overlay.release.ReleaseStamps;
+import dev.banyan.overlay.release.Retention;
 import dev.banyan.overlay.release.Rollback;
 import dev.banyan.overlay.release.core.RollbackPlan;
 import dev.banyan.overlay.release.scan.AttributeCheck;
@@ -83,6 +84,7 @@ public final class FileSender implements ReleaseSender {
     private final Members members;
     private final TransferTraces traces;
     private final ReleaseStamps stamps;
+    private final Retention retention;
     private final CompletableFuture<String> ended;
     private final Spool spool;
     private final PatchHandler.Offers patches;
@@ -94,6 +96,7 @@ public final class FileSender implements ReleaseSender {
             Announcer announcer,
             Members members,
             ReleaseStamps stamps,
+            Retention retention,
             PatchHandler.Offers patches) {
         this.patches = patches;
         this.wiring = wiring;
@@ -102,6 +105,7 @@ public final class FileSender implements ReleaseSender {
         this.members = members;
         this.traces = wiring.history().traces();
         this.stamps = stamps;
+        this.retention = retention;
         this.ended = wiring.group().ended().toCompletableFuture();
         this.spool = new Spool(
                 settings.spool(), settings.chunkBytesMax(), wiring.factory().budget());
@@ -171,9 +175,12 @@ public final class FileSender implements ReleaseSender {
         RecipientSet recipients = recipients(fileName, options);
         OutgoingTransfer transfer;
         if (directory.isPresent()) {
+            CompletableFuture<Integer> kept = retention.of(fileName, recipients.members(), options.directory());
             long stamp = options.rehearsal() ? 0 : stamps.next(fileName, recipients.members());
-            transfer = beginDirectory(
-                    fileName, content, new TransferKind.Release(directory.get(), stamp), recipients, options);
+            DirectoryHeader read = directory.get();
+            DirectoryHeader header =
+                    DirectoryHeader.of(read.version(), read.manifestBytes(), kept.join(), read.withOwners());
+            transfer = beginDirectory(fileName, content, new TransferKind.Release(header, stamp), recipients, options);
         } else {
             long stamp = options.rehearsal() ? 0 : fileStamp();
             transfer = beginFile(fileName, content, content.metadata(), stamp, recipients, options);
@@ -202,6 +209,7 @@ public final class FileSender implements ReleaseSender {
 
     private Transfer sendDirectory(Path directory, String name, RecipientSet recipients, SendOptions options)
             throws StoreException {
+        CompletableFuture<Integer> kept = retention.of(name, recipients.members(), options.directory());
         // Before the scan, so that a large release does not overtake one that begins while it is read.
         long stamp = options.rehearsal() ? 0 : stamps.next(name, recipients.members());
         DirectoryOptions how = options.directory();
@@ -211,7 +219,7 @@ public final class FileSender implements ReleaseSender {
                 how.reincluded(),
                 how.executable(),
                 how.withOwners(),
-                how.keepVersions(),
+                kept.join(),
                 spool.file(name));
         OutgoingTransfer transfer = beginDirectory(
                 name, sent.content(), new TransferKind.Release(sent.header(), stamp), recipients, options);

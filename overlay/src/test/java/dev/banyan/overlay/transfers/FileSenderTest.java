@@ -47,6 +47,7 @@ class FileSenderTest {
                 (send, content, limit) -> submitted.add(send),
                 new TwoMembers(),
                 stamps,
+                null,
                 PatchHandler.Offers.NONE);
 
         Transfer transfer =

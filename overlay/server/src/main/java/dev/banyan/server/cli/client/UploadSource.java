@@ -52,7 +52,7 @@ record UploadSource(SourceContent content, long manifestBytes, boolean singleFil
                                 path,
                                 options.executable(),
                                 options.withOwners(),
-                                options.keepVersions(),
+                                0, // The node sets the retention.
                                 temporaryFile()),
                         true);
     }
@@ -77,7 +77,7 @@ record UploadSource(SourceContent content, long manifestBytes, boolean singleFil
                         options.reincluded(),
                         options.executable(),
                         options.withOwners(),
-                        options.keepVersions(),
+                        0, // The node sets the retention.
                         temporaryFile()),
                 false);
     }
