@@ -16,7 +16,6 @@ import java.util.stream.Collectors;
  * @param settleSeconds how long the nodes may take to converge
  * @param faults the kinds to inject
  * @param faultsRequired whether the run is refused if the machine cannot provide one of them
- * @param signed whether the nodes require signatures
  */
 public record ChaosOptions(
         long seed,
@@ -25,8 +24,7 @@ public record ChaosOptions(
         long seconds,
         long settleSeconds,
         Set<FaultKind> faults,
-        boolean faultsRequired,
-        boolean signed) {
+        boolean faultsRequired) {
     private static final int NODES_MIN = 4;
     private static final int NODES_MAX = 32;
     /** In a shorter time, not every workload can make progress. */
@@ -62,5 +60,10 @@ public record ChaosOptions(
 
     public Duration duration() {
         return Duration.ofSeconds(seconds);
+    }
+
+    /** Whether the nodes list the publishers and stores of the topics. Odd seeds do, so that successive runs cover both kinds of topic. */
+    boolean restrictsTopics() {
+        return seed % 2 != 0;
     }
 }

@@ -89,8 +89,8 @@ final class ChaosRun {
     }
 
     private void setUp() throws IOException {
-        if (options.signed() && assignment.upgrade() == null) {
-            cluster.requireSignatures(true);
+        if (options.restrictsTopics()) {
+            cluster.restrictTopics();
         }
         cluster.setUp();
         long deadline = recorder.now() + FORM_TIMEOUT.toMillis();
@@ -186,20 +186,6 @@ final class ChaosRun {
             }
             cluster.enrolWith(next);
             faults.continuesAfter(Duration.ofMillis(due - recorder.now()));
-        }
-        if (options.signed()) {
-            cluster.requireSignatures(false);
-            cluster.nodes().forEach(ChaosRun::restart);
-        }
-    }
-
-    private static void restart(Node node) {
-        node.control().lock();
-        try {
-            node.stop();
-            node.start();
-        } finally {
-            node.control().unlock();
         }
     }
 

@@ -98,13 +98,6 @@ final class ChaosBenchCommand extends BenchmarkCommand<ChaosOptions, ChaosReport
     private @Nullable Path upgradeFrom;
 
     @Option(
-            names = "--signed",
-            description =
-                    "Require signatures, and list the publishers and stores of the topics. With --upgrade-from, the"
-                            + " nodes restart with these settings after the last upgrade, and publishers are not listed.")
-    private boolean signed;
-
-    @Option(
             names = "--html",
             paramLabel = "FILE",
             description = "Also write an HTML report with a timeline of faults, operations and latency to this file.")
@@ -139,8 +132,7 @@ final class ChaosBenchCommand extends BenchmarkCommand<ChaosOptions, ChaosReport
                 duration.toSeconds(),
                 settle.toSeconds(),
                 faults.isEmpty() ? EnumSet.allOf(FaultKind.class) : EnumSet.copyOf(faults),
-                !faults.isEmpty(),
-                signed);
+                !faults.isEmpty());
     }
 
     @Override

@@ -54,8 +54,6 @@ class GroupCrew extends Crew {
             security = new LinkedHashMap<>(SharedCertificate.make(
                     directory(0),
                     IntStream.range(0, hosts.size()).mapToObj(GroupCrew::name).toList()));
-            // As 'banyan init' and 'banyan join' set it.
-            security.put("banyan.receive.require-signature", "on");
         }
         seeds = List.of(start(0));
         source().await("join", Wire.object(), PATIENCE);

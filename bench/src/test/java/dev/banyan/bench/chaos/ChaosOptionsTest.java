@@ -13,7 +13,7 @@ class ChaosOptionsTest {
     private static final Map<FaultKind, String> NO_ROOT = Map.of(FaultKind.PARTITION, "it requires root");
 
     private static ChaosOptions options(boolean faultsRequired) {
-        return new ChaosOptions(1, 4, 0, 30, 60, Set.of(FaultKind.KILL, FaultKind.PARTITION), faultsRequired, false);
+        return new ChaosOptions(1, 4, 0, 30, 60, Set.of(FaultKind.KILL, FaultKind.PARTITION), faultsRequired);
     }
 
     @Test

@@ -9,7 +9,6 @@ import dev.banyan.bench.live.Wire;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -55,6 +54,7 @@ public final class Cluster {
     private static final List<String> SMALL_TABLES = List.of(
             "banyan.live.tombstone-limit = 1000", "banyan.bulk.max-ended = 128", "banyan.bulk.resume-keep = 10m");
 
+    private final List<String> topicRules = new ArrayList<>();
     private final Testbed testbed;
     private final boolean smallTables;
     private final Path directory;
@@ -247,7 +247,7 @@ public final class Cluster {
     private String settings(Node node) {
         List<String> lines = new ArrayList<>(List.of(
                 "banyan.admin.port = " + node.host().adminPort(),
-                includeOfSignatures(),
+                String.join("\n", topicRules),
                 "banyan.origin.limit = " + CACHE_BYTES,
                 "banyan.bulk.patch = always",
                 "banyan.bulk.retain-sent = " + CACHE_BYTES,
@@ -264,37 +264,14 @@ public final class Cluster {
         return String.join("\n", lines) + "\n";
     }
 
-    /** The file is missing, and therefore ignored, until {@link #requireSignatures}. No fault affects it. */
-    private Path signatureSettings() {
-        return scratch().resolve("signatures.conf").toAbsolutePath();
-    }
-
-    private String includeOfSignatures() {
-        return "include file(" + quoted(signatureSettings().toString()) + ")";
-    }
-
-    /**
-     * Makes each node require signatures from its next start.
-     *
-     * @param ofPublishers whether that includes the messages of topics, which rejects the unsigned ones that are already stored
-     */
-    public void requireSignatures(boolean ofPublishers) {
-        List<String> stored = List.of(DURABLE_TOPIC, Published.LEDGER_PATTERN);
-        List<String> lines = new ArrayList<>(
-                List.of("banyan.security.require-signatures = true", "banyan.topic.max-clock-skew = " + CLOCK_SKEW));
-        for (String topic : stored) {
-            lines.add(rule("stores", topic, writers()));
-            lines.add(rule("purge-from", topic, List.of(issuer())));
-        }
-        if (ofPublishers) {
-            Stream.concat(stored.stream(), Stream.of(PLAIN_TOPIC))
-                    .forEach(topic -> lines.add(rule("from", topic, nodes)));
-        }
-        try {
-            Path written = Files.write(scratch().resolve("signatures.new"), lines);
-            Files.move(written, signatureSettings(), StandardCopyOption.ATOMIC_MOVE);
-        } catch (IOException e) {
-            throw new BenchException("cannot write " + signatureSettings() + ": " + e, e);
+    /** Makes the nodes list the publishers, stores and purgers of the topics. Call before {@link #setUp}. */
+    public void restrictTopics() {
+        topicRules.add("banyan.topic.max-clock-skew = " + CLOCK_SKEW);
+        topicRules.add(rule("from", PLAIN_TOPIC, nodes));
+        for (String topic : List.of(DURABLE_TOPIC, Published.LEDGER_PATTERN)) {
+            topicRules.add(rule("from", topic, nodes));
+            topicRules.add(rule("stores", topic, writers()));
+            topicRules.add(rule("purge-from", topic, List.of(issuer())));
         }
     }
 
@@ -324,7 +301,7 @@ public final class Cluster {
         if (joined.result().succeeded()) {
             Files.writeString(
                     node.config(),
-                    "banyan.admin.port = " + node.host().adminPort() + "\n" + includeOfSignatures() + "\n",
+                    "banyan.admin.port = " + node.host().adminPort() + "\n" + String.join("\n", topicRules) + "\n",
                     StandardOpenOption.APPEND);
         }
         return joined;

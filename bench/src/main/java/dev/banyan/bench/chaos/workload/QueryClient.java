@@ -33,7 +33,7 @@ final class QueryClient implements Workload {
 
     /** Responds to the queries that a node receives, until the node ends the stream. */
     static void respond(Node node, Recorder recorder) {
-        Lines.follow(node, QUESTIONS, query -> {
+        Lines.follow(node, QUESTIONS + "?from=*", query -> {
             String question = query.path("question").asText();
             recorder.add(node.name(), new Observation.Responded(question));
             node.admin()
