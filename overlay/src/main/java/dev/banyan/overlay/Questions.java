@@ -54,7 +54,8 @@ public interface Questions<Q, A> {
     }
 
     /**
-     * Registers this node's responder for queries of this kind.
+     * Registers this node's responder for queries of this kind. With certificates, it runs only for this node and for its
+     * deployers ({@code banyan.deploy.from}), if it has any; {@link #answer(List, Function)} permits other nodes.
      *
      * @param how computes a response. It is called for up to 8 queries concurrently, on threads where it may block. If
      *     it throws, the node logs the exception and sends no response; {@link #query} reports the message of an
@@ -71,8 +72,9 @@ public interface Questions<Q, A> {
      * Like {@link #answer(Function)}, but runs the responder only for queries that a listed node has signed for this member, and at
      * most once for each. {@link #query} reports a failure to all other nodes.
      *
-     * @param from node names, in which {@code *} stands for any characters; this node may ask only if it is listed too
-     * @throws OverlayException also if the list is empty or invalid, or this node has no certificate
+     * @param from node names, in which {@code *} stands for any characters; this node may ask only if it is listed too.
+     *     {@code "*"} alone permits all members, and needs neither signatures nor certificates
+     * @throws OverlayException also if the list is empty or invalid, or names nodes although this node has no certificate
      */
     AutoCloseable answer(List<String> from, Function<Q, A> how);
 

@@ -65,7 +65,6 @@ public record Declaration(String linkAddress, List<String> senders) {
                 Stream.concat(
                                 Stream.of(hooksFrom, filesFrom, deploymentsFrom)
                                         .flatMap(List::stream)
-                                        .filter(Names.NODE.asMatchPredicate())
                                         .sorted(),
                                 forTopics.stream().sorted())
                         .toList());

@@ -172,8 +172,7 @@ public final class Enrolment {
                 Map.of(
                         "security.certificate", files.certificate().toString(),
                         "security.key", files.key().toString(),
-                        "security.trusted", files.trusted().toString(),
-                        "receive.require-signature", true));
+                        "security.trusted", files.trusted().toString()));
     }
 
     private static boolean hasOwnCertificate(Section banyan) {

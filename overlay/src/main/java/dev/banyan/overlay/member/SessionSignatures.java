@@ -48,11 +48,6 @@ final class SessionSignatures implements StateSignatures {
     }
 
     @Override
-    public boolean areRequired() {
-        return signatures.areRequired();
-    }
-
-    @Override
     public long nowMillis() {
         return System.currentTimeMillis();
     }
@@ -83,9 +78,7 @@ final class SessionSignatures implements StateSignatures {
     @Override
     public void rejectedUnsigned(Entry entry) {
         unsigned.rejected(entry);
-        rejected(
-                entry.owner(),
-                "it is not signed (banyan.security.require-signatures); upgrade that node and its relays");
+        rejected(entry.owner(), "it is not signed; a relay has removed the signature");
     }
 
     @Override

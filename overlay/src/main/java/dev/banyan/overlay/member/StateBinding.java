@@ -130,11 +130,6 @@ final class StateBinding implements QueryService.Group {
         }
 
         @Override
-        public void valueSigned(Entry entry) {
-            tables.signed(entry);
-        }
-
-        @Override
         public void send(int link, StateMessage message) {
             links.send(link, message);
         }

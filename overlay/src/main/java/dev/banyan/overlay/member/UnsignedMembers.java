@@ -14,7 +14,7 @@ import java.util.TreeSet;
 final class UnsignedMembers {
     private static final int REJECTED_MAX = 64;
 
-    /** Owners that the member table lacks because signatures are required, oldest first. */
+    /** Owners that the member table lacks because their entries were unsigned, oldest first. */
     private final Set<String> rejected = new LinkedHashSet<>();
 
     /** Returns a name that a neighbour has claimed, in a form that is safe to log. */

@@ -34,7 +34,7 @@ final class CertificateRenewal {
         this.declaration = Declaration.of(
                 wiring.linkAddress(),
                 settings.hook().from(),
-                settings.sources().from(),
+                settings.sources().from().patterns(),
                 settings.deploy().from(),
                 Stream.of(topics.publishers(), topics.stores(), topics.purgers())
                         .flatMap(rules -> rules.rules().stream())

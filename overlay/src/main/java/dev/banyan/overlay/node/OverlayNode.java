@@ -133,8 +133,7 @@ public final class OverlayNode implements Overlay {
         this.state = state;
         this.control = control;
         this.tls = credentials.map(NodeCredentials::tls);
-        this.signatures = new MessageSignatures(
-                settings.cluster(), tls, settings.security().requireSignatures());
+        this.signatures = new MessageSignatures(settings.cluster(), tls, settings.authorized());
         nextIncarnation();
         this.links = startLinks(credentials.flatMap(NodeCredentials::enrolment));
         undo.accept(links::abort);

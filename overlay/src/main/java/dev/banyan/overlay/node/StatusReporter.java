@@ -155,7 +155,7 @@ final class StatusReporter {
             rejected.put(kind.label(), signatures.rejections(kind));
         }
         return new NodeStatus.Signatures(
-                signatures.areRequired(),
+                true,
                 rejected,
                 group.unsignedMembers(),
                 group.durableTopics().storedPatterns(),

@@ -11,6 +11,7 @@ import dev.banyan.overlay.security.PeerTrust;
 import dev.banyan.overlay.security.Proof;
 import dev.banyan.overlay.security.Signer;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -27,10 +28,16 @@ import java.util.stream.Stream;
 /**
  * Carries records over to a new CA. The CA signs revocations again. It cannot sign a node's records, so it lists them in an <em>endorsement</em>,
  * which makes exactly those records valid without the CA of their signer.
+ *
+ * <p>Endorsements also carry records past the expiry of their certificate, since a signature does not prove when it was made. The CA endorses
+ * the records whose certificates have expired, and then announces that time as its <em>cutoff</em>. Those certificates can sign nothing else.
  */
 public final class Endorsements {
     private static final String PREFIX = "endorsed/";
     private static final String FORMAT = "banyan endorsement 1";
+
+    private static final String CUTOFF_KEY = "expiry-cutoff";
+    private static final String CUTOFF_FORMAT = "banyan expiry cutoff 1";
 
     /** Entries per author: its quota of records, and as many from the previous endorsement. */
     private static final int ENTRIES_MAX = 128;
@@ -63,6 +70,37 @@ public final class Endorsements {
      * @param known verified records
      */
     public static List<DurableRecord> missing(Collection<DurableRecord> known, Signer authority) {
+        return missing(known, authority, Instant.EPOCH);
+    }
+
+    /**
+     * Endorses the known records whose certificates have expired by {@code now}, and signs that cutoff. Publish the result in its order. Blocks.
+     *
+     * @param known verified records; new nodes will reject any other record of an expired certificate
+     */
+    public static List<DurableRecord> withCutoff(Collection<DurableRecord> known, Signer authority, Instant now) {
+        List<DurableRecord> signed = new ArrayList<>(missing(known, authority, now));
+        byte[] body = new FieldWriter().text(CUTOFF_FORMAT).toBytes();
+        signed.add(RecordSignatures.byAuthority(authority, CUTOFF_KEY, now.toEpochMilli(), body));
+        return signed;
+    }
+
+    /** The sequence of a cutoff is its time, so that the latest one wins. */
+    private static Instant cutoffIn(DurableRecord record) {
+        return Instant.ofEpochMilli(record.stamp().sequence());
+    }
+
+    /** Whether a node's record needs an endorsement, because its certificate expired before {@code now} and before the cutoff of a trusted CA. */
+    static boolean isCutOff(DurableRecord record, RecordTable table, PeerTrust trust, Instant now) {
+        Instant expiry = proofOfNode(record).map(Proof::expiry).orElse(Instant.MAX);
+        Predicate<String> cutsOff = author -> author.startsWith(RecordId.AUTHORITY)
+                && table.get(new RecordId(author, CUTOFF_KEY))
+                        .filter(cutoff -> expiry.isBefore(cutoffIn(cutoff)) && RecordSignatures.isValid(cutoff, trust))
+                        .isPresent();
+        return expiry.isBefore(now) && table.winner(CUTOFF_KEY, cutsOff).isPresent();
+    }
+
+    private static List<DurableRecord> missing(Collection<DurableRecord> known, Signer authority, Instant nextCutoff) {
         String self = RecordSignatures.authorOf(authority.certificate());
         Map<String, DurableRecord> own = new HashMap<>();
         known.stream()
@@ -76,7 +114,11 @@ public final class Endorsements {
                                 record.id().key(), key -> RecordSignatures.of(revocation, authority)));
             }
         }
-        entriesByKey(known, authority.certificate()).forEach((key, needed) -> {
+        Instant cutoff = Optional.ofNullable(own.get(CUTOFF_KEY))
+                .map(Endorsements::cutoffIn)
+                .filter(nextCutoff::isBefore)
+                .orElse(nextCutoff);
+        entriesByKey(known, authority.certificate(), cutoff).forEach((key, needed) -> {
             Optional<DurableRecord> last = Optional.ofNullable(own.get(key));
             List<String> listed = last.map(Endorsements::entries).orElse(List.of());
             if (!listed.containsAll(needed)) {
@@ -99,14 +141,16 @@ public final class Endorsements {
         return List.copyOf(missing.values());
     }
 
-    /** The entries for the records of nodes that other CAs have certified, by the key of their endorsement. */
-    private static Map<String, List<String>> entriesByKey(Collection<DurableRecord> known, X509Certificate authority) {
+    /** The entries for the records of nodes that other CAs have certified or whose certificates expire before the cutoff, by the key of their endorsement. */
+    private static Map<String, List<String>> entriesByKey(
+            Collection<DurableRecord> known, X509Certificate authority, Instant cutoff) {
         Map<List<X509Certificate>, Boolean> anchored = new HashMap<>();
         Map<String, List<String>> entries = new TreeMap<>();
         for (DurableRecord record : known) {
             proofOfNode(record)
-                    .filter(proof -> !anchored.computeIfAbsent(
-                            proof.chain(), chain -> Certificates.isAnchored(chain, List.of(authority))))
+                    .filter(proof -> proof.expiry().isBefore(cutoff)
+                            || !anchored.computeIfAbsent(
+                                    proof.chain(), chain -> Certificates.isAnchored(chain, List.of(authority))))
                     .ifPresent(proof -> entries.computeIfAbsent(
                                     PREFIX + record.id().author(), key -> new ArrayList<>())
                             .add(entry(record, proof)));

@@ -22,6 +22,7 @@ import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -194,9 +195,10 @@ public final class RecordService implements SideChannel {
     }
 
     private boolean isAccepted(DurableRecord record) {
-        return isValid(record)
-                || tls.filter(own -> Endorsements.covers(record, core.table(), own.trust()))
-                        .isPresent();
+        return tls.map(NodeTls::trust)
+                .map(trust -> (isValid(record) && !Endorsements.isCutOff(record, core.table(), trust, Instant.now()))
+                        || Endorsements.covers(record, core.table(), trust))
+                .orElseGet(() -> isValid(record));
     }
 
     /** The trusted CAs have changed, so records that were rejected may be valid now. */
@@ -227,10 +229,17 @@ public final class RecordService implements SideChannel {
      * Writes a record of this node that beats those of all authorised authors.
      *
      * @param body empty for a tombstone
-     * @return fails if the record is too large, or this node has exhausted its quota or has been revoked
+     * @return fails if the record is too large, or this node has exhausted its quota, has been revoked or has an expired certificate
      */
     public CompletableFuture<DurableRecord> write(String key, byte[] body, Predicate<String> authorised) {
         return ask(() -> {
+            Instant expiry = tls.map(
+                            own -> own.signer().certificate().getNotAfter().toInstant())
+                    .orElse(Instant.MAX);
+            if (expiry.isBefore(Instant.now())) {
+                throw new IllegalStateException("the certificate of " + self + " expired at " + expiry
+                        + ", so it signs nothing; 'banyan doctor' shows why it was not renewed");
+            }
             RecordId id = new RecordId(self, key);
             long sequence = core.table().nextSequence(id, authorised);
             DurableRecord record = tls.map(own -> RecordSignatures.sign(own.signer(), id, sequence, body))

@@ -2,6 +2,7 @@ package dev.banyan.overlay.security;
 
 import dev.banyan.overlay.digest.FieldWriter;
 import dev.banyan.overlay.warning.WarningBackoff;
+import java.time.Instant;
 import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;
@@ -45,7 +46,9 @@ public final class MessageSignatures {
         /** The signature matches a certificate that no trusted CA has issued. */
         UNTRUSTED("it is signed with a certificate from a CA that this node does not trust"),
         /** The signature matches a certificate that has been revoked. */
-        REVOKED("it is signed with a revoked certificate");
+        REVOKED("it is signed with a revoked certificate"),
+        /** The signature matches a certificate that has expired. */
+        EXPIRED("it is signed with an expired certificate; renew that, or check this node's clock");
 
         private final String reason;
 
@@ -64,20 +67,20 @@ public final class MessageSignatures {
 
     private final String cluster;
     private final Optional<NodeTls> tls;
-    private final boolean required;
+    private final Optional<NodeNames> deployers;
     private final Map<Kind, Long> rejections = new ConcurrentHashMap<>();
     private final Map<Kind, WarningBackoff> warnings = new EnumMap<>(Kind.class);
 
-    /** @param required see {@link #areRequired} */
-    public MessageSignatures(String cluster, Optional<NodeTls> tls, boolean required) {
+    /** @param deployers see {@link #deployers} */
+    public MessageSignatures(String cluster, Optional<NodeTls> tls, Optional<NodeNames> deployers) {
         this.cluster = cluster;
         this.tls = tls;
-        this.required = required;
+        this.deployers = deployers;
     }
 
     /** Returns the signatures of a node without certificates. */
     public static MessageSignatures none() {
-        return new MessageSignatures("", Optional.empty(), false);
+        return new MessageSignatures("", Optional.empty(), Optional.empty());
     }
 
     /** Whether this node has certificates, without which it can neither sign nor verify. */
@@ -85,9 +88,9 @@ public final class MessageSignatures {
         return tls.isPresent();
     }
 
-    /** Whether unsigned state, query responses and deployment reports are rejected ({@code banyan.security.require-signatures}). */
-    public boolean areRequired() {
-        return required;
+    /** The nodes whose signature authorizes a purge or a query for which no other nodes are listed; empty if these need no signature. */
+    public Optional<NodeNames> deployers() {
+        return deployers;
     }
 
     /** The node's credentials and trust. Call only if {@link #canSign}. */
@@ -100,8 +103,13 @@ public final class MessageSignatures {
         return tls().signer().sign(statement(kind, group, author, content));
     }
 
-    /** Checks that a node has signed content. Ignores the expiry of its certificate. Call only if {@link #canSign}. */
+    /** Checks that a node has signed content. Its certificate must be valid now. Call only if {@link #canSign}. */
     public Verdict verify(Kind kind, String group, String author, byte[] content, Proof proof) {
+        return verify(kind, group, author, content, proof, Instant.now());
+    }
+
+    /** As {@link #verify(Kind, String, String, byte[], Proof)}, for a certificate that must not have expired before {@code at}. */
+    public Verdict verify(Kind kind, String group, String author, byte[] content, Proof proof, Instant at) {
         PeerTrust trust = tls().trust();
         if (!CertificateNames.of(proof.signer()).contains(author)
                 || !proof.signs(statement(kind, group, author, content))) {
@@ -110,7 +118,10 @@ public final class MessageSignatures {
         if (!trust.isAnchored(proof.chain())) {
             return Verdict.UNTRUSTED;
         }
-        return trust.covering(proof.signer()).isEmpty() ? Verdict.VALID : Verdict.REVOKED;
+        if (!trust.covering(proof.signer()).isEmpty()) {
+            return Verdict.REVOKED;
+        }
+        return proof.expiry().isBefore(at) ? Verdict.EXPIRED : Verdict.VALID;
     }
 
     private byte[] statement(Kind kind, String group, String author, byte[] content) {

@@ -21,6 +21,11 @@ public record NodeNames(List<String> patterns) {
                 patterns.stream().map(CertificateNames::normalized).distinct().toList();
     }
 
+    /** Whether the list has the entry {@code *}, which matches every node. */
+    public boolean containsAll() {
+        return patterns.contains("*");
+    }
+
     /** Whether an entry matches the name. */
     public boolean contains(String node) {
         String name = CertificateNames.normalized(node);

@@ -3,6 +3,7 @@ package dev.banyan.overlay.security;
 import dev.banyan.overlay.digest.FieldReader;
 import dev.banyan.overlay.digest.FieldWriter;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.List;
 
 /** A signature with the certificates of its signer. */
@@ -51,5 +52,10 @@ public final class Proof {
     /** Whether the signer's key has signed the statement, regardless of its CA. */
     public boolean signs(byte[] statement) {
         return Signer.verifies(signer().getPublicKey(), statement, signature);
+    }
+
+    /** When the signer's certificate expires. */
+    public Instant expiry() {
+        return signer().getNotAfter().toInstant();
     }
 }

@@ -11,10 +11,8 @@ import java.util.Optional;
  * @param credentials the files by which the node proves who it is; without them nothing is encrypted
  * @param library whose TLS links use
  * @param insecure whether channels that are not encrypted may be reached from other machines
- * @param requireSignatures whether unsigned state, query responses and deployment reports are rejected
  */
-public record SecuritySettings(
-        Optional<Files> credentials, Library library, boolean insecure, boolean requireSignatures) {
+public record SecuritySettings(Optional<Files> credentials, Library library, boolean insecure) {
     /**
      * Files in PEM.
      *
@@ -36,11 +34,7 @@ public record SecuritySettings(
 
     /** Reads and checks the section {@code banyan.security}. */
     public static SecuritySettings from(Section section) {
-        return new SecuritySettings(
-                credentials(section),
-                library(section),
-                section.flag("insecure"),
-                section.flag("require-signatures", false));
+        return new SecuritySettings(credentials(section), library(section), section.flag("insecure"));
     }
 
     private static Optional<Files> credentials(Section section) {

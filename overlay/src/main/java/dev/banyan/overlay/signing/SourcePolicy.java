@@ -6,6 +6,7 @@ import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferSignature;
 import dev.banyan.overlay.group.Callbacks;
 import dev.banyan.overlay.security.CertificateNames;
+import dev.banyan.overlay.security.NodeNames;
 import dev.banyan.overlay.security.NodeTls;
 import dev.banyan.overlay.security.PeerTrust;
 import dev.banyan.overlay.security.Proof;
@@ -35,7 +36,7 @@ import org.slf4j.LoggerFactory;
 public final class SourcePolicy {
     /** Signs nothing and accepts everything. */
     public static final SourcePolicy NONE = new SourcePolicy(
-            new SourceSettings(false, List.of(), List.of(), Duration.ZERO),
+            new SourceSettings(new NodeNames(List.of("*")), List.of(), Duration.ZERO),
             "",
             Optional.empty(),
             Optional.empty(),
@@ -53,7 +54,7 @@ public final class SourcePolicy {
     private final InstantSource clock;
 
     /**
-     * @param tls must be present if signatures are required
+     * @param tls empty if this node neither signs nor verifies
      * @param directory for the positions of past transfers; empty to keep them in memory
      */
     public SourcePolicy(
@@ -133,9 +134,10 @@ public final class SourcePolicy {
     /** Returns why this node does not accept a file, release, rollback or dry run from the source that its header names. */
     public Optional<String> refusal(TransferHeader header) {
         String source = header.source().name();
-        return settings.allows(source)
+        return settings.from().contains(source)
                 ? Optional.empty()
-                : Optional.of("refused: banyan.receive.from on this node does not name " + source);
+                : Optional.of("refused: " + source + " may not send to this node; send from a deployer, or add "
+                        + source + " to banyan.receive.from on this node");
     }
 
     /**
@@ -144,7 +146,7 @@ public final class SourcePolicy {
      * @param isRepeat whether the transfer is known to have taken effect earlier
      */
     public Optional<Verification> verification(String group, TransferHeader header, BooleanSupplier isRepeat) {
-        return settings.requireSignature() && isSigned(header)
+        return tls.isPresent() && isSigned(header)
                 ? Optional.of(new Verification(group, header, isRepeat))
                 : Optional.empty();
     }
@@ -257,7 +259,7 @@ public final class SourcePolicy {
             }
             throw rejected("no signature arrived within " + Durations.text(settings.signatureTimeout()) + "; "
                     + header.source().name()
-                    + " has not signed it, or a relay withholds the signature (banyan.receive.require-signature)");
+                    + " has not signed it, or a relay withholds the signature");
         }
 
         private SignedOrders.Verified verify(TransferSignature received, TransferHeader exact, byte[] digest)
@@ -272,9 +274,7 @@ public final class SourcePolicy {
             }
             String source = signed.id().source();
             requireSigner(source, proof, received.statement());
-            Instant expiry = Collections.min(List.of(
-                    Instant.ofEpochMilli(signed.validUntilMillis()),
-                    proof.signer().getNotAfter().toInstant()));
+            Instant expiry = Collections.min(List.of(Instant.ofEpochMilli(signed.validUntilMillis()), proof.expiry()));
             Statement actual = Statement.of(cluster, group, exact, digest, expiry);
             Instant until = expiry.plus(EXPIRY_GRACE);
             boolean isSupply = header.kind().isRequestedCopy();

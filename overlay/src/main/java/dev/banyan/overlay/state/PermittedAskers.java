@@ -83,7 +83,9 @@ final class PermittedAskers {
         }
         if (!waiting.askers().contains(proof.asker())) {
             throw refusal(
-                    topic, proof.asker() + " is not a permitted asker; add it to the responder's list (answer --from)");
+                    topic,
+                    proof.asker()
+                            + " is not a permitted asker; list it in the responder's 'answer --from', or in Questions.answer");
         }
         held.remove(proof.queryId());
         return waiting;

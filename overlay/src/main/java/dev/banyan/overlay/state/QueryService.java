@@ -374,11 +374,25 @@ public final class QueryService {
         } catch (IllegalArgumentException e) {
             throw new OverlayException("invalid permitted asker: " + e.getMessage(), e);
         }
+        if (names.containsAll()) {
+            return answerer;
+        }
         if (!signatures.node().canSign()) {
             throw new OverlayException(
                     "a list of permitted askers needs certificates, and this node has none; run 'banyan init' or 'banyan join', or set banyan.security.certificate");
         }
         return new Restricted(names, answerer);
+    }
+
+    /** Returns a responder that runs only for this node and its deployers, if it has any. Reserved queries are open to all members. */
+    Answerer restrictedByDefault(String topic, Answerer answerer) {
+        Optional<NodeNames> deployers = signatures.node().deployers();
+        if (deployers.isEmpty() || topic.startsWith(RESERVED)) {
+            return answerer;
+        }
+        List<String> askers = new ArrayList<>(deployers.get().patterns());
+        askers.add(signatures.self());
+        return restricted(askers, answerer);
     }
 
     void end(String topic, Answerer answerer) {

@@ -31,7 +31,6 @@ final class ResponseVerifier {
     private final Kind kind;
     private final byte[] digest;
     private final Set<String> recipients;
-    private final boolean isRequired;
     private final Set<String> accepted = new HashSet<>();
 
     /** Certificates ignore case, so a member could otherwise respond under many spellings of its name. */
@@ -48,8 +47,6 @@ final class ResponseVerifier {
         this.kind = QuerySignatures.responseKind(topic);
         this.digest = QuerySignatures.digest(query);
         this.recipients = Set.copyOf(query.to());
-        // A member that has signed a challenge can sign its response too.
-        this.isRequired = signatures.node().areRequired() || topic.equals(AskerProof.TOPIC);
     }
 
     /** Passes the authentic responses to {@code then}, on the executor, even if there are none. */
@@ -100,7 +97,7 @@ final class ResponseVerifier {
         }
         Optional<Value> sealed = response.value().filter(QuerySignatures::isSealed);
         if (sealed.isEmpty()) {
-            return isRequired ? reject(member, "it is not signed; a relay may have forged it") : Optional.of(response);
+            return reject(member, "it is not signed; a relay may have forged it");
         }
         QuerySignatures.Envelope envelope;
         try {

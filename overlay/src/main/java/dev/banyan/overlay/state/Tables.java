@@ -187,14 +187,6 @@ public final class Tables {
         }
     }
 
-    /** An entry has gained its signature, which is no change for applications. */
-    public void signed(Entry entry) {
-        NavigableMap<String, Kept> table = tables.get(entry.table());
-        if (table != null) {
-            table.computeIfPresent(entry.owner(), (owner, kept) -> new Kept(entry, kept.alive()));
-        }
-    }
-
     /** An entry is here no more. */
     public void forgotten(Entry entry) {
         NavigableMap<String, Kept> table = tables.get(entry.table());

@@ -74,7 +74,7 @@ final class TypedQuestions<Q, A> implements Questions<Q, A> {
 
     @Override
     public AutoCloseable answer(Function<Q, A> how) {
-        return register(blocking(how));
+        return register(desk.restrictedByDefault(topic, blocking(how)));
     }
 
     @Override
@@ -84,7 +84,7 @@ final class TypedQuestions<Q, A> implements Questions<Q, A> {
 
     @Override
     public AutoCloseable answerLater(Function<Q, CompletionStage<A>> how) {
-        return register(asynchronous(how));
+        return register(desk.restrictedByDefault(topic, asynchronous(how)));
     }
 
     @Override

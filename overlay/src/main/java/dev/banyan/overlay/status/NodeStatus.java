@@ -59,7 +59,7 @@ public record NodeStatus(
     /**
      * The node's verification of signed messages.
      *
-     * @param required the value of {@code banyan.security.require-signatures} that is in effect
+     * @param required always true, because a node with certificates rejects unsigned messages
      * @param rejected the number of rejected messages since the node started, by kind
      * @param unsignedMembers the members whose state reaches this node without a signature, or not at all; sorted
      * @param durableTopics the patterns of the group's online stores, sorted

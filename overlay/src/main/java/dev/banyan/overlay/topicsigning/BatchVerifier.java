@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 
 /** Decides which batches of a group's restricted topics this node accepts, and counts the others. Thread-safe. */
 public final class BatchVerifier {
-    /** A publisher's clock may be ahead of the CA's. */
+    /** A publisher's clock may be ahead of the CA's, and a message may be in transit when its certificate expires. */
     private static final Duration EXPIRY_GRACE = Duration.ofDays(1);
 
     /** Lets the subscriptions of a topic share one verification of each signature. */
@@ -66,9 +66,14 @@ public final class BatchVerifier {
                 reason);
     }
 
-    /** Returns why a batch from a live stream is not accepted. */
-    Optional<Refusal> refusal(StreamId stream, BatchSignature signature, long micros) {
-        return refusal(stream, signature, micros, false, Instant.MAX);
+    /**
+     * Returns why a batch from a live stream is not accepted.
+     *
+     * @param isNew false if the subscription asks for past messages, whose certificate may have expired since
+     */
+    Optional<Refusal> refusal(StreamId stream, BatchSignature signature, long micros, boolean isNew) {
+        return refusal(stream, signature, micros, false, Instant.MAX)
+                .or(() -> isNew ? expiryRefusal(signature, Instant.now()) : Optional.empty());
     }
 
     /**
@@ -96,7 +101,8 @@ public final class BatchVerifier {
         });
     }
 
-    private Optional<Refusal> refusal(
+    /** @param storedAt see {@link #storedReader} */
+    Optional<Refusal> refusal(
             StreamId stream, BatchSignature signature, long micros, boolean stored, Instant storedAt) {
         PeerTrust trust = signatures.tls().trust();
         X509Certificate signer = signature.proof().signer();
@@ -113,9 +119,14 @@ public final class BatchVerifier {
         if (trust.covering(signer).stream().anyMatch(revocation -> !storedAt.isBefore(revocation.at()))) {
             return Optional.of(Refusal.of(MessageSignatures.Verdict.REVOKED));
         }
-        Instant expiry = signer.getNotAfter().toInstant();
-        return TimeUnit.MICROSECONDS.toMillis(micros)
-                        > expiry.plus(EXPIRY_GRACE).toEpochMilli()
+        // The publisher can backdate a message, but not the time at which a trusted store received it.
+        return expiryRefusal(signature, Instant.ofEpochMilli(TimeUnit.MICROSECONDS.toMillis(micros)))
+                .or(() -> storedAt.equals(Instant.MAX) ? Optional.empty() : expiryRefusal(signature, storedAt));
+    }
+
+    private static Optional<Refusal> expiryRefusal(BatchSignature signature, Instant at) {
+        Instant expiry = signature.proof().expiry();
+        return at.isAfter(expiry.plus(EXPIRY_GRACE))
                 ? Optional.of(Refusal.of("it is signed with a certificate that expired at " + expiry))
                 : Optional.empty();
     }

@@ -25,20 +25,11 @@ public record TopicPermissions(TopicRules publishers, TopicRules stores, TopicRu
 
     /** Reads {@code banyan.topic}; errors name the full key. */
     public static TopicPermissions from(Section topic) {
-        TopicPermissions permissions = new TopicPermissions(
+        return new TopicPermissions(
                 TopicRules.from(topic, "from"),
                 TopicRules.from(topic, "stores"),
                 TopicRules.from(topic, "purge-from"),
                 topic.positiveDuration("max-clock-skew", Duration.ofMinutes(10)));
-        for (TopicRules.Rule rule : permissions.purgers().rules()) {
-            if (!permissions.stores().restrictsAll(rule.pattern().key())) {
-                throw topic.bad(
-                        "purge-from",
-                        "restricts " + rule.pattern().text()
-                                + ", but any member could pose as its store and delete messages; also list its stores in banyan.topic.stores");
-            }
-        }
-        return permissions;
     }
 
     /** The listed names that none of these nodes has, sorted. Patterns are omitted, because they often stand for future nodes. */

@@ -344,11 +344,12 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
 
         @Override
         public Optional<Refusal> refusal(BatchSignature signature, long publishedMicros) {
-            Optional<Refusal> refusal = wiring.verifier().refusal(stream, signature, publishedMicros);
+            OptionalLong oldest = listener.oldestMicros(stream);
+            boolean isNew = oldest.isEmpty() && wiring.earliestMicros() > 0;
+            Optional<Refusal> refusal = wiring.verifier().refusal(stream, signature, publishedMicros, isNew);
             if (refusal.isPresent()) {
                 return refusal;
             }
-            OptionalLong oldest = listener.oldestMicros(stream);
             if (signature.last() <= passed
                     || (oldest.isEmpty() && delivered.covers(stream, signature.last(), publishedMicros))) {
                 return Optional.of(Refusal.of("it was delivered before; a member has replayed it"));

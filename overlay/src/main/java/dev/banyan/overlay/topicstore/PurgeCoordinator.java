@@ -194,7 +194,10 @@ final class PurgeCoordinator implements StoreContext.Activity {
                 .anyMatch(response -> response instanceof StoreMessage.Purged && refusal(response, key) == null);
         boolean finished = stores.stream().noneMatch(store -> now.pending().containsKey(store.node()));
         boolean late = context.host.hasElapsed(WAIT, startedNanos);
-        if (!refusing.isEmpty() && (late || stores.stream().allMatch(store -> progress.containsKey(store.node())))) {
+        boolean othersDecided = stores.stream()
+                .filter(store -> !isLocal(store) && clocks.get(store.node()) instanceof StoreMessage.Clock)
+                .allMatch(store -> progress.containsKey(store.node()));
+        if (!refusing.isEmpty() && (late || othersDecided)) {
             boolean partial = own.stream()
                     .anyMatch(store ->
                             !refusing.contains(store) && progress.get(store.node()) instanceof StoreMessage.Purged);
@@ -206,8 +209,16 @@ final class PurgeCoordinator implements StoreContext.Activity {
             fail("no store has confirmed the purge, which may still take effect ("
                     + describe(context.catalog.of(key), progress) + "); repeat it");
         } else {
-            stores.stream().filter(store -> asked.add(store.address())).forEach(store -> ask(store, order));
+            // This node's store accepts its own purge, so it goes last: a purge that others refuse must delete nothing.
+            boolean localWaits = context.host.signatures().canSign() && !othersDecided;
+            stores.stream()
+                    .filter(store -> !(localWaits && isLocal(store)) && asked.add(store.address()))
+                    .forEach(store -> ask(store, order));
         }
+    }
+
+    private boolean isLocal(KnownStore store) {
+        return store.node().equals(context.host.node());
     }
 
     private void ask(KnownStore store, Purge order) {

@@ -14,7 +14,8 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Lets only the purges into this node's store that {@code banyan.topic.purge-from} permits. A purge carries its author's signature, so it does not matter who
+ * Lets only the purges into this node's store that {@code banyan.topic.purge-from} permits, and for other topics those of the deployers, the listed
+ * stores and this node. A purge carries its author's signature, so it does not matter who
  * delivers it. The signature covers the stamp, so a replay deletes nothing newer.
  */
 final class PurgeGate {
@@ -71,17 +72,30 @@ final class PurgeGate {
 
     private Optional<String> refusal(Purge purge) {
         TopicRules purgers = host.permissions().purgers();
-        if (!purgers.restricts(purge.key())) {
+        boolean needsDefault = !purgers.restrictsAll(purge.key())
+                && host.signatures().deployers().isPresent();
+        if (!needsDefault && !purgers.restricts(purge.key())) {
             return Optional.empty();
         }
-        Optional<String> reason = purgers.permits(purge.key(), purge.author())
-                ? checkSignature(purge).or(() -> checkStamp(purge))
-                : Optional.of("node " + purge.author() + " is not listed in " + SETTING);
+        Optional<String> reason =
+                purgers.permits(purge.key(), purge.author()) && (!needsDefault || isPermittedByDefault(purge))
+                        ? checkSignature(purge).or(() -> checkStamp(purge))
+                        : Optional.of("node " + purge.author() + " is not listed in " + SETTING
+                                + (needsDefault ? ", whose default is the deployers" : ""));
         reason.ifPresent(text ->
                 host.signatures().rejected(Kind.STORE, 1, "a purge of " + TopicFilter.display(purge.key()), text));
         return reason;
     }
 
+    /** A store that merely announces itself has no right, because any member can do that. */
+    private boolean isPermittedByDefault(Purge purge) {
+        TopicRules stores = host.permissions().stores();
+        return purge.author().equals(host.node())
+                || host.signatures().deployers().orElseThrow().contains(purge.author())
+                || (stores.restrictsAll(purge.key()) && stores.permits(purge.key(), purge.author()));
+    }
+
+    /** A store may copy a purge after its certificate has expired, but it must cover no message from after that time. */
     private Optional<String> checkSignature(Purge purge) {
         byte[] proof;
         try {
@@ -91,16 +105,22 @@ final class PurgeGate {
         }
         return proof.length == 0
                 ? Optional.of("it is not signed, which " + SETTING + " requires")
-                : ResponseSignatures.rejection(host, purge.author(), content(purge), proof);
+                : ResponseSignatures.rejection(
+                        host, purge.author(), content(purge), proof, Math.max(purge.millis(), stampedMillis(purge)));
     }
 
     /** The author may have signed a stamp that a false store has told it. Delivered late, such a purge would delete later messages. */
     private Optional<String> checkStamp(Purge purge) {
-        long leadMillis = TimeUnit.MICROSECONDS.toMillis(clock.trusted() - clock.wallMicros());
-        long stampedMillis = TimeUnit.MICROSECONDS.toMillis(purge.stamp()) - leadMillis;
-        return stampedMillis - host.permissions().clockSkew().toMillis() > purge.millis()
+        boolean isListed = host.permissions().purgers().restricts(purge.key())
+                || host.permissions().stores().restricts(purge.key());
+        return isListed && stampedMillis(purge) - host.permissions().clockSkew().toMillis() > purge.millis()
                 ? Optional.of(AHEAD)
                 : Optional.empty();
+    }
+
+    /** The stamp as a time on this node's wall clock. */
+    private long stampedMillis(Purge purge) {
+        return TimeUnit.MICROSECONDS.toMillis(purge.stamp() - (clock.trusted() - clock.wallMicros()));
     }
 
     /** Raises the clock above the stamp, without which the purge would cover future messages. Returns a refusal if that is too far. */

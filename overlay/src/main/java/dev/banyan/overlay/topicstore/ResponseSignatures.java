@@ -8,6 +8,7 @@ import dev.banyan.overlay.security.Proof;
 import dev.banyan.overlay.topicstore.StoreMessage.Challenge;
 import dev.banyan.overlay.topicstore.StoreMessage.SignedResponse;
 import java.security.SecureRandom;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -66,18 +67,25 @@ final class ResponseSignatures {
     Optional<String> rejection(KnownStore store, Challenge challenge, @Nullable StoreMessage response) {
         Optional<String> reason = Optional.of("it is not signed, which " + ListedStores.SETTING + " requires");
         if (response instanceof SignedResponse signed && signed.isValid()) {
-            reason = rejection(host, store.node(), content(challenge, signed), signed.proof());
+            reason = rejection(host, store.node(), content(challenge, signed), signed.proof(), host.millis());
         }
         reason.ifPresent(
                 text -> host.signatures().rejected(Kind.STORE, 1, "a response of store " + store.node(), text));
         return reason;
     }
 
-    /** Returns why an encoded proof does not show that a node has signed the content; empty if it does. */
-    static Optional<String> rejection(StoreHost host, String author, byte[] content, byte[] proof) {
+    /** Returns why an encoded proof does not show that a node has signed the content with a certificate that was valid at that time; empty if it does. */
+    static Optional<String> rejection(StoreHost host, String author, byte[] content, byte[] proof, long atMillis) {
         MessageSignatures.Verdict verdict;
         try {
-            verdict = host.signatures().verify(Kind.STORE, host.group(), author, content, Proof.decode(proof));
+            verdict = host.signatures()
+                    .verify(
+                            Kind.STORE,
+                            host.group(),
+                            author,
+                            content,
+                            Proof.decode(proof),
+                            Instant.ofEpochMilli(atMillis));
         } catch (IllegalArgumentException malformed) {
             verdict = MessageSignatures.Verdict.FORGED;
         }

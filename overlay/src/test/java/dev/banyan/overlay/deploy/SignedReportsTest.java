@@ -47,10 +47,9 @@ class SignedReportsTest {
     private Tampering thief;
     private Deployments deployments;
 
-    private void start(StolenNode.Place place, boolean required) throws Exception {
+    private void start(StolenNode.Place place) throws Exception {
         rig = new StolenNode(directory, place, List.of("deployer", CANARY, "web"), (name, base) -> {
-            var settings = base.with("banyan.security.require-signatures", required)
-                    .with("banyan.deploy.from", List.of("deployer"));
+            var settings = base.with("banyan.deploy.from", List.of("deployer"));
             return switch (name) {
                 case CANARY ->
                     settings.withReceiveDirectory(directory.resolve(name))
@@ -73,7 +72,7 @@ class SignedReportsTest {
     @ParameterizedTest
     @EnumSource
     void aBrokenCanaryFailsTheRolloutWhateverItsRelayReports(StolenNode.Place place) throws Exception {
-        start(place, true);
+        start(place);
         AtomicReference<Answer> earlier = new AtomicReference<>();
         thief.responses(QueryService.DEPLOYMENT_REPORT, CANARY, (query, real) -> {
             if (!hasFailed(real)) {
@@ -96,23 +95,11 @@ class SignedReportsTest {
         assertOneWave();
     }
 
-    @ParameterizedTest
-    @EnumSource
-    @Tag("long")
-    void withoutVerificationTheSameRelayStartsTheSecondWave(StolenNode.Place place) throws Exception {
-        start(place, false);
-        replaceFailures((query, real) -> List.of(Tampering.unsigned(CANARY, as(Report.State.CURRENT, real))));
-
-        deploy();
-
-        await().until(() -> Files.exists(directory.resolve("web/site")));
-    }
-
     /** The driver waits 30 s for a silent member. A real departure is the best forgery of one. */
     @Test
     @Tag("long")
     void aCanaryThatIsHiddenAndThenSaidToHaveLeftFailsTheRollout() throws Exception {
-        start(StolenNode.Place.ROOT, true);
+        start(StolenNode.Place.ROOT);
         replaceFailures((query, real) -> List.of(Tampering.unsigned(CANARY, as(Report.State.CURRENT, real))));
         var started = deploy();
         await().until(() -> lies.get() > 0);

@@ -49,13 +49,12 @@ class SignedStateTest {
         rig.close();
     }
 
-    private void start(Place place, boolean required) throws Exception {
+    private void start(Place place) throws Exception {
         rig = new StolenNode(
                 directory,
                 place,
                 List.of("owner", "reader"),
-                (name, settings) -> settings.with("banyan.security.require-signatures", required)
-                        .with("banyan.labels", Map.of("role", name)));
+                (name, settings) -> settings.with("banyan.labels", Map.of("role", name)));
         put("t", "first");
         await().until(() -> read("t").equals("first") && role().equals("owner"));
     }
@@ -126,7 +125,7 @@ class SignedStateTest {
     @ParameterizedTest
     @EnumSource
     void nothingThatTheThiefForgesAltersReplaysOrStripsIsAccepted(Place place) throws Exception {
-        start(place, true);
+        start(place);
         assertThat(rejections()).isZero();
         assertThat(afterUnsignedForgeries()).containsExactly("first", "kept", "owner");
         assertThat(rejections()).isEqualTo(3);
@@ -162,21 +161,9 @@ class SignedStateTest {
                 .until(() -> read("t").equals("third") && role().equals("owner"));
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void withoutTheSettingOnlyInvalidSignaturesAreRejected(Place place) throws Exception {
-        start(place, false);
-        inject("reader", List.of(), signedBy(THIEF, StolenNode.GROUP, entry("t", 9, "forged")));
-        sync();
-        assertThat(read("t")).isEqualTo("first");
-        assertThat(rejections()).isEqualTo(1);
-
-        assertThat(afterUnsignedForgeries()).containsExactly("forged", "none", "forged");
-    }
-
     @Test
     void anOwnerSignsItsValuesAgainWithACertificateOfTheNextCa() throws Exception {
-        start(Place.ROOT, true);
+        start(Place.ROOT);
         TestAuthority next = new TestAuthority(directory, "next");
         Path both = Files.writeString(
                 directory.resolve("both.pem"),
@@ -201,7 +188,7 @@ class SignedStateTest {
 
     @Test
     void aRevokedNodesValuesAreRefusedThroughAMemberThatStillAcceptsThem() throws Exception {
-        start(Place.ROOT, true);
+        start(Place.ROOT);
         rig.revoke("owner", "reader");
         await().until(() -> read("t").equals("none"));
 

@@ -85,7 +85,6 @@ class SignedTransfersTest {
                 .with("banyan.bulk.stripes", 1)
                 .with("banyan.state-directory", directory.resolve(name + "-state"))
                 .with("banyan.bulk.receive-directory", directory.resolve(name))
-                .with("banyan.receive.require-signature", true)
                 .with("banyan.receive.from", List.of("build"))
                 .with("banyan.receive.hook-from", List.of("build"))
                 .with(
@@ -247,7 +246,7 @@ class SignedTransfersTest {
         assertRejected(
                 party.at("relay").send(nodes.file("unasked", 100)),
                 "unasked",
-                "banyan.receive.from on this node does not name relay");
+                "add relay to banyan.receive.from on this node");
     }
 
     @Test

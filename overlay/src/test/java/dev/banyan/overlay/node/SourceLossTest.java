@@ -29,7 +29,6 @@ class SourceLossTest {
                         name,
                         settings -> Nodes.secured(settings, files)
                                 .with("banyan.bulk.receive-directory", directory.resolve(name))
-                                .with("banyan.receive.require-signature", true)
                                 .with("banyan.receive.from", List.of("build"))
                                 .with("banyan.link.up-limit", name.equals("fast") ? "8mbit" : "40mbit")
                                 .with("banyan.link.down-limit", name.equals("slow") ? "8mbit" : "1gbit")

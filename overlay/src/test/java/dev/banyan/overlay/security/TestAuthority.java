@@ -112,6 +112,17 @@ public final class TestAuthority {
         return Section.at(config, "banyan").section("security");
     }
 
+    /** The key of a node whose certificate expired at that time. */
+    public Signer expiredSigner(String node, Instant expiry) throws Exception {
+        X509Bundle issued = new CertificateBuilder()
+                .ecp256()
+                .subject("CN=" + node)
+                .notBefore(expiry.minus(Duration.ofDays(30)))
+                .notAfter(expiry)
+                .buildIssuedBy(authority);
+        return new Signer(issued.getKeyPair().getPrivate(), List.of(issued.getCertificate()));
+    }
+
     /** The TLS of that node. */
     public NodeTls tls(String node, String library) throws Exception {
         Map<String, Object> security = issue(node);

@@ -13,6 +13,7 @@ import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.overlay.bulk.transfer.TransferKind;
 import dev.banyan.overlay.bulk.transfer.TransferSignature;
 import dev.banyan.overlay.security.Certificates;
+import dev.banyan.overlay.security.NodeNames;
 import dev.banyan.overlay.security.NodeTls;
 import dev.banyan.overlay.security.Revocation;
 import dev.banyan.overlay.security.TestAuthority;
@@ -33,7 +34,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class SourcePolicyTest {
-    private static final SourceSettings STRICT = new SourceSettings(true, List.of(), List.of(), Duration.ZERO);
+    private static final SourceSettings STRICT =
+            new SourceSettings(new NodeNames(List.of("*")), List.of(), Duration.ZERO);
     private static final byte[] DIGEST = new byte[32];
 
     @TempDir
@@ -183,7 +185,7 @@ class SourcePolicyTest {
         TransferSignature former = policy(new TestAuthority(directory, "removed").tls("build", "jdk"))
                 .sign("g", header, DIGEST)
                 .orElseThrow();
-        SourceSettings patient = new SourceSettings(true, List.of(), List.of(), Duration.ofHours(1));
+        SourceSettings patient = new SourceSettings(new NodeNames(List.of("*")), List.of(), Duration.ofHours(1));
         SourcePolicy.Verification check = new SourcePolicy(patient, "c", Optional.of(web), Optional.empty(), () -> now)
                 .verification("g", header, () -> false)
                 .orElseThrow();

@@ -192,7 +192,7 @@ class PermittedAskersTest {
 
     private static QuerySignatures signatures(TestAuthority authority, String node) throws Exception {
         return new QuerySignatures(
-                new MessageSignatures("c", Optional.of(authority.tls(node, "jdk")), false), "g", node);
+                new MessageSignatures("c", Optional.of(authority.tls(node, "jdk")), Optional.empty()), "g", node);
     }
 
     private static Asked proof(QuerySignatures asker, Asked query, String member, Value challenge) {

@@ -54,6 +54,6 @@ class ReportVerificationSpeedTest {
 
     private static QuerySignatures signatures(TestAuthority authority, String node) throws Exception {
         return new QuerySignatures(
-                new MessageSignatures("c", Optional.of(authority.tls(node, "jdk")), true), "g", node);
+                new MessageSignatures("c", Optional.of(authority.tls(node, "jdk")), Optional.empty()), "g", node);
     }
 }

@@ -45,12 +45,8 @@ class SignedResponsesTest {
     private StolenNode rig;
     private Tampering thief;
 
-    private void start(StolenNode.Place place, boolean required) throws Exception {
-        rig = new StolenNode(
-                directory,
-                place,
-                List.of("a", "b"),
-                (name, settings) -> settings.with("banyan.security.require-signatures", required));
+    private void start(StolenNode.Place place) throws Exception {
+        rig = new StolenNode(directory, place, List.of("a", "b"), (name, settings) -> settings);
         thief = new Tampering(rig);
         questions("b").answer(query -> {
             if (query.equals("fail")) {
@@ -69,7 +65,7 @@ class SignedResponsesTest {
     @ParameterizedTest
     @EnumSource
     void aTamperedResponseIsCountedAndDoesNotDisplaceTheRealOne(StolenNode.Place place) throws Exception {
-        start(place, true);
+        start(place);
         Map<String, BiFunction<Asked, Answer, Answer>> attacks = signedAttacks();
         attacks.put("stripped", (query, real) -> Tampering.unsigned("b", LIE));
         attacks.put("no responder", (query, real) -> new Answer("b", Optional.empty()));
@@ -79,26 +75,8 @@ class SignedResponsesTest {
     }
 
     @Test
-    void anInvalidSignatureIsRejectedEvenIfNoneIsRequired() throws Exception {
-        start(StolenNode.Place.RELAY, false);
-
-        signedAttacks().forEach(this::assertRejected);
-    }
-
-    @ParameterizedTest
-    @EnumSource
-    @Tag("long")
-    void withoutVerificationTheSameRelayIsBelieved(StolenNode.Place place) throws Exception {
-        start(place, false);
-        thief.responses(TOPIC, "b", (query, real) -> List.of(Tampering.unsigned("b", LIE), real));
-
-        assertThat(ask("truth", "b").answers().byMember()).containsExactly(entry("b", "lie"));
-        assertThat(rejections()).isZero();
-    }
-
-    @Test
     void failuresAndMissingRespondersAreSignedToo() throws Exception {
-        start(StolenNode.Place.ROOT, true);
+        start(StolenNode.Place.ROOT);
 
         QueryResult<String> result = ask("fail");
 
@@ -109,7 +87,7 @@ class SignedResponsesTest {
 
     @Test
     void aMemberWhoseResponseWasReplacedIsAskedAgain() throws Exception {
-        start(StolenNode.Place.ROOT, true);
+        start(StolenNode.Place.ROOT);
         AtomicBoolean replaced = new AtomicBoolean();
         thief.responses(
                 TOPIC, "b", (query, real) -> List.of(replaced.getAndSet(true) ? real : Tampering.altered(real, LIE)));
@@ -120,7 +98,7 @@ class SignedResponsesTest {
 
     @Test
     void aRelayRespondsOnlyWhenAskedOnlyOnceAndNeverForTheAsker() throws Exception {
-        start(StolenNode.Place.RELAY, true);
+        start(StolenNode.Place.RELAY);
         thief.responses(
                 TOPIC,
                 "b",
@@ -137,7 +115,7 @@ class SignedResponsesTest {
     @Test
     @Tag("long")
     void theResponseToAnAlteredQueryOrOfARevokedMemberIsSilence() throws Exception {
-        start(StolenNode.Place.RELAY, false);
+        start(StolenNode.Place.RELAY);
         thief.queries(query ->
                 new Asked(query.id(), query.wave(), query.topic(), new Value(LIE), query.atMostMillis(), query.to()));
         assertSilence();
@@ -149,7 +127,7 @@ class SignedResponsesTest {
 
     @Test
     void anAskerOfAnEarlierReleaseReceivesThePlainValue() throws Exception {
-        start(StolenNode.Place.RELAY, true);
+        start(StolenNode.Place.RELAY);
         MemberQueries.of(rig.at("a")).leaveUnsigned(TOPIC);
 
         assertThat(ask("truth", "b").answers().byMember()).containsExactly(entry("b", "truth"));

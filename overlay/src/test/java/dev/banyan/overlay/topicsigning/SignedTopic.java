@@ -24,6 +24,7 @@ public final class SignedTopic {
     public static final StreamId STREAM = new StreamId("config", NodeId.outbound("build", 7), 1);
 
     public final TopicRules rules = TopicRulesTest.rules("config = [build]");
+    public final TestAuthority authority;
     public final MessageSignatures reader;
     public final MessageSignatures build;
     public final MessageSignatures thief;
@@ -32,7 +33,7 @@ public final class SignedTopic {
     public long micros = TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis());
 
     public SignedTopic(Path files) throws Exception {
-        TestAuthority authority = new TestAuthority(files, "ca");
+        authority = new TestAuthority(files, "ca");
         reader = signatures(authority, "reader");
         build = signatures(authority, "build");
         thief = signatures(authority, "thief");
@@ -51,7 +52,7 @@ public final class SignedTopic {
     }
 
     public static MessageSignatures signatures(TestAuthority authority, String node) throws Exception {
-        return new MessageSignatures("c", Optional.of(authority.tls(node, "jdk")), false);
+        return new MessageSignatures("c", Optional.of(authority.tls(node, "jdk")), Optional.empty());
     }
 
     public byte[] unsigned(String text) {

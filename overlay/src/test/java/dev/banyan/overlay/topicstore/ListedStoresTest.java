@@ -1,7 +1,6 @@
 package dev.banyan.overlay.topicstore;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
 import dev.banyan.overlay.live.core.TopicFilter;
@@ -126,12 +125,5 @@ class ListedStoresTest {
         assertThat(requests).hasSize(1);
         millis += ClockFence.WAIT_MAX.toMillis();
         assertThat(fence.hasPassed(store("a", 1), 9, 9, () -> {})).isTrue();
-    }
-
-    @Test
-    void restrictingPurgesRequiresListedStores() {
-        assertThatThrownBy(() -> permissions("purge-from { \"orders.>\" = [a] }, stores { \"orders.eu\" = [b] }"))
-                .hasMessageContaining("banyan.topic.purge-from")
-                .hasMessageContaining("banyan.topic.stores");
     }
 }

@@ -48,7 +48,7 @@ class RestrictedStoreTest {
 
     private MessageSignatures signatures(String name) throws Exception {
         // Unlike the native contexts, those of the JDK need not be released.
-        return new MessageSignatures("c", Optional.of(authority.tls(name, "jdk")), false);
+        return new MessageSignatures("c", Optional.of(authority.tls(name, "jdk")), Optional.empty());
     }
 
     private StoreHost host(String name) throws Exception {

@@ -130,8 +130,7 @@ class RollingUpgradeTest {
 
     @Test
     void signedValuesAndLabelsPassThroughBothBuilds() throws Exception {
-        String settings =
-                withCertificates("n1", "n2", "n3") + "labels.host = ${banyan.name}, security.require-signatures = on";
+        String settings = withCertificates("n1", "n2", "n3") + "labels.host = ${banyan.name}";
         try (ProcessFleet fleet = new ProcessFleet(directory, 3, settings)) {
             // The root, through which the upgraded nodes get each other's values.
             NodeProcess relay = fleet.node("n1").install(RELEASE);

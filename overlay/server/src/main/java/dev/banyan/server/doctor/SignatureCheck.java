@@ -17,7 +17,6 @@ public final class SignatureCheck {
     public static final String ADVICE = "security";
 
     private static final String NAME = "signatures";
-    private static final String SETTING = "banyan.security.require-signatures";
     private static final int NAMES_MAX = 3;
 
     private SignatureCheck() {}
@@ -25,20 +24,14 @@ public final class SignatureCheck {
     /** @param hasOthers whether the node is attached to a group with other members */
     static List<Finding> run(NodeStatus.Signatures status, boolean hasOthers) {
         List<Finding> findings = new ArrayList<>();
-        if (status.required() && !status.unsignedMembers().isEmpty()) {
-            findings.add(new Finding(
-                    NAME,
-                    false,
-                    "this node has no signed state of " + NameList.abbreviated(status.unsignedMembers(), NAMES_MAX)
-                            + ", so it ignores their labels, values and responses; upgrade them and their relays, or turn "
-                            + SETTING + " off"));
-        } else if (!status.required() && hasOthers && status.unsignedMembers().isEmpty()) {
+        if (!status.unsignedMembers().isEmpty()) {
             findings.add(
                     new Finding(
-                            ADVICE,
+                            NAME,
                             false,
-                            "all members can sign; set " + SETTING
-                                    + " = on and restart each node, so that no member can forge the state, responses or reports of another"));
+                            "this node has no signed state of "
+                                    + NameList.abbreviated(status.unsignedMembers(), NAMES_MAX)
+                                    + ", so it ignores their labels, values and responses; search its log for 'rejected' to see why"));
         }
         if (hasOthers && !status.absentNodes().isEmpty()) {
             findings.add(new Finding(

@@ -15,9 +15,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class SignatureCheckTest {
-    private static NodeStatus.Signatures status(boolean required, long rejected, String... unsigned) {
+    private static NodeStatus.Signatures status(long rejected, String... unsigned) {
         return new NodeStatus.Signatures(
-                required,
+                true,
                 new TreeMap<>(Map.of("state", rejected, "topic", 0L)),
                 List.of(unsigned),
                 List.of(),
@@ -26,18 +26,8 @@ class SignatureCheckTest {
     }
 
     @Test
-    void recommendsTheSettingOnceAllMembersCanSign() {
-        assertThat(SignatureCheck.run(status(false, 0, "old"), true)).isEmpty();
-        assertThat(SignatureCheck.run(status(false, 0), false)).isEmpty();
-        assertThat(SignatureCheck.run(status(true, 0), true)).isEmpty();
-        assertThat(SignatureCheck.run(status(false, 0), true))
-                .singleElement()
-                .matches(finding -> !finding.problem() && finding.check().equals(SignatureCheck.ADVICE));
-    }
-
-    @Test
     void reportsMembersThatCannotSignAndRejectedMessages() {
-        assertThat(SignatureCheck.run(status(true, 2, "old"), true))
+        assertThat(SignatureCheck.run(status(2, "old"), true))
                 .extracting(Finding::text)
                 .satisfiesExactly(
                         text -> assertThat(text).contains("no signed state of old"),

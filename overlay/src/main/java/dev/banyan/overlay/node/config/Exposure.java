@@ -163,11 +163,6 @@ public final class Exposure {
                     "node {}: banyan.receive.hook never runs, because banyan.receive.hook-from is empty",
                     settings.name());
         }
-        if (!settings.sources().from().isEmpty() && !settings.sources().requireSignature()) {
-            LOG.warn(
-                    "node {}: any member can bypass banyan.receive.from by forging the source, because banyan.receive.require-signature is off",
-                    settings.name());
-        }
         SecuritySettings security = settings.security();
         if (security.insecure() && security.credentials().isPresent()) {
             LOG.warn(

@@ -53,6 +53,10 @@ public final class NodeConfig {
             "banyan.mirror.http",
             "banyan.mirror.ports");
 
+    /** Accepted and ignored, because configuration files of earlier releases contain them. */
+    private static final List<String> RETIRED =
+            List.of("banyan.receive.require-signature", "banyan.security.require-signatures");
+
     /** Typesafe's advice about quoting is for whoever knows the grammar, and longer than the error. */
     private static final Pattern ADVICE = Pattern.compile("\\s*\\(if you (intended|want) .*", Pattern.DOTALL);
 
@@ -142,6 +146,7 @@ public final class NodeConfig {
         if (placeholders == null) {
             Map<String, Object> keys = new TreeMap<>();
             advancedDefaults().forEach((key, value) -> keys.put(key, value instanceof List ? List.of() : ""));
+            RETIRED.forEach(key -> keys.put(key, ""));
             placeholders = ConfigFactory.parseMap(keys);
         }
         return placeholders;
@@ -332,8 +337,6 @@ public final class NodeConfig {
             named = new OverlaySettings(named.config().withValue(rules, ConfigValueFactory.fromMap(Map.of())));
         }
         return named.with("banyan.security.insecure", true)
-                .with("banyan.security.require-signatures", false)
-                .with("banyan.receive.require-signature", false)
                 .with("banyan.edge-seeds", token.issuer().addresses())
                 .with("banyan.link.advertised-host", "localhost")
                 .with("banyan.control.advertised-host", "localhost");

@@ -15,6 +15,7 @@ import dev.banyan.overlay.link.emulation.EmulatedNetwork;
 import dev.banyan.overlay.link.emulation.PlacedNetwork;
 import dev.banyan.overlay.membership.GroupAddress;
 import dev.banyan.overlay.membership.core.MembershipSettings;
+import dev.banyan.overlay.security.NodeNames;
 import dev.banyan.overlay.security.SecuritySettings;
 import dev.banyan.overlay.signing.SourceSettings;
 import dev.banyan.overlay.storage.StorageSettings;
@@ -41,6 +42,8 @@ import java.util.function.UnaryOperator;
  * @param logLevel the log level of a standalone node
  * @param hook the program that runs after a delivery
  * @param sources whose transfers the node accepts
+ * @param authorized the deployers, which may also send, purge and run responders unless a list says otherwise; empty if all
+ *     members may, because the node has no certificates or its configuration names no deployers
  * @param closeTimeout maximum duration of leaving the cluster gracefully
  * @param localPause the process counts as paused if no thread of the node has run for this long
  */
@@ -58,6 +61,7 @@ public record NodeSettings(
         HookSettings hook,
         SourceSettings sources,
         DeploySettings deploy,
+        Optional<NodeNames> authorized,
         Duration closeTimeout,
         Duration localPause,
         LinkSettings link,
@@ -95,20 +99,26 @@ public record NodeSettings(
         String name = nodeName(banyan);
         GroupSettings group = GroupSettings.from(banyan);
         EdgeSettings edge = EdgeSettings.from(banyan);
+        SecuritySettings security = SecuritySettings.from(banyan.section("security"));
+        DeploySettings deploy = DeploySettings.from(banyan);
+        Optional<NodeNames> authorized = Optional.of(new NodeNames(deploy.from()))
+                .filter(names -> security.credentials().isPresent()
+                        && (banyan.has("deploy.from") || !deploy.from().isEmpty()));
         NodeSettings settings = new NodeSettings(
                 name,
                 name(banyan, "cluster"),
                 name(banyan, "group"),
                 banyan.optionalPath("state-directory"),
                 ListenSettings.from(banyan.section("control")),
-                SecuritySettings.from(banyan.section("security")),
+                security,
                 addresses(banyan, "seed-nodes", 7350),
                 edge,
                 banyan.flag("light"),
                 logLevel(banyan),
                 HookSettings.from(banyan.section("receive")),
-                SourceSettings.from(banyan.section("receive")),
-                DeploySettings.from(banyan),
+                SourceSettings.from(banyan.section("receive"), authorized),
+                deploy,
+                authorized,
                 banyan.positiveDuration("close-timeout", Duration.ofSeconds(10)),
                 // Shorter: more is forgiven on a busy machine, and a neighbour that is really lost is given up
                 // later there. Longer: the node's own pauses are taken for failures of its neighbours.
@@ -143,12 +153,6 @@ public record NodeSettings(
 
     private static void refuseSignatureSettings(Section banyan, NodeSettings settings) {
         String remedy = "; set banyan.security.certificate, key and trusted";
-        if (settings.sources().requireSignature()) {
-            throw banyan.bad("receive.require-signature", "must be off without certificates, was on" + remedy);
-        }
-        if (settings.security().requireSignatures()) {
-            throw banyan.bad("security.require-signatures", "must be off without certificates, was on" + remedy);
-        }
         settings.group().topic().permissions().firstRestriction().ifPresent(key -> {
             throw banyan.bad("topic." + key, "must be empty without certificates, which prove a node's name" + remedy);
         });

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 final class SignedEntries {
     /** The rest of the core. */
     interface Core {
-        /** Processes an entry that is verified, may be unsigned, or cannot replace anything. */
+        /** Processes an entry that is verified, or cannot replace anything. */
         void accept(Entry entry, Neighbour from);
 
         /** Replaces an entry by its signed form. */
@@ -86,7 +86,7 @@ final class SignedEntries {
             signatures.rejected(presence.owner(), "its departure is announced with an impossible version");
             return Optional.empty();
         }
-        boolean isAmbiguous = signatures.areRequired() && !presence.equals(presence.canonical(presence.stamp()));
+        boolean isAmbiguous = !presence.equals(presence.canonical(presence.stamp()));
         return Optional.of(isAmbiguous ? presence.canonical(presence.stamp() + 1) : presence);
     }
 
@@ -101,7 +101,7 @@ final class SignedEntries {
             Entry entry = from.restore(abbreviated);
             if (!Horizon.admits(entry, nowMillis)) {
                 signatures.rejected(entry.owner(), "it has an impossible version");
-            } else if (entry.seal().isEmpty() && signatures.areRequired() && isNews(entry)) {
+            } else if (entry.seal().isEmpty() && isNews(entry)) {
                 signatures.rejectedUnsigned(entry);
             } else {
                 from.unverified.add(entry);
@@ -125,7 +125,7 @@ final class SignedEntries {
             List<Entry> next = new ArrayList<>();
             while (next.size() < BATCH_MAX && !from.unverified.isEmpty()) {
                 Entry entry = from.unverified.remove();
-                if (!isNews(entry) || (entry.seal().isEmpty() && !signatures.areRequired())) {
+                if (!isNews(entry)) {
                     core.accept(entry, from);
                 } else if (entry.seal().isEmpty()) {
                     signatures.rejectedUnsigned(entry);
@@ -152,7 +152,7 @@ final class SignedEntries {
         if (entry.owner().equals(self)) {
             return known == null || entry.isNewerThan(known);
         }
-        return !core.isVoid(entry) && (known == null || entry.isNewerThan(known) || entry.signs(known));
+        return !core.isVoid(entry) && (known == null || entry.isNewerThan(known));
     }
 
     /** See {@link StateCore#verified}. */

@@ -20,9 +20,6 @@ public interface StateActions {
      */
     void valueChanged(Entry entry, boolean alive);
 
-    /** An unsigned entry has been replaced by its signed form, which has the same value and version. */
-    default void valueSigned(Entry entry) {}
-
     /** The entries of an owner that has gone are forgotten. */
     void valueForgotten(Entry entry);
 

@@ -63,7 +63,6 @@ public final class StateCore {
     /** Null on a node without certificates. */
     private final @Nullable SignedEntries signed;
 
-    private final boolean requiresSignatures;
     private final MemberTableListener memberTable;
     private final Budget valueBudget;
     private final Budget memberBudget = new Budget(MEMBER_TABLE_BYTES_MAX, entries::memberTableBytes);
@@ -99,8 +98,6 @@ public final class StateCore {
         this.signed = signatures
                 .map(host -> new SignedEntries(self.name(), host, entries, reader))
                 .orElse(null);
-        this.requiresSignatures =
-                signatures.filter(StateSignatures::areRequired).isPresent();
     }
 
     /** Sets whether this node is short of CPU time. */
@@ -404,7 +401,7 @@ public final class StateCore {
         entries.remove(removal);
         if (signed != null && removal.owner().equals(self)) {
             signed.expired(removal);
-        } else if (requiresSignatures) {
+        } else if (signed != null) {
             floors.add(removal);
         }
     }
@@ -462,7 +459,7 @@ public final class StateCore {
             life = Math.max(life, presence.life() + 1);
             writeAnew();
         }
-        if (requiresSignatures && presence.gone() && presence.owner().equals(self)) {
+        if (signed != null && presence.gone() && presence.owner().equals(self)) {
             refuteNanos = Math.min(refuteNanos, nowNanos + REFUTE_AFTER_NANOS);
         }
         if (presence.gone()) {
@@ -496,7 +493,7 @@ public final class StateCore {
 
     private void forget(Entry entry) {
         entries.remove(entry);
-        if (requiresSignatures) {
+        if (signed != null) {
             floors.add(entry);
         }
         actions.valueForgotten(entry);
@@ -796,12 +793,7 @@ public final class StateCore {
                 from.due.add(Key.presence(entry.owner()));
             } else if (known == null) {
                 acceptUnknown(entry, from);
-            } else if (entry.signs(known)
-                    && entry.equals(known.with(entry.seal().orElseThrow()))) {
-                replace(entry);
-                actions.valueSigned(entry);
-                announce(entry.key(), from);
-            } else if (entry.isNewerThan(known) || entry.signs(known)) {
+            } else if (entry.isNewerThan(known)) {
                 admit(entry, known, from);
             } else if (known.isNewerThan(entry)) {
                 from.due.add(known.key());

@@ -4,9 +4,6 @@ import java.util.List;
 
 /** Signs and verifies entries for the {@link StateCore} of a node with certificates. */
 public interface StateSignatures {
-    /** Whether unsigned entries are rejected. Constant. */
-    boolean areRequired();
-
     /** The time since 1970, which bounds the versions that others may claim. */
     long nowMillis();
 

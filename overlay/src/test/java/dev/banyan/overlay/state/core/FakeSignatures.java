@@ -16,12 +16,7 @@ final class FakeSignatures implements StateSignatures {
     int signedCount;
     int verifiedCount;
 
-    private final boolean required;
     private List<Entry> pending = List.of();
-
-    FakeSignatures(boolean required) {
-        this.required = required;
-    }
 
     static Value text(String text) {
         return new Value(text.getBytes(StandardCharsets.UTF_8));
@@ -57,11 +52,6 @@ final class FakeSignatures implements StateSignatures {
             rejected.add(entry.owner());
         }
         return valid;
-    }
-
-    @Override
-    public boolean areRequired() {
-        return required;
     }
 
     @Override

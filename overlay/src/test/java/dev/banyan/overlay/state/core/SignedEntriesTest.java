@@ -27,8 +27,7 @@ class SignedEntriesTest {
     private enum Mode {
         /** It neither signs nor relays signatures. */
         STRIPS,
-        SIGNS,
-        REQUIRES
+        SIGNS
     }
 
     private record Sent(Member to, int link, StateMessage message) {}
@@ -47,7 +46,7 @@ class SignedEntriesTest {
 
         Member(String name, Mode mode, long life) {
             this.mode = mode;
-            this.signatures = new FakeSignatures(mode == Mode.REQUIRES);
+            this.signatures = new FakeSignatures();
             this.core = new StateCore(new NodeId(name, life, name + ":1"), SETTINGS, this, MemberTableListener.NONE);
             core.linkOpened(now, THIEF, false);
             members.add(this);
@@ -193,7 +192,7 @@ class SignedEntriesTest {
     @Test
     void rejectingUnsignedValuesCausesNoFurtherTraffic() {
         Member a = new Member("a", Mode.STRIPS);
-        Member b = new Member("b", Mode.REQUIRES);
+        Member b = new Member("b", Mode.SIGNS);
         a.put("1");
         connect(a, b);
         assertSilent();
@@ -203,8 +202,8 @@ class SignedEntriesTest {
 
     @Test
     void aRemovedValueCannotBeReplayedAfterItsRemovalHasExpired() {
-        Member a = new Member("a", Mode.REQUIRES);
-        Member b = new Member("b", Mode.REQUIRES);
+        Member a = new Member("a", Mode.SIGNS);
+        Member b = new Member("b", Mode.SIGNS);
         int link = connect(a, b);
         Entry first = a.put("1");
         a.put(null);
@@ -218,8 +217,8 @@ class SignedEntriesTest {
 
     @Test
     void aForgedDepartureLetsNoOlderValueBackIn() {
-        Member a = new Member("a", Mode.REQUIRES);
-        Member b = new Member("b", Mode.REQUIRES);
+        Member a = new Member("a", Mode.SIGNS);
+        Member b = new Member("b", Mode.SIGNS);
         int link = connect(a, b);
         Entry first = a.put("1");
         a.put("2");
@@ -244,8 +243,8 @@ class SignedEntriesTest {
                 new Presence("a", version, 0, true, 0, version, true),
                 new Presence("a", version, 0, false, 0, version, true))) {
             members.clear();
-            Member a = new Member("a", Mode.REQUIRES);
-            Member b = new Member("b", Mode.REQUIRES);
+            Member a = new Member("a", Mode.SIGNS);
+            Member b = new Member("b", Mode.SIGNS);
             int link = connect(a, b);
             a.put("1");
             cut(link);
@@ -261,8 +260,8 @@ class SignedEntriesTest {
 
     @Test
     void anOwnerWhoseClockWasSetBackContinuesAboveTheFloor() {
-        Member a = new Member("a", Mode.REQUIRES);
-        Member b = new Member("b", Mode.REQUIRES);
+        Member a = new Member("a", Mode.SIGNS);
+        Member b = new Member("b", Mode.SIGNS);
         int link = connect(a, b);
         a.core.put(now, StateCore.MEMBER_TABLE, 0, Optional.of(text("before")));
         pass(1);
@@ -270,7 +269,7 @@ class SignedEntriesTest {
         b.hears(new Presence("a", 1, 0, true, 0, LIFE, true));
         pass(2 * 3600);
 
-        Member restarted = new Member("a", Mode.REQUIRES, LIFE - 1000);
+        Member restarted = new Member("a", Mode.SIGNS, LIFE - 1000);
         restarted.core.put(now, StateCore.MEMBER_TABLE, 0, Optional.of(text("after")));
         connect(b, restarted);
         assertThat(b.alive).containsEntry("a/" + StateCore.MEMBER_TABLE, "after");
@@ -278,12 +277,12 @@ class SignedEntriesTest {
 
     @Test
     void theVersionsOfARevokedCertificateDoNotBlockASuccessor() {
-        Member b = new Member("b", Mode.REQUIRES);
+        Member b = new Member("b", Mode.SIGNS);
         b.hears(signed(new Entry("a", "t", HORIZON, 1, 0, Optional.of(text("stolen")))));
         b.core.trustChanged(now, b.core.authors());
         assertThat(b.alive).isEmpty();
 
-        Member a = new Member("a", Mode.REQUIRES);
+        Member a = new Member("a", Mode.SIGNS);
         connect(b, a);
         assertThat(a.put("1").life()).isEqualTo(LIFE);
         assertThat(b.seen).containsExactly("stolen", "1");
@@ -291,8 +290,8 @@ class SignedEntriesTest {
 
     @Test
     void aRejectedValueIsFetchedAgainWhenItsAuthorityBecomesTrusted() {
-        Member a = new Member("a", Mode.REQUIRES);
-        Member b = new Member("b", Mode.REQUIRES);
+        Member a = new Member("a", Mode.SIGNS);
+        Member b = new Member("b", Mode.SIGNS);
         b.signatures.untrusted.add("a");
         b.core.put(now, "t", 0, Optional.of(text("own")));
         connect(a, b);
@@ -325,7 +324,7 @@ class SignedEntriesTest {
 
     @Test
     void theRemovalThatANeighbourSendsAsItLeavesIsStillVerified() {
-        Member b = new Member("b", Mode.REQUIRES);
+        Member b = new Member("b", Mode.SIGNS);
         for (Entry entry : List.of(
                 new Entry("a", "t", LIFE, 1, 0, Optional.of(text("1"))),
                 new Entry("a", "t", LIFE, 2, 0, Optional.empty()))) {
@@ -338,8 +337,8 @@ class SignedEntriesTest {
 
     @Test
     void entriesThatArriveFasterThanTheyAreVerifiedAreFetchedAgain() {
-        Member a = new Member("a", Mode.REQUIRES);
-        Member b = new Member("b", Mode.REQUIRES);
+        Member a = new Member("a", Mode.SIGNS);
+        Member b = new Member("b", Mode.SIGNS);
         connect(a, b);
         for (int i = 0; i < 400; i++) {
             now += StateCore.NEWS_EVERY_NANOS;

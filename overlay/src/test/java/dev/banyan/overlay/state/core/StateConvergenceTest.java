@@ -34,8 +34,7 @@ class StateConvergenceTest {
         final Map<Integer, Channel> channels = new TreeMap<>();
         final Map<Key, Entry> alive = new TreeMap<>();
         /** Null if the member has no certificate. */
-        final FakeSignatures signatures =
-                signing == 0 ? null : new FakeSignatures(signing == 1 || random.nextBoolean());
+        final FakeSignatures signatures = signing ? new FakeSignatures() : null;
 
         Member parent;
         int parentLink;
@@ -128,8 +127,7 @@ class StateConvergenceTest {
     private SplittableRandom random;
     private long now;
     private int links;
-    /** 0 for no signatures, 1 if all members require them, and 2 if some do. */
-    private long signing;
+    private boolean signing;
 
     static LongStream seeds() {
         return Cases.seedStream(200);
@@ -139,7 +137,7 @@ class StateConvergenceTest {
     @MethodSource("seeds")
     void allMembersSeeAllValuesOnceTheTreeIsWhole(long seed) {
         random = new SplittableRandom(seed);
-        signing = Math.floorMod(seed, 3);
+        signing = Math.floorMod(seed, 3) != 0;
         for (int run = 0; run < RUNS_PER_SEED; run++) {
             members.clear();
             for (int index = 0; index < SIZE; index++) {

@@ -320,7 +320,6 @@ final class NodeSetup {
         lines.add("security.certificate = " + quoted(files.certificate()));
         lines.add("security.key = " + quoted(files.key()));
         lines.add("security.trusted = " + quoted(files.trusted()));
-        lines.add("receive.require-signature = on");
         List<String> deployers = identity().deployers(Section.at(existing, ""));
         if (!deployers.isEmpty()) {
             lines.add(deployers.stream()

@@ -63,12 +63,13 @@ public final class AnswerCommand implements Runnable {
             description = "Kill the program if it runs longer than this (default: ${DEFAULT-VALUE}).")
     private Duration within = Duration.ZERO;
 
-    // The node splits the list, because picocli would turn "," into an empty one, which permits all members.
+    // The node splits the list, because picocli would turn "," into an empty one, which means the default.
     @Option(
             names = "--from",
             paramLabel = "NODES",
             description = "Run the program only for queries that these nodes have signed: names or patterns such as"
-                    + " 'ops-*', separated by commas. Needs certificates. Default: all members.")
+                    + " 'ops-*', separated by commas; '*' for all members. Default: this node and its deployers, or all"
+                    + " members if it has no certificates or no deployers.")
     private List<String> from = List.of();
 
     @Mixin
@@ -88,7 +89,7 @@ public final class AnswerCommand implements Runnable {
             respond(client, Json.read(line, QuestionLine.class));
             return true;
         });
-        console.note("banyan: the node has stopped");
+        throw new CommandFailedException("the node has stopped; run this command again when it is back");
     }
 
     /** @throws CommandFailedException if there is no such program */

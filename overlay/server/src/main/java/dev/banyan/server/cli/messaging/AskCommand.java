@@ -18,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -29,10 +30,11 @@ import picocli.CommandLine.Parameters;
         description = {
             "Send a query to members and print their responses.",
             "On each member, 'banyan answer' or an application responds. Members that fail or do not"
-                    + " respond are listed on stderr. The exit code is 0 if at least one member responds.",
+                    + " respond are listed on stderr. The command fails if a responder fails, a member is unreachable, or a"
+                    + " member that --to or --where selects has no responder.",
             "With more than 50 members, a summary comes first on stderr, and a terminal shows equal responses only once."
         },
-        footer = {"banyan ask uptime", "banyan ask version nginx --where role=web --timeout 5s"})
+        footer = {"banyan ask uptime", "banyan ask version nginx --where role=web --timeout 30s"})
 public final class AskCommand implements Runnable {
     /** Of the members that gave the same response. */
     private static final int EXAMPLES_MAX = 3;
@@ -53,13 +55,19 @@ public final class AskCommand implements Runnable {
     @Option(
             names = "--timeout",
             paramLabel = "TIME",
-            defaultValue = "1s",
+            defaultValue = "5s",
             converter = DurationConverter.class,
             description = "How long to wait for responses, such as 500ms or 1m (default: ${DEFAULT-VALUE}).")
     private Duration timeout = Duration.ZERO;
 
     @Mixin
     private final TargetOptions targets = new TargetOptions();
+
+    @Option(
+            names = "--min-members",
+            paramLabel = "N",
+            description = "Succeed if at least this many members respond, even if others fail.")
+    private @Nullable Integer minMembers;
 
     @Option(names = "--all", description = "Print a line for each member, also on a terminal.")
     private boolean all;
@@ -103,6 +111,17 @@ public final class AskCommand implements Runnable {
         }
         if (report.answers().isEmpty()) {
             throw new CommandFailedException(withoutResponses(report));
+        }
+        int responded = report.answers().size();
+        // Without a selection, the query is meant only for the members that have a responder.
+        int expected = targets.isGiven() ? asked : asked - without.size();
+        if (minMembers == null && responded < expected) {
+            throw new CommandFailedException("only " + responded + " of " + expected
+                    + " members responded; to accept that, pass --min-members " + responded);
+        }
+        if (minMembers != null && responded < minMembers) {
+            throw new CommandFailedException(
+                    "only " + responded + " of the " + minMembers + " members that --min-members requires responded");
         }
     }
 

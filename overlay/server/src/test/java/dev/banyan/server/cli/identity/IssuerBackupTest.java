@@ -153,7 +153,7 @@ class IssuerBackupTest {
         assertThat(restore("new").succeeds().err()).contains("node.conf.from-backup", "192.0.2.7", "init --address");
         assertThat(cluster.directory("new").resolve("node.conf.from-backup"))
                 .content()
-                .contains("require-signature");
+                .contains("security.trusted");
     }
 
     @Test

@@ -90,8 +90,6 @@ class JoinCommandTest {
         cluster.at("issuer", "send", file.toString(), "--to", "web").succeeds();
 
         assertThat(cluster.directory("web").resolve("received/hello")).hasContent("hello");
-        assertThat(cluster.settings("web").config().getBoolean("banyan.receive.require-signature"))
-                .isTrue();
         // Running nodes replace their temporary files during the scan.
         await().atMost(SOON)
                 .ignoreExceptionsMatching(

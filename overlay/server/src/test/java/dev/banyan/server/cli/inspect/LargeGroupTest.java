@@ -80,7 +80,7 @@ class LargeGroupTest extends AdminCommandTest {
 
     @Test
     void aPipeGetsEveryMember() {
-        assertThat(List.of(run("member", "list"), run("tree"), run("ask", "version")))
+        assertThat(List.of(run("member", "list"), run("tree"), run("ask", "version", "--min-members", "1000")))
                 .containsOnly(ExitCode.OK);
 
         assertThat(recorded.out().lines().filter(line -> line.contains("n777"))).hasSize(3);
@@ -162,7 +162,8 @@ class LargeGroupTest extends AdminCommandTest {
 
     @Test
     void aTerminalGetsEqualResponsesOnce() {
-        assertThat(onTerminal("ask", "version")).containsExactly("n000, n001, n002 and 996 more: 1.24", "n500: 1.23");
+        assertThat(onTerminal("ask", "version", "--min-members", "1000"))
+                .containsExactly("n000, n001, n002 and 996 more: 1.24", "n500: 1.23");
         assertThat(terminal.err()).startsWith("banyan: 1000 of 1001 members responded\n");
     }
 }
