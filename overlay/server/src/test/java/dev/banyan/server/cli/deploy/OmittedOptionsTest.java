@@ -69,13 +69,8 @@ class OmittedOptionsTest {
 
     /** The retention that the member has stored with its current version. */
     private static String metadata(String name) throws IOException {
-        Path version = cluster.received(TEST, name).toRealPath().getParent();
-        try (Stream<Path> files = Files.list(version)) {
-            return Files.readString(files.filter(file -> file.toString().endsWith(".json"))
-                            .findFirst()
-                            .orElseThrow())
-                    .replace(" ", "");
-        }
+        return Files.readString(cluster.received(TEST, name).toRealPath().resolveSibling("about"))
+                .replace(" ", "");
     }
 
     @Test
