@@ -24,6 +24,7 @@ import dev.banyan.overlay.release.manifest.ManifestEntry;
 import dev.banyan.overlay.release.manifest.ManifestReader;
 import dev.banyan.overlay.release.receive.Activation;
 import dev.banyan.overlay.release.receive.ReceivedDirectories;
+import dev.banyan.overlay.release.scan.EmptyContent;
 import dev.banyan.overlay.release.scan.SentDirectory;
 import dev.banyan.overlay.release.store.ContentId;
 import dev.banyan.overlay.release.store.SharedPaths;
@@ -149,6 +150,11 @@ final class DeploySource implements Closeable {
     /** The size of all files, in bytes. */
     long contentBytes() {
         return scanned.content().sizeBytes() - scanned.header().manifestBytes();
+    }
+
+    /** Whether it has no bytes, or only placeholders such as {@code .gitkeep}. */
+    boolean isEmpty() throws IOException {
+        return contentBytes() == 0 || EmptyContent.isDirectory(scanned.content(), scanned.header());
     }
 
     /** Warnings about the content. */

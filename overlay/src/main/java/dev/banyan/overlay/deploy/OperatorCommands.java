@@ -274,7 +274,7 @@ final class OperatorCommands {
         DirectoryOptions directory =
                 options.directory().withKeepVersions(request.strategy().keepVersions());
         try (DeploySource source = opener.open(name, options.withDirectory(directory))) {
-            if (source.contentBytes() == 0) {
+            if (source.isEmpty()) {
                 throw new OverlayException(
                         "cannot deploy " + path + ": it is empty; check the build and the exclude patterns");
             }
