@@ -29,6 +29,7 @@ import dev.banyan.overlay.release.Rollback;
 import dev.banyan.overlay.release.core.RollbackPlan;
 import dev.banyan.overlay.release.scan.AttributeCheck;
 import dev.banyan.overlay.release.scan.EmptyContent;
+import dev.banyan.overlay.release.scan.SecretCheck;
 import dev.banyan.overlay.release.scan.SentDirectory;
 import dev.banyan.overlay.release.scan.SentFile;
 import dev.banyan.overlay.text.UnreachableNote;
@@ -62,6 +63,7 @@ public final class FileSender implements ReleaseSender {
     private static final int RECIPIENTS_SHARE = 4;
 
     private static final int NAMES_MAX = 1000;
+    private static final int OWNER_ONLY = 0600;
 
     /** The members of the group, as far as this node knows them. */
     public interface Members {
@@ -389,6 +391,18 @@ public final class FileSender implements ReleaseSender {
         }
     }
 
+    /** A key that comes through a pipe or a browser has lost its mode, and must not get the public default. */
+    private FileMetadata withPrivateKeyMode(SourceContent source, FileMetadata traits) {
+        try {
+            return !traits.hasMode() && SecretCheck.isKey(source)
+                    ? new FileMetadata(OWNER_ONLY, traits.modifiedNanos())
+                    : traits;
+        } catch (StoreException e) {
+            wiring.factory().abandon(source);
+            throw new OverlayException(String.valueOf(e.getMessage()), e);
+        }
+    }
+
     private OutgoingTransfer beginFile(
             String fileName,
             SourceContent source,
@@ -398,7 +412,12 @@ public final class FileSender implements ReleaseSender {
             SendOptions options) {
         requireContent(fileName, source, Optional.empty(), options);
         TransferHeader header = header(
-                fileName, source, traits, new TransferKind.File(stamp), recipients, dryRun(options, Optional.empty()));
+                fileName,
+                source,
+                withPrivateKeyMode(source, traits),
+                new TransferKind.File(stamp),
+                recipients,
+                dryRun(options, Optional.empty()));
         return begin(header, source, options);
     }
 

@@ -1,5 +1,6 @@
 package dev.banyan.overlay.release.scan;
 
+import dev.banyan.overlay.bulk.disk.SourceContent;
 import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.platform.FileModes;
 import dev.banyan.overlay.platform.RawNames;
@@ -20,7 +21,7 @@ import java.util.regex.Pattern;
  * their owner has hidden from other users, and Banyan's tokens. Only files with a typical name are examined. One scan;
  * one thread.
  */
-final class SecretCheck {
+public final class SecretCheck {
     private static final Pattern CREDENTIALS = Pattern.compile("\\.env\\..*|.*\\.(env|key|p12|pfx|jks|keystore)"
             + "|\\.(envrc|netrc|npmrc|pypirc|pgpass|git-credentials)|id_(rsa|dsa|ecdsa|ed25519)");
     private static final Pattern SAMPLE = Pattern.compile(".*\\b(example|sample|template|dist)\\b.*");
@@ -47,6 +48,13 @@ final class SecretCheck {
     SecretCheck(Path root) {
         this.root = root;
         this.checkout = LinkCheck.checkout(root);
+    }
+
+    /** Whether the content is a short file with a private key in PEM. Blocking. */
+    public static boolean isKey(SourceContent content) throws StoreException {
+        return content.sizeBytes() <= HEAD_BYTES
+                && KEY.matcher(new String(content.readAll(), StandardCharsets.ISO_8859_1))
+                        .find();
     }
 
     /** @param path raw path of a regular file below the root, which no pattern includes explicitly */

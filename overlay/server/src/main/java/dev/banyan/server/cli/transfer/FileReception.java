@@ -11,6 +11,7 @@ import dev.banyan.server.cli.ExitCode;
 import dev.banyan.server.cli.Progress;
 import dev.banyan.server.cli.Waiting;
 import dev.banyan.server.cli.text.Format;
+import dev.banyan.server.cli.text.ShellWord;
 import dev.banyan.tree.config.Durations;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -121,6 +122,11 @@ final class FileReception {
         if (Files.isDirectory(staging.resolve(fileName)) && Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
             throw new CommandFailedException("received the directory " + fileName + ", but " + target
                     + " already exists (--into); move it away and repeat the command");
+        }
+        // Any sender can choose the name.
+        if (request.fileName().isEmpty() && Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
+            throw new CommandFailedException("received " + fileName + ", but " + target
+                    + " already exists; to replace it, repeat the command with --file " + ShellWord.of(fileName));
         }
         try {
             // A received directory is a symbolic link to its current version.

@@ -74,7 +74,8 @@ public final class ReceiveCommand implements Runnable {
             names = "--into",
             required = true,
             paramLabel = "DIR",
-            description = "The target directory, created if necessary. A file with the same name is replaced.")
+            description =
+                    "The target directory, created if necessary. An existing file is replaced only if --file names it.")
     private Path into = Path.of("");
 
     @Option(

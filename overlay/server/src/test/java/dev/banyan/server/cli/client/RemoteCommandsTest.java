@@ -307,16 +307,34 @@ class RemoteCommandsTest {
     }
 
     @Test
-    void aStreamIsSentAndOnlyItsGrantSeesTheTransfer() {
+    void anUploadIsRefusedIfItIsEmptyOrContainsSecrets() throws IOException {
+        Path dist = Files.createDirectory(home.resolve("shop-dist"));
+        remote("send", dist).fails("--allow-empty");
+        remote("send", dist, "--allow-empty").succeeds();
+
+        Files.writeString(dist.resolve(".gitignore"), ".env");
+        Files.writeString(dist.resolve(".env"), "DB_PASSWORD=secret");
+        remote("send", dist).fails(".env (ignored by Git)");
+        remote("deploy", dist, "--name", "shop-secret").fails(".env (ignored by Git)");
+        remote("send", cluster.directory("deployer"), "--name", "shop-state").fails("never sent");
+    }
+
+    @Test
+    void aStreamIsSentAndOnlyItsGrantSeesTheTransfer() throws IOException {
         RemoteNode node = new RemoteNode(
                 AccessToken.parse(token), "the token", console(Map.of()).console());
         String id = node.client()
                 .transfers()
-                .send(new ByteArrayInputStream(new byte[] {'a'}), "shop.sql", SendOptions.defaults())
+                .send(
+                        new ByteArrayInputStream(new byte[] {'a'}),
+                        "shop.sql",
+                        SendOptions.defaults().withStreamMode(0600))
                 .id();
 
         await().atMost(SOON).until(() -> node.client().transfers().progress(id).done());
         assertThat(onWeb("shop.sql")).hasContent("a");
+        assertThat(Files.getPosixFilePermissions(onWeb("shop.sql")))
+                .isEqualTo(PosixFilePermissions.fromString("rw-------"));
         with(grant("stranger", "shop*", "*"), "transfer", "cancel", id).fails("was not started with this grant");
     }
 

@@ -148,12 +148,23 @@ class ReceiveCommandTest {
     }
 
     @Test
-    void waitsForTheFileOfAName() {
+    void waitsForTheFileOfAName() throws IOException {
+        Files.writeString(Files.createDirectories(directory()).resolve("README.md"), "earlier");
         TransferStatus other = status("other", State.COMPLETE, 1_000, "");
         node.shows(other).shows(status(State.COMPLETE, 1_000, ""), other);
 
         assertThat(run("--file", "README.md")).as(recorded.err()).isEqualTo(ExitCode.OK);
         assertThat(recorded.out()).endsWith("README.md\n");
+    }
+
+    @Test
+    void anExistingFileIsKeptUnlessItIsNamed() throws IOException {
+        Path own = Files.writeString(Files.createDirectories(directory()).resolve("README.md"), "mine");
+        node.shows(status(State.COMPLETE, 1_000, ""));
+
+        assertThat(run()).isEqualTo(ExitCode.FAILED);
+        assertThat(recorded.err()).contains("--file README.md");
+        assertThat(own).hasContent("mine");
     }
 
     @Test
