@@ -166,8 +166,12 @@ record ApplicationChoice(DeploymentKey key, String selector, Ledger ledger, Surv
         }
     }
 
-    /** Checks a rollback to a version, whose images may have expired if it is no longer retained, and returns the warnings. */
-    List<String> rollbackTo(Content target) {
+    /**
+     * Checks a rollback to a version, whose images may have expired if it is no longer retained, and returns the warnings.
+     *
+     * @param isConfirmed whether the files may be switched although nothing restarts the service
+     */
+    List<String> rollbackTo(Content target, boolean isConfirmed) {
         for (Application.Image image : target.application().images()) {
             if (catalog.pushesOf(image).isEmpty()) {
                 throw new OverlayException(
@@ -175,9 +179,16 @@ record ApplicationChoice(DeploymentKey key, String selector, Ledger ledger, Surv
                                 + ": its image " + image + " has expired; push it again");
             }
         }
-        return running().defines(Follower.Program.HOOK) && !target.application().defines(Follower.Program.HOOK)
-                ? List.of(
-                        "the earlier version has no activate hook, so only members with banyan.receive.hook restart the service")
-                : List.of();
+        if (!running().defines(Follower.Program.HOOK) || target.application().defines(Follower.Program.HOOK)) {
+            return List.of();
+        }
+        String version = VersionId.abbreviate(target.version());
+        String warning = "version " + version
+                + " has no activate hook, so only members with banyan.receive.hook restart the service";
+        if (!isConfirmed && survey.targets().values().stream().anyMatch(report -> !report.is(Report.Flag.CHECKED))) {
+            throw new OverlayException("cannot roll back " + key + ": " + warning
+                    + "; deploy the earlier build with hooks, or switch only the files with --version-id " + version);
+        }
+        return List.of(warning);
     }
 }

@@ -417,7 +417,11 @@ final class OperatorCommands {
                                         commands.ledger(),
                                         survey,
                                         context.images().trusted())
-                                .rollbackTo(target));
+                                .rollbackTo(
+                                        target,
+                                        request.version().isPresent()
+                                                || head.reverts()
+                                                || !head.phase().isFinal()));
                     }
                     return (isPinned ? CompletableFuture.<Void>completedFuture(null) : requireHolder(key, target))
                             .thenCompose(held -> execute(call, survey, command))

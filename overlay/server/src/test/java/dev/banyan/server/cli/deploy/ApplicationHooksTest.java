@@ -116,6 +116,19 @@ class ApplicationHooksTest {
     }
 
     @Test
+    void aRollbackThatWouldRestartNothingMustNameItsVersion() throws IOException {
+        deploy(cluster.build("app-plain", "1"), "app-plain", "").succeeds();
+        String first = version("app-plain");
+        deploy(cluster.build("app-plain", "2"), "app-plain", "hooks.activate = true")
+                .succeeds();
+
+        cluster.run("rollback", "app-plain").fails("has no activate hook");
+        cluster.run("rollback", "app-plain", "--version-id", first).succeeds();
+
+        assertThat(cluster.received("web", "app-plain/version")).hasContent("1");
+    }
+
+    @Test
     void aMemberThatDoesNotApplyOwnersSaysSo() throws IOException {
         Run run = deploy(cluster.build("app-owner", "1"), "app-owner", "", "--owner")
                 .succeeds();
