@@ -1,5 +1,6 @@
 package dev.banyan.overlay.topicstore;
 
+import dev.banyan.overlay.Ack;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.PurgeResult;
 import dev.banyan.overlay.Receipt;
@@ -30,11 +31,13 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +45,9 @@ import org.jspecify.annotations.Nullable;
  * or needs one. Until then it only asks each new parent for stores. Any thread.
  */
 public final class DurableTopics implements PacketListener {
+    /** The message header by which stores recognize a repeated request. Its value is a key, a dot, and the index of the message in its request. */
+    public static final String KEY_HEADER = "banyan-idempotency-key";
+
     static final String TABLE = Tables.RESERVED + "topic-stores";
     private static final String QUERY = StateMessage.Asked.TO_ROOT + "topic-stores";
 
@@ -194,6 +200,33 @@ public final class DurableTopics implements PacketListener {
         acknowledgements(new StreamKey(first.topic(), first.publisher()).toStreamId(), copies, timeout, Runnable::run)
                 .await(first.number(), last, stored);
         return stored;
+    }
+
+    /**
+     * Asks the stores for the right to publish the messages of a request, unless some node has published them.
+     *
+     * @param key as in {@link #KEY_HEADER}: up to 64 letters, digits, hyphens and underscores
+     * @param count the number of messages in the request
+     * @param timeout how long to wait for a store, or for another node that has the right
+     * @param ended the right is renewed until this is done
+     * @return receipts for the earlier messages, or none if this node may publish. Fails with an {@link OverlayException} if the stores cannot tell.
+     *     Completes on the loop
+     */
+    public CompletionStage<List<Receipt>> claim(
+            String topic, String key, int count, Duration timeout, Future<?> ended) {
+        return service.get()
+                .claim(new StoreMessage.ClaimKey(topic, key, count, wiring.node(), false), timeout, ended)
+                .thenApply(found -> found.stream()
+                        .flatMap(earlier -> IntStream.range(0, Math.min(count, earlier.count()))
+                                .mapToObj(index -> new Receipt(
+                                        topic,
+                                        earlier.publisher(),
+                                        earlier.first() + index,
+                                        Ack.SENT,
+                                        0,
+                                        List.of(),
+                                        false)))
+                        .toList());
     }
 
     /** Returns the patterns of the online stores, sorted. */

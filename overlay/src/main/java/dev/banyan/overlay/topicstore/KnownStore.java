@@ -26,12 +26,17 @@ record KnownStore(
         int protocol,
         int rules) {
 
-    /** Version 1 adds the requests about clocks and the {@link StoreLog}. */
-    static final int PROTOCOL = 1;
+    /** Version 1 adds the requests about clocks and the {@link StoreLog}, and version 2 {@link StoreMessage.ClaimKey}. */
+    static final int PROTOCOL = 2;
 
     /** False for the saved entry of a store that was last online before it had a {@link StoreLog}. No cursor accounts for its messages. */
     boolean keepsOrder() {
         return protocol >= 1;
+    }
+
+    /** False for a store of release 0.3.0. */
+    boolean indexesKeys() {
+        return protocol >= 2;
     }
 
     boolean online() {

@@ -39,6 +39,7 @@ final class MessageDatabase implements AutoCloseable {
     private final StoreWriter writer;
     private final StoreClock clock;
     private final long id;
+    private final boolean hasRunBefore;
 
     /** Takes over the connection. */
     MessageDatabase(Sqlite sql, DurableSettings settings, StoreClock clock) throws SQLException, IOException {
@@ -54,6 +55,7 @@ final class MessageDatabase implements AutoCloseable {
         try {
             StoreSchema.migrate(sql);
             this.id = counters.get("id");
+            this.hasRunBefore = counters.get("alive") > 0;
             restoreClock();
             expiry.assignRules();
         } catch (SQLException | IOException e) {
@@ -77,6 +79,15 @@ final class MessageDatabase implements AutoCloseable {
     /** Random, and never 0. */
     long id() {
         return id;
+    }
+
+    /** Whether a store has used the file before it was opened this time. */
+    boolean hasRunBefore() {
+        return hasRunBefore;
+    }
+
+    MessageKeys keys() {
+        return new MessageKeys(sql);
     }
 
     StorePurges purges() {

@@ -138,7 +138,9 @@ final class StoreCalls implements StoreClient {
     /** Whether a request can have a large response. Such requests take turns, so a store must not hold one back to wait for an event. */
     static boolean isRead(StoreMessage request) {
         StoreMessage plain = unwrap(request);
-        return !(plain instanceof StoreMessage.Confirm || plain instanceof StoreMessage.RaiseClock);
+        return !(plain instanceof StoreMessage.Confirm
+                || plain instanceof StoreMessage.RaiseClock
+                || plain instanceof StoreMessage.ClaimKey);
     }
 
     /** Returns the request within a challenge. Leaves others, and malformed ones, which the store refuses. */

@@ -35,6 +35,8 @@ import org.jspecify.annotations.Nullable;
     @JsonSubTypes.Type(value = StoreMessage.Purges.class, name = "purges"),
     @JsonSubTypes.Type(value = StoreMessage.ApplyPurges.class, name = "apply-purges"),
     @JsonSubTypes.Type(value = StoreMessage.Purged.class, name = "purged"),
+    @JsonSubTypes.Type(value = StoreMessage.ClaimKey.class, name = "claim-key"),
+    @JsonSubTypes.Type(value = StoreMessage.KeyState.class, name = "key-state"),
     @JsonSubTypes.Type(value = StoreMessage.Challenge.class, name = "challenge"),
     @JsonSubTypes.Type(value = StoreMessage.SignedResponse.class, name = "signed"),
     @JsonSubTypes.Type(value = StoreMessage.Failed.class, name = "failed")
@@ -337,6 +339,65 @@ sealed interface StoreMessage {
         @Override
         public boolean answers(StoreMessage request) {
             return request instanceof ApplyPurges && unmatched != null && refused != null;
+        }
+    }
+
+    /**
+     * Asks for the right to publish the messages of an idempotency key; see {@link KeyClaims}.
+     *
+     * @param count the number of messages in the request
+     * @param isRenewal whether the node is already publishing
+     */
+    record ClaimKey(String topic, String key, int count, String node, boolean isRenewal) implements StoreMessage {
+        ClaimKey renewal() {
+            return new ClaimKey(topic, key, count, node, true);
+        }
+
+        @Override
+        public boolean isValid() {
+            return isKey(topic)
+                    && key != null
+                    && key.length() <= MessageKeys.KEY_LENGTH_MAX
+                    && count > 0
+                    && isKey(node);
+        }
+    }
+
+    /**
+     * Answers {@link ClaimKey}.
+     *
+     * @param detail the holder of the claim, or the cause of a failure
+     * @param publication null unless the verdict is {@code PUBLISHED}
+     */
+    record KeyState(Verdict verdict, String detail, MessageKeys.@Nullable Publication publication)
+            implements StoreMessage {
+        enum Verdict {
+            GRANTED,
+            /** Granted, after the claim of another node has lapsed. */
+            TAKEN_OVER,
+            /** Another node has the claim. */
+            HELD,
+            PUBLISHED,
+            /** The store may not yet know of an earlier claim or message. */
+            STARTING,
+            /** The store cannot write. */
+            FAILING
+        }
+
+        static KeyState of(Verdict verdict, String detail) {
+            return new KeyState(verdict, detail, null);
+        }
+
+        static KeyState of(MessageKeys.Publication publication) {
+            return new KeyState(Verdict.PUBLISHED, "", publication);
+        }
+
+        @Override
+        public boolean answers(StoreMessage request) {
+            return request instanceof ClaimKey
+                    && verdict != null
+                    && detail != null
+                    && (verdict != Verdict.PUBLISHED || (publication != null && publication.isValid()));
         }
     }
 

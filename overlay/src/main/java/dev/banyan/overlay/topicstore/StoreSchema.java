@@ -109,6 +109,12 @@ final class StoreSchema {
     END;
     """;
 
+    /** See {@link MessageKeys}. Nothing else refers to this table, so it needs no new version, and release 0.3.0 still opens the file. */
+    private static final String ADD_KEYS = """
+    CREATE TABLE IF NOT EXISTS message_keys (id INTEGER PRIMARY KEY, key TEXT, topic TEXT, node TEXT, life INTEGER,
+        number INTEGER, first INTEGER, count INTEGER, stored INTEGER, UNIQUE (key, topic));
+    """;
+
     /** The script at index i turns version i into version i + 1. */
     private static final List<String> MIGRATIONS = List.of(CREATE, ADD_CHECKSUMS, ADD_ORDER + ADD_RETENTION);
 
@@ -134,12 +140,14 @@ final class StoreSchema {
         int found = (int) sql.number("PRAGMA user_version");
         if (found < 0 || found >= MIGRATIONS.size()) {
             Encoding.checkVersion(found, MIGRATIONS.size());
+            sql.script(ADD_KEYS);
             return;
         }
         sql.transaction(() -> {
             for (String script : MIGRATIONS.subList(found, MIGRATIONS.size())) {
                 sql.script(script);
             }
+            sql.script(ADD_KEYS);
             if (found == 0) {
                 assignId(sql);
             }

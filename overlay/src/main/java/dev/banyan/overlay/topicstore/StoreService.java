@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -331,6 +332,16 @@ final class StoreService {
             request.tick();
         });
         return result;
+    }
+
+    CompletionStage<Optional<MessageKeys.Publication>> claim(
+            StoreMessage.ClaimKey request, Duration timeout, Future<?> ended) {
+        KeyClaimant claimant = new KeyClaimant(context, request, timeout, ended);
+        host.loop().execute(() -> {
+            context.add(claimant);
+            claimant.tick();
+        });
+        return claimant.result();
     }
 
     CompletionStage<List<PurgeResult>> purges() {

@@ -19,6 +19,7 @@ final class StoreWriter {
     private final StorePurges purges;
     private final StoreCounters counters;
     private final StoreLog log;
+    private final MessageKeys keys;
 
     StoreWriter(Sqlite sql, DurableSettings settings, StoreClock clock, StoreExpiry expiry, StorePurges purges) {
         this.sql = sql;
@@ -28,6 +29,7 @@ final class StoreWriter {
         this.purges = purges;
         this.counters = new StoreCounters(sql);
         this.log = new StoreLog(sql);
+        this.keys = new MessageKeys(sql);
     }
 
     /**
@@ -85,15 +87,17 @@ final class StoreWriter {
             for (Chunk chunk : update.chunks()) {
                 for (NumberRanges.Range range : synced.missing(chunk.first(), chunk.last())) {
                     Chunk part = chunk.slice(range.from(), range.to());
+                    long storedMillis = part.storedMillis() == 0 ? nowMillis : Math.min(nowMillis, part.storedMillis());
                     sql.update(
                             "INSERT INTO chunks VALUES (NULL, ?, ?, ?, ?, ?, ?, ?)",
                             row.id(),
                             part.first(),
                             part.last(),
                             part.micros(),
-                            part.storedMillis() == 0 ? nowMillis : Math.min(nowMillis, part.storedMillis()),
+                            storedMillis,
                             part.bytes(),
                             StoredChunk.checksum(row.id(), part));
+                    keys.add(batch.stream(), part, storedMillis);
                     synced = synced.plus(part.first(), part.last());
                     messages += part.last() - part.first() + 1;
                     bytes += part.bytes().length + ROW_BYTES;

@@ -66,6 +66,7 @@ final class TopicStore {
 
     // On the disk thread.
     private long run = ThreadLocalRandom.current().nextLong();
+    private final KeyClaims claims;
     private boolean interruptionUnsaved;
     private UnwrittenUpdates unwritten = new UnwrittenUpdates();
     private final List<Waiter> waiters = new ArrayList<>();
@@ -77,6 +78,7 @@ final class TopicStore {
         this.disk = new StoreThread(host.threads());
         this.backup = new StoreBackup(host, file, volume, disk);
         this.maintainedNanos = host.nanos();
+        this.claims = new KeyClaims(maintainedNanos);
     }
 
     StoreClock clock() {
@@ -241,6 +243,15 @@ final class TopicStore {
                 refused);
     }
 
+    private StoreMessage claim(MessageDatabase stored, StoreMessage.ClaimKey request) throws SQLException {
+        return claims.claim(
+                host.nanos(),
+                request,
+                stored.keys().find(request.topic(), request.key()),
+                stored.hasRunBefore(),
+                unwritten.isEmpty() ? "" : health.current());
+    }
+
     void serve(StoreMessage request, Consumer<StoreMessage> caller) {
         if (request == null || !request.isValid()) {
             host.loop().execute(() -> caller.accept(new StoreMessage.Failed("the request is malformed")));
@@ -285,6 +296,8 @@ final class TopicStore {
             access(stored -> stored.purges().list(list), response, failed);
         } else if (request instanceof StoreMessage.ApplyPurges apply) {
             access(stored -> purge(stored, apply), response, failed);
+        } else if (request instanceof StoreMessage.ClaimKey claim) {
+            access(stored -> claim(stored, claim), response, failed);
         } else if (request instanceof StoreMessage.RaiseClock raise) {
             clock().observe(raise.micros());
             host.loop().execute(() -> response.accept(new StoreMessage.Clock(clock().next())));
@@ -367,6 +380,7 @@ final class TopicStore {
                         waiters.removeIf(this::answer);
                         boolean more = stored.expiry()
                                 .expire(host.millis(), peers.orderedUpTo(clock().next()), StoreExpiry.TOMBSTONES_MAX);
+                        more |= stored.keys().expire(host.millis(), MessageKeys.KEYS_MAX);
                         heartbeat();
                         health.maintained();
                         return more;

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Source;
@@ -81,6 +82,9 @@ public interface TopicBackend {
 
     /** Completes with the number of stores that have synced the messages from {@code first} to the number {@code last}, once they are enough. */
     CompletionStage<Integer> awaitStored(Receipt first, long last, int copies, Duration timeout);
+
+    /** See {@link dev.banyan.overlay.topicstore.DurableTopics#claim}. */
+    CompletionStage<List<Receipt>> claim(String topic, String key, int count, Duration timeout, Future<?> ended);
 
     /** Saves the position of a durable name, with all acknowledgements so far. */
     CompletionStage<Void> savePosition(String name);

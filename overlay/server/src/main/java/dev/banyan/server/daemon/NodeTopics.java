@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Sink;
@@ -126,6 +127,12 @@ final class NodeTopics implements TopicBackend {
     @Override
     public CompletionStage<Boolean> isStored(String topic) {
         return group.durableTopics().isStored(topic);
+    }
+
+    @Override
+    public CompletionStage<List<Receipt>> claim(
+            String topic, String key, int count, Duration timeout, Future<?> ended) {
+        return group.durableTopics().claim(topic, key, count, timeout, ended);
     }
 
     @Override

@@ -5,6 +5,7 @@ import dev.banyan.overlay.Delivery;
 import dev.banyan.overlay.ListenOptions;
 import dev.banyan.overlay.Receipt;
 import dev.banyan.overlay.digest.Sha256;
+import dev.banyan.overlay.topicstore.DurableTopics;
 import dev.banyan.server.admin.TopicBackend;
 import dev.banyan.server.admin.json.PostReceipt;
 import java.nio.charset.StandardCharsets;
@@ -18,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
@@ -28,12 +30,12 @@ import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 
 /**
- * One request with an idempotency key. On a durable topic, the key is journalled
- * and each message carries its hash. After a restart, the journal has the receipt, or a replay shows what was published.
+ * One request with an idempotency key. On a durable topic, each message carries a hash of the key, and the stores decide which node publishes. The key is also
+ * journalled, so that after a restart the journal has the receipt, or a replay shows what was published.
  */
 final class KeyedPublication {
     /** Its value is a hash of the key and the request, a dot, and the index of the message in its request. */
-    static final String HEADER = "banyan-idempotency-key";
+    static final String HEADER = DurableTopics.KEY_HEADER;
 
     private static final int HASH_BYTES = 16;
 
@@ -52,21 +54,26 @@ final class KeyedPublication {
 
     private final ActorSystem<?> system;
     private final TopicBackend backend;
-    private final KeyJournal journal;
+    private final Optional<KeyJournal> journal;
     private final Request request;
     private final PublishTarget target;
     private final String hash;
 
     /** Covers the request too, because clients of other nodes may use the same key for other messages. */
-    private final String headerPrefix;
+    private final String storedKey;
 
     private final Function<List<PostedMessage>, CompletionStage<HttpResponse>> publish;
 
-    /** @param publish fails only if it has published nothing */
+    /**
+     * Prepares a request.
+     *
+     * @param journal empty without a state directory
+     * @param publish fails only if it has published nothing
+     */
     KeyedPublication(
             ActorSystem<?> system,
             TopicBackend backend,
-            KeyJournal journal,
+            Optional<KeyJournal> journal,
             Request request,
             Function<List<PostedMessage>, CompletionStage<HttpResponse>> publish) {
         this.system = system;
@@ -76,7 +83,16 @@ final class KeyedPublication {
         this.target = request.target();
         this.publish = publish;
         this.hash = hash(request.key());
-        this.headerPrefix = hash(request.key() + "\n" + request.fingerprint()) + ".";
+        this.storedKey = hash(request.key() + "\n" + request.fingerprint());
+    }
+
+    KeyedPublication(
+            ActorSystem<?> system,
+            TopicBackend backend,
+            KeyJournal journal,
+            Request request,
+            Function<List<PostedMessage>, CompletionStage<HttpResponse>> publish) {
+        this(system, backend, Optional.of(journal), request, publish);
     }
 
     private static String hash(String text) {
@@ -86,7 +102,8 @@ final class KeyedPublication {
 
     /** For a key that the running node does not know. Fails only if this request has published nothing. */
     CompletionStage<HttpResponse> run() {
-        return journal.earlier(hash)
+        return journal.map(kept -> kept.earlier(hash))
+                .orElseGet(() -> CompletableFuture.completedStage(Optional.empty()))
                 .thenComposeAsync(entry -> entry.map(this::repeat).orElseGet(this::first), system.executionContext());
     }
 
@@ -107,20 +124,46 @@ final class KeyedPublication {
 
     private CompletionStage<HttpResponse> first() {
         return target.copies() > 0
-                ? journalled()
+                ? claimed()
                 : backend.isStored(target.topic())
                         .thenComposeAsync(
-                                stored -> stored ? journalled() : publish.apply(request.messages()),
+                                stored -> stored ? claimed() : publish.apply(request.messages()),
                                 system.executionContext());
+    }
+
+    /** Publishes, unless the stores know that some node has. */
+    private CompletionStage<HttpResponse> claimed() {
+        CompletableFuture<Boolean> ended = new CompletableFuture<>();
+        return unlessFound(
+                        backend.claim(
+                                target.topic(), storedKey, request.messages().size(), timeout(), ended),
+                        this::journalled)
+                .whenComplete((response, failure) -> ended.complete(true));
+    }
+
+    private CompletionStage<HttpResponse> unlessFound(
+            CompletionStage<List<Receipt>> earlier, Supplier<CompletionStage<HttpResponse>> otherwise) {
+        return earlier.thenCompose(
+                        found -> found.isEmpty() ? CompletableFuture.completedStage(found) : confirmed(found))
+                .exceptionally(failure -> {
+                    throw undecided(ErrorResponses.cause(failure));
+                })
+                .thenComposeAsync(
+                        found -> found.isEmpty() ? otherwise.get() : replayed(response(found)),
+                        system.executionContext());
     }
 
     private CompletionStage<HttpResponse> journalled() {
         List<PostedMessage> tagged = IntStream.range(0, request.messages().size())
-                .mapToObj(index -> request.messages().get(index).withOwnHeader(HEADER, headerPrefix + index))
+                .mapToObj(index -> request.messages().get(index).withOwnHeader(HEADER, storedKey + "." + index))
                 .toList();
-        return journal.begin(hash, request.fingerprint())
+        if (journal.isEmpty()) {
+            return publish.apply(tagged);
+        }
+        KeyJournal kept = journal.get();
+        return kept.begin(hash, request.fingerprint())
                 .thenComposeAsync(synced -> publish.apply(tagged), system.executionContext())
-                .whenComplete((response, failure) -> journal.end(
+                .whenComplete((response, failure) -> kept.end(
                         hash,
                         failure == null ? KeyJournal.State.ENDED : KeyJournal.State.ABANDONED,
                         failure == null
@@ -146,13 +189,7 @@ final class KeyedPublication {
             return replayed(PublishRoutes.unacknowledged(
                     "the node restarted before the first request with this key was acknowledged", 0));
         }
-        return find(Instant.ofEpochMilli(entry.beganMillis()).minus(CLOCK_MARGIN))
-                .thenCompose(found -> found.isEmpty() ? CompletableFuture.completedStage(found) : confirmed(found))
-                .exceptionally(failure -> {
-                    throw undecided(ErrorResponses.cause(failure));
-                })
-                .thenComposeAsync(
-                        found -> found.isEmpty() ? journalled() : replayed(response(found)), system.executionContext());
+        return unlessFound(find(Instant.ofEpochMilli(entry.beganMillis()).minus(CLOCK_MARGIN)), this::claimed);
     }
 
     /** Returns receipts for the messages of the first request that exist, in order. */
@@ -168,11 +205,11 @@ final class KeyedPublication {
                 .runWith(Sink.seq(), system);
     }
 
-    /** The messages of other nodes do not count: their Java publishers can set any header. */
+    /** Only this node's messages count, because they must be of one publisher. {@link #claimed} finds those of other nodes. */
     private Optional<Receipt> receiptOf(Delivery<byte[]> delivery) {
         return delivery instanceof Delivery.Message<byte[]> message
                         && message.publisher().node().equals(backend.nodeName())
-                        && message.headers().text(HEADER).orElse("").startsWith(headerPrefix)
+                        && message.headers().text(HEADER).orElse("").startsWith(storedKey + ".")
                 ? Optional.of(new Receipt(
                         target.topic(), message.publisher(), message.number(), Ack.SENT, 0, List.of(), false))
                 : Optional.empty();
@@ -189,8 +226,7 @@ final class KeyedPublication {
     private HttpResponse response(List<Receipt> found) {
         Receipt first = found.get(0);
         String published = "the first request with this key published " + found.size() + " of "
-                + request.messages().size() + " messages, from number " + first.number() + " of " + first.publisher()
-                + ", before the node restarted";
+                + request.messages().size() + " messages, from number " + first.number() + " of " + first.publisher();
         if (target.copies() == 0 && target.isConfirmed()) {
             return PublishRoutes.unacknowledged(published + "; it is unknown which members received them", 0);
         }
@@ -202,11 +238,11 @@ final class KeyedPublication {
     private RefusedException undecided(Throwable cause) {
         return new RefusedException(
                 StatusCodes.SERVICE_UNAVAILABLE,
-                "this Idempotency-Key was used before the node restarted, and the stores cannot confirm its outcome: "
+                "this request has published nothing, because the stores cannot confirm whether its Idempotency-Key has taken effect: "
                         + (cause instanceof TimeoutException
                                 ? "their replay has not ended in time"
                                 : cause.getMessage())
-                        + "; check 'banyan topic list', and retry with the same key");
+                        + "; check 'banyan topic list', and retry with the same key, or with none if a duplicate is acceptable");
     }
 
     private Duration timeout() {

@@ -76,6 +76,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -467,6 +468,12 @@ final class FakeBackend implements AdminBackend, TransferBackend, TopicBackend {
     @Override
     public CompletionStage<Boolean> isStored(String topic) {
         return CompletableFuture.completedFuture(false);
+    }
+
+    @Override
+    public CompletionStage<List<Receipt>> claim(
+            String topic, String key, int count, Duration timeout, Future<?> ended) {
+        return CompletableFuture.completedFuture(List.of());
     }
 
     @Override

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.banyan.overlay.FreePorts;
+import dev.banyan.overlay.bulk.disk.RecursiveDelete;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.ExitCode;
 import dev.banyan.server.cli.FakeSignals;
@@ -176,6 +177,12 @@ class HttpTopicsTest {
         return request(at, SHOP, path).header("Idempotency-Key", key);
     }
 
+    private static void assertSameMessages(JsonNode receipt, JsonNode expected) {
+        for (String field : List.of("publisher", "number", "published", "ack", "copies")) {
+            assertThat(receipt.path(field)).isEqualTo(expected.path(field));
+        }
+    }
+
     @Test
     void aRepeatedKeySucceedsOnceItsMessageHasEnoughCopies() throws Exception {
         int linkPort = FreePorts.next();
@@ -205,7 +212,8 @@ class HttpTopicsTest {
             post(504, keyed(edge, "d.k/messages?ack=stored&copies=2&timeout=5s", "few"), "c");
             post(200, keyed(edge, "d.lost/messages?ack=stored", "lost"), "d");
             edge.close();
-            // As after a crash: one request has no recorded end, and the other's message is not where it should be.
+            // As after a crash: one request has no recorded end, and the other's message is older than its recorded
+            // start.
             Path journal = directory.resolve("edge").resolve(KeyJournal.FILE);
             List<String> lines = Files.readAllLines(journal);
             List<String> begun =
@@ -218,10 +226,7 @@ class HttpTopicsTest {
             assertThat(post(200, keyed(edge, "d.k/messages?ack=stored", "answered"), "a"))
                     .isEqualTo(answered);
             post(422, keyed(edge, "d.k/batch?ack=stored", "cut"), batch.replace('b', 'x'));
-            JsonNode found = post(200, keyed(edge, "d.k/batch?ack=stored", "cut"), batch);
-            for (String field : List.of("publisher", "number", "published", "ack", "copies")) {
-                assertThat(found.path(field)).isEqualTo(cut.path(field));
-            }
+            assertSameMessages(post(200, keyed(edge, "d.k/batch?ack=stored", "cut"), batch), cut);
             post(503, keyed(edge, "d.k/messages?ack=stored&copies=2&timeout=5s", "few"), "c");
             post(200, keyed(edge, "d.lost/messages?ack=stored", "lost"), "d");
             String admin =
@@ -229,39 +234,65 @@ class HttpTopicsTest {
             post(200, request(edge, admin, "d.k/messages?ack=stored").header("Idempotency-Key", "answered"), "a");
             assertThat(store.client().durableTopics().topics())
                     .extracting(topic -> topic.topic() + " " + topic.messages())
-                    .containsOnly("d.k 5", "d.lost 2");
+                    .containsOnly("d.k 5", "d.lost 1");
         }
     }
 
     @Test
-    void aKeyThatAnotherNodeHasSeenDoesNotStandForALostMessage() throws Exception {
+    void aRequestThatIsRepeatedThroughAnotherNodeIsStoredOnceAlsoAfterARestartOfTheStore() throws Exception {
         int linkPort = FreePorts.next();
         String path = "d.k/messages?ack=stored";
+        String batch = "{\"messages\":[{\"value\":\"b\"},{\"value\":\"b\"}]}";
         try (TopicNode store =
                         new TopicNode(directory, "keeper", "topic.durable = [\"d.>\"], link.port = " + linkPort);
                 TopicNode edge = new TopicNode(
-                        directory, "crasher", "role = edge, edge-seeds = [\"127.0.0.1:" + linkPort + "\"]")) {
+                        directory, "gateway", "role = edge, edge-seeds = [\"127.0.0.1:" + linkPort + "\"]")) {
+            JsonNode first = post(200, keyed(edge, path, "17"), "order 17");
+            HttpResponse<String> repeated =
+                    postAsync(keyed(store, path, "17"), "order 17").join();
+            assertSameMessages(AdminNode.json(repeated.body()), first);
+            assertThat(repeated.headers().firstValue("Idempotent-Replayed")).hasValue("true");
+
+            var concurrent = IntStream.range(0, 20)
+                    .mapToObj(i -> postAsync(keyed(i % 2 == 0 ? edge : store, path, "race-" + i / 2), "m"))
+                    .toList();
+            assertThat(concurrent).map(response -> response.join().statusCode()).containsOnly(200);
+
+            // Clients of different nodes may number their requests alike.
             post(200, keyed(edge, path, "1"), "mine");
+            post(200, keyed(store, path, "1"), "theirs");
+
+            JsonNode both = post(200, keyed(edge, "d.k/batch?ack=stored", "batch"), batch);
             edge.close();
-            // As after a crash that came before the message had left the node.
-            assertThat(store.client().purge("d.k", false).complete()).isTrue();
+            store.close();
+            store.start();
+            assertSameMessages(post(200, keyed(store, "d.k/batch?ack=stored", "batch"), batch), both);
+            assertThat(store.client().durableTopics().topics())
+                    .singleElement()
+                    .matches(topic -> topic.messages() == 1 + 10 + 2 + 2);
+        }
+    }
+
+    @Test
+    void aKeyWhoseMessageNeverReachedAStoreIsPublishedAfterARestart() throws Exception {
+        String path = "d.k/messages?ack=stored";
+        try (TopicNode crasher = new TopicNode(directory, "crasher", "topic.durable = [\"d.>\"]")) {
+            JsonNode lost = post(200, keyed(crasher, path, "1"), "mine");
+            crasher.close();
+            // As after a crash that came before the message was stored.
+            RecursiveDelete.delete(directory.resolve("crasher/topics"));
             Path journal = directory.resolve("crasher").resolve(KeyJournal.FILE);
             Files.write(
                     journal,
                     Files.readAllLines(journal).stream()
                             .filter(line -> line.contains("BEGUN"))
                             .toList());
-            post(200, keyed(store, path, "1"), "theirs");
-            edge.start();
+            crasher.start();
 
-            assertThat(post(200, keyed(edge, path, "1"), "mine")
-                            .path("publisher")
-                            .asText())
-                    .startsWith("crasher");
-            try (EventReader reader = ready(request(store, SHOP, "d.k/messages?from=earliest"))) {
-                assertThat(reader.next("message").path("headers"))
-                        .isNotEqualTo(reader.next("message").path("headers"));
-            }
+            assertThat(post(200, keyed(crasher, path, "1"), "mine")).isNotEqualTo(lost);
+            assertThat(crasher.client().durableTopics().topics())
+                    .singleElement()
+                    .matches(topic -> topic.messages() == 1);
         }
     }
 
