@@ -247,12 +247,12 @@ public final class DiskBudget {
         return new NoSpaceException("disk full: " + claim.name + " needs " + text(bytes) + ", but "
                 + text(Math.max(0, spareBytes(space, counts))) + " are available"
                 + (reserveBytes == 0 ? "" : " (reserve " + text(reserveBytes) + ")")
-                + largest(itemsOn(space.id()).toList()) + "; see 'banyan store usage'");
+                + usage(itemsOn(space.id()).toList()));
     }
 
     private NoSpaceException overLimit(String name, long bytes, List<StoredItem> content) {
         return new NoSpaceException("disk full: " + name + " needs " + text(bytes) + ", but banyan.storage.limit is "
-                + text(settings.limitBytes()) + largest(content) + "; see 'banyan store usage'");
+                + text(settings.limitBytes()) + usage(content));
     }
 
     /** A write has failed although there seemed to be room, as when inodes or a quota run out. Frees what the node would delete anyway. */
@@ -387,15 +387,18 @@ public final class DiskBudget {
         return items().filter(item -> FileSystemSpace.idOf(item.path()).equals(fileSystem));
     }
 
-    private static String largest(List<StoredItem> items) {
+    /** Names the largest content, and the command that helps. Pushed images stay until a user removes them. */
+    private static String usage(List<StoredItem> items) {
         List<StorageUsage.Entry> entries = StorageUsage.entriesOf(items);
         long total = entries.stream().mapToLong(StorageUsage.Entry::bytes).sum();
-        return total == 0
+        String largest = total == 0
                 ? ""
                 : entries.stream()
                         .limit(NAMED_MAX)
                         .map(entry -> (entry.kind() + " " + entry.name()).strip() + " " + text(entry.bytes()))
                         .collect(Collectors.joining(", ", NoSpaceException.USAGE + text(total) + " (", ")"));
+        boolean imagesLead = total > 0 && entries.get(0).kind().equals(StorageKind.IMAGE.text());
+        return largest + (imagesLead ? "; see 'banyan image remove'" : "; see 'banyan store usage'");
     }
 
     private static String text(long bytes) {

@@ -83,6 +83,16 @@ class DiskBudgetTest {
     }
 
     @Test
+    void aRefusalSaysHowToRemoveImagesIfTheyTakeTheMostSpace() throws IOException {
+        Path image = add(StorageKind.IMAGE, "shop", true);
+
+        assertThatThrownBy(() ->
+                        budget(0, MIB).claim(directory.resolve("new"), "big").require(MIB))
+                .hasMessageContainingAll("disk full", "image shop", "banyan image remove");
+        assertThat(image).exists();
+    }
+
+    @Test
     void aRefusalCanBePassedOnWithoutTheNamesOfOtherContent() throws IOException {
         add(StorageKind.VERSION, "shop", true);
         String message = catchThrowable(() ->
