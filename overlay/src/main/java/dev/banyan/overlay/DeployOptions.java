@@ -128,7 +128,9 @@ public final class DeployOptions {
 
     /** Returns whether an option has been set, even if to its default value. */
     public boolean isSet(Option option) {
-        return option == Option.KEEP_VERSIONS ? directory.keepVersions() >= 0 : set.contains(option);
+        return option == Option.KEEP_VERSIONS
+                ? directory.keepVersions() != DirectoryOptions.KEEP_VERSIONS_INHERITED
+                : set.contains(option);
     }
 
     /** Returns the conditions that targets meet; empty for those of the last deployment, or after {@link #withAllMembers}. */

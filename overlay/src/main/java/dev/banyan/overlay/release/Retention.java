@@ -58,7 +58,7 @@ public final class Retention {
      * @param recipients names of members; empty for all
      */
     public CompletableFuture<Integer> of(String name, List<String> recipients, DirectoryOptions options) {
-        if (options.keepVersions() >= 0) {
+        if (options.keepVersions() != DirectoryOptions.KEEP_VERSIONS_INHERITED) {
             return CompletableFuture.completedFuture(options.keepVersions());
         }
         return ask(name, recipients)

@@ -196,7 +196,7 @@ public final class UploadCommands {
                                     content,
                                     description.manifestBytes(),
                                     options.directory().withOwners(),
-                                    Math.max(0, options.directory().keepVersions()),
+                                    0, // The sender sets the retention.
                                     List.of())
                             .header());
             SendReport report = node.send(description.label(), content, directory, description.notes(), options);
