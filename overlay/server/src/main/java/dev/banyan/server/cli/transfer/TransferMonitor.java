@@ -139,7 +139,7 @@ public final class TransferMonitor {
         return VersionId.abbreviate(String.valueOf(rollback.rollbackVersion()));
     }
 
-    /** A plain second rollback would go back one more version. */
+    /** A plain second rollback may be refused. */
     private static String retry(SendReport rollback) {
         return "'banyan rollback " + ShellWord.of(rollback.fileName()) + " --version-id " + shortVersion(rollback)
                 + "'";
