@@ -141,7 +141,8 @@ final class StoreFile {
             if (host.millis() - movedMillis > host.settings().longestAge().toMillis()) {
                 deleteDamagedCopy("because its messages have expired");
             } else if (connection().number("SELECT max(stamp) FROM purges")
-                    > TimeUnit.MILLISECONDS.toMicros(movedMillis)) {
+                            > TimeUnit.MILLISECONDS.toMicros(movedMillis)
+                    && new StoreCounters(connection()).get(SALVAGING) == 0) {
                 deleteDamagedCopy("because it may contain purged messages");
             }
         } catch (SQLException e) {

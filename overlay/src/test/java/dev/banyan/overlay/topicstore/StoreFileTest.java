@@ -91,11 +91,15 @@ class StoreFileTest {
     }
 
     @Test
-    void aSalvageThatDoesNotFitContinuesAtTheNextStart() throws Exception {
+    void aSalvageThatDoesNotFitContinuesAtTheNextStartEvenAfterAPurgeOfAnotherTopic() throws Exception {
         eraseRootOf("counters");
         node.foreignBytes = node.freeBytes() - LoneStore.RESERVE_BYTES;
         node.pass(SECOND);
         assertThat(node.numbers()).isEmpty();
+        node.pass(SECOND);
+        node.ask(new StoreMessage.ApplyPurges(
+                List.of(new Purge("orders.other", node.store.clock().next(), "self", 0))));
+        node.pass(SECOND);
 
         node.foreignBytes = 0;
         node.start();
