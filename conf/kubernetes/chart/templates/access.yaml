@@ -34,6 +34,10 @@ rules:
   {{- else }}
   - { apiGroups: [""], resources: [secrets], resourceNames: [{{ $edge }}-join], verbs: [get] }
   {{- end }}
+  {{- if semverCompare "<1.30.0-0" $.Capabilities.KubeVersion.Version }}
+  # The issuer reads a joining pod's host with that pod's token, which does not name the host in these versions.
+  - { apiGroups: [""], resources: [pods], verbs: [get] }
+  {{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

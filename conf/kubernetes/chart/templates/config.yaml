@@ -18,8 +18,8 @@ data:
     namespace = {{ quote $.Release.Namespace }}
     machine = ${BANYAN_MACHINE}
     site-label = {{ $.Values.site.nodeLabel | default "" | quote }}
-    core { name = {{ include "banyan.core" $ | quote }}, operator-token = {{ not (empty $.Values.core.tokenSecret) }} }
-    edge { name = {{ include "banyan.edge" $ | quote }}, operator-token = {{ not (empty $.Values.edge.tokenSecret) }} }
+    core { name = {{ include "banyan.core" $ | quote }}, service-account = {{ include "banyan.core" $ | quote }}, operator-token = {{ not (empty $.Values.core.tokenSecret) }} }
+    edge { name = {{ include "banyan.edge" $ | quote }}, service-account = {{ quote $.Release.Name }}, operator-token = {{ not (empty $.Values.edge.tokenSecret) }} }
     operator-token = "/var/run/banyan-token/token"
     output = "/var/run/banyan-pod"
     await-restore = {{ $.Values.core.awaitRestore | default false }}

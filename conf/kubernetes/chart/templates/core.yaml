@@ -55,7 +55,10 @@ spec:
             - { name: metrics, containerPort: {{ .Values.ports.metrics }} }
           {{- include "banyan.probes" $pod | nindent 10 }}
           {{- include "banyan.nodeContainer" $pod | nindent 10 }}
+            - { name: api-ca, mountPath: /var/run/banyan-api-ca, readOnly: true }
       volumes:
+        # The issuer has the API server verify the service account tokens of joining pods.
+        - { name: api-ca, projected: { sources: [{ configMap: { name: kube-root-ca.crt } }] } }
         - { name: temporary, emptyDir: { sizeLimit: 1Gi } }
         {{- include "banyan.volumes" $pod | nindent 8 }}
   volumeClaimTemplates:

@@ -148,7 +148,18 @@ public final class Main implements Runnable {
     /** Runs the command and exits with its code. */
     public static void main(String[] args) {
         DnsCache.shorten();
-        System.exit(run(Console.ofProcess(), WindowsArguments.ofProcess(args)));
+        System.exit(run(Console.ofProcess(), restored(WindowsArguments.ofProcess(args))));
+    }
+
+    /** Restores the arguments that the launcher has moved into the environment, where other users cannot read them. */
+    private static String[] restored(String[] args) {
+        String[] all = args.clone();
+        for (int i = 0; i < all.length; i++) {
+            if (all[i].startsWith("BANYAN_ARGUMENT_")) {
+                all[i] = System.getenv().getOrDefault(all[i], all[i]);
+            }
+        }
+        return all;
     }
 
     /**

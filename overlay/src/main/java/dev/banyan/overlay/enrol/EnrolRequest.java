@@ -23,6 +23,7 @@ import java.util.stream.Stream;
  *
  * @param issuerKeyId binds the signature to one issuer
  * @param tokenId empty unless the purpose is {@link Purpose#JOIN}
+ * @param secret the token's, followed by its {@linkplain JoinToken#proof proof} if it has one
  * @param chain the node's current certificates; empty for {@link Purpose#JOIN}
  */
 public record EnrolRequest(
@@ -72,7 +73,14 @@ public record EnrolRequest(
     /** A request for a first certificate. */
     public static EnrolRequest join(JoinToken token, String name, PublicKey key, Declaration declaration) {
         return new EnrolRequest(
-                Purpose.JOIN, token.issuer().keyId(), name, key, token.id(), token.secret(), List.of(), declaration);
+                Purpose.JOIN,
+                token.issuer().keyId(),
+                name,
+                key,
+                token.id(),
+                token.credential(),
+                List.of(),
+                declaration);
     }
 
     /** A request of a node that has a certificate. */

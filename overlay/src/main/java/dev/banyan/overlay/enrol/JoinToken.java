@@ -18,8 +18,12 @@ import java.util.zip.CRC32C;
  *
  * @param id identifies the token in lists and logs; 12 hexadecimal digits
  * @param secret 32 hexadecimal digits
+ * @param proof shows which machine presents the token, if the token demands that; otherwise empty
  */
-public record JoinToken(String id, String secret, IssuerLocation issuer) {
+public record JoinToken(String id, String secret, IssuerLocation issuer, String proof) {
+    /** Precedes the proof, in the text of a token and in the secret of an {@link EnrolRequest}. */
+    public static final String PROOF_SEPARATOR = "~";
+
     /** The environment variable that enrols a node at its first start. */
     public static final String VARIABLE = "BANYAN_JOIN_TOKEN";
 
@@ -30,6 +34,11 @@ public record JoinToken(String id, String secret, IssuerLocation issuer) {
     private static final int FIXED_BYTES = ID_BYTES + SECRET_BYTES + KEY_BYTES;
     private static final int FILE_BYTES_MAX = 16_384;
     private static final HexFormat HEX = HexFormat.of();
+
+    /** A token without a proof. */
+    public JoinToken(String id, String secret, IssuerLocation issuer) {
+        this(id, secret, issuer, "");
+    }
 
     /** Creates a token with a random ID and secret. */
     public static JoinToken random(IssuerLocation issuer) {
@@ -54,15 +63,17 @@ public record JoinToken(String id, String secret, IssuerLocation issuer) {
      * @throws IllegalArgumentException with a message for the user, which does not contain the text
      */
     public static JoinToken parse(String text) {
-        // The printed command may end with options.
-        String bare = text.replaceFirst("(?s)\\s--(name|address|label|directory)[ =].*", "")
+        // The printed command continues with a pipe or with options.
+        String bare = text.replaceFirst("(?s)(\\||\\s--(name|address|label|directory)[ =]).*", "")
                 .replaceAll("[\\s\\p{Z}\\p{Cf}\"']", "");
         if (!bare.contains(PREFIX)) {
             throw new IllegalArgumentException("this is not a join token, which starts with '" + PREFIX
                     + "'; create one with 'banyan token create' on the issuer");
         }
         try {
-            byte[] bytes = Base64.getUrlDecoder().decode(bare.substring(bare.indexOf(PREFIX) + PREFIX.length()));
+            String[] parts =
+                    bare.substring(bare.indexOf(PREFIX) + PREFIX.length()).split(PROOF_SEPARATOR, 2);
+            byte[] bytes = Base64.getUrlDecoder().decode(parts[0]);
             int end = bytes.length - Integer.BYTES;
             if (end > FIXED_BYTES && ByteBuffer.wrap(bytes).getInt(end) == checksum(bytes, end)) {
                 String addresses = new String(bytes, FIXED_BYTES, end - FIXED_BYTES, StandardCharsets.US_ASCII);
@@ -71,7 +82,8 @@ public record JoinToken(String id, String secret, IssuerLocation issuer) {
                         HEX.formatHex(bytes, ID_BYTES, ID_BYTES + SECRET_BYTES),
                         new IssuerLocation(
                                 List.of(addresses.split(",", -1)),
-                                HEX.formatHex(bytes, ID_BYTES + SECRET_BYTES, FIXED_BYTES)));
+                                HEX.formatHex(bytes, ID_BYTES + SECRET_BYTES, FIXED_BYTES)),
+                        parts.length > 1 ? parts[1] : "");
             }
         } catch (IllegalArgumentException e) {
             // Reported below, without the cause, which may quote the token.
@@ -98,7 +110,22 @@ public record JoinToken(String id, String secret, IssuerLocation issuer) {
                 .put(HEX.parseHex(id + secret + issuer.keyId()))
                 .put(addresses);
         bytes.putInt(checksum(bytes.array(), bytes.position()));
-        return PREFIX + Base64.getUrlEncoder().withoutPadding().encodeToString(bytes.array());
+        return withProofAppended(
+                PREFIX + Base64.getUrlEncoder().withoutPadding().encodeToString(bytes.array()));
+    }
+
+    /** Returns this token with a proof. */
+    public JoinToken withProof(String given) {
+        return new JoinToken(id, secret, issuer, given);
+    }
+
+    /** The secret and the proof, as the issuer receives them. */
+    String credential() {
+        return withProofAppended(secret);
+    }
+
+    private String withProofAppended(String text) {
+        return proof.isEmpty() ? text : text + PROOF_SEPARATOR + proof;
     }
 
     private static int checksum(byte[] bytes, int length) {

@@ -672,8 +672,10 @@ class PackageDirectionTest {
                 Part.of("overlay.node.time", "overlay.link", "tree.config"),
                 Part.of("overlay.node", "overlay..", "tree.."),
                 Part.of("server.ca", "overlay.records..", "overlay.security", "tree.config"),
+                Part.of("server.kubernetes", "overlay.security"),
                 Part.of(
                         "server.issuer",
+                        "server.kubernetes",
                         "server.service",
                         "overlay.bulk.disk",
                         "overlay.node.control",
@@ -789,6 +791,7 @@ class PackageDirectionTest {
                         "tree.config"),
                 Part.of(
                         "server.cli.kubernetes",
+                        "server.kubernetes",
                         "server.cli",
                         "server.cli.identity",
                         "server.cli.text",

@@ -96,7 +96,7 @@ class ClusterGuidesTest {
     /** Reinstalls the clone, and runs the join command that {@code token create} has printed. */
     private void enrolWeb7(String printed) {
         clone.write("printed", printed);
-        clone.run(WIPE + " && $(grep -om1 'banyan join [^ ]*' printed) --name web-7 && " + START);
+        clone.run(WIPE + " && eval \"$(grep -om1 'echo .* join -' printed) --name web-7\" && " + START);
         awaitDelivery(web, clone);
     }
 

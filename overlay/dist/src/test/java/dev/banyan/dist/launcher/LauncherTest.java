@@ -80,6 +80,17 @@ class LauncherTest {
     }
 
     @Test
+    void keepsSecretsOutOfTheArgumentsOfTheJvm() throws Exception {
+        assertThat(checkout.run("join", "banyan1.secret", "--proxy", "http://ana:secret@proxy")
+                        .out())
+                .doesNotContain("secret");
+        assertThat(checkout.run("get", "https://a/b", "-H", "Authorization: secret", "https://a/b?key=secret")
+                        .out()
+                        .lines())
+                .containsSubsequence("get", "https://a/b", "-H", "BANYAN_ARGUMENT_3", "BANYAN_ARGUMENT_4");
+    }
+
+    @Test
     void doesNotBuildUnchangedSourcesAgain() throws Exception {
         checkout.run();
         Result second = checkout.run();

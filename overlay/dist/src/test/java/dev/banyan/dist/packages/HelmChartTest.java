@@ -71,8 +71,8 @@ class HelmChartTest {
                     "# the operator's");
 
             issuer.start();
-            core.start();
             issuer.awaitReady();
+            core.start();
             edge.start();
             core.awaitReady();
             edge.awaitReady();
@@ -105,7 +105,7 @@ class HelmChartTest {
                             .at("/data/token")
                             .asText())
                     .isNotEmpty();
-            Files.delete(edge.volume("pod").resolve("join-token"));
+            assertThat(edge.volume("pod").resolve("join-token")).doesNotExist();
             // A host on which the set-up fails must not fail the installation.
             Files.createFile(edge.volume("containerd").resolve(".banyan-staging"));
             edge.restart();

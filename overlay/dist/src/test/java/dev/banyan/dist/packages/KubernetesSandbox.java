@@ -256,8 +256,13 @@ final class KubernetesSandbox implements AutoCloseable {
                                 Base64.getDecoder().decode(file.getValue().asText()));
                     }
                 } else if (volume.has("projected")) {
-                    shell("kubectl create token %s >%s/token && cp api/apiserver.crt %2$s/ca.crt"
-                                    .formatted(spec.path("serviceAccountName").asText(), path))
+                    shell(
+                                    "kubectl create token %s --bound-object-kind Pod --bound-object-name %s >%s/token && cp api/apiserver.crt %3$s/ca.crt"
+                                            .formatted(
+                                                    spec.path("serviceAccountName")
+                                                            .asText(),
+                                                    name,
+                                                    path))
                             .output();
                 }
                 shell("chmod 777 " + path

@@ -90,8 +90,8 @@ class RuntimeArchiveTest {
         run(launcher, "init", "--directory", "core", "--name", "core", "--address", "127.0.80.1");
         nodes.add(process("core.log", launcher, "node", "--config", "core/node.conf"));
         await().until(() -> Files.exists(directory.resolve("core/state/admin.address")));
-        String token = run(launcher, "token", "create", "--node", "core/node.conf")
-                .replaceFirst("(?s).*banyan join (\\S+).*", "$1");
+        String token =
+                run(launcher, "token", "create", "--node", "core/node.conf").replaceFirst("(?s).*echo (\\S+) .*", "$1");
         run(launcher, "join", token, "--directory", "edge", "--name", "edge", "--address", "127.0.80.2");
         nodes.add(process(
                 "edge.log",

@@ -1,6 +1,7 @@
 package dev.banyan.server.cli;
 
 import dev.banyan.overlay.platform.Encodings;
+import dev.banyan.overlay.platform.Permissions;
 import dev.banyan.overlay.platform.UnixAttributes;
 import dev.banyan.server.cli.text.Format;
 import java.io.FileDescriptor;
@@ -13,11 +14,12 @@ import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import picocli.CommandLine.Help.Ansi;
@@ -36,12 +38,15 @@ public final class Console {
 
     private static final int PIPE = 0010000;
     private static final int SOCKET = 0140000;
+    private static final Path STDOUT = Path.of("/dev/stdout");
 
     private final PrintStream out;
     private final PrintStream err;
     private final Features features;
     private final Map<String, String> environment;
-    private final BooleanSupplier outIsPipe;
+    /** The path of stdout, if that is the process's. */
+    private final Optional<Path> outPath;
+
     private final LongSupplier unreadBytes;
     private volatile boolean progressShown;
 
@@ -78,7 +83,7 @@ public final class Console {
 
     /** @param environment the variables that select a remote node */
     public Console(OutputStream out, OutputStream err, Features features, Map<String, String> environment) {
-        this(out, err, features, environment, () -> false, () -> 0);
+        this(out, err, features, environment, Optional.empty(), () -> 0);
     }
 
     private Console(
@@ -86,14 +91,14 @@ public final class Console {
             OutputStream err,
             Features features,
             Map<String, String> environment,
-            BooleanSupplier outIsPipe,
+            Optional<Path> outPath,
             LongSupplier unreadBytes) {
         this.environment = environment;
         this.unreadBytes = unreadBytes;
         this.out = new PrintStream(out, true, features.charset());
         this.err = new PrintStream(err, true, features.charset());
         this.features = features;
-        this.outIsPipe = outIsPipe;
+        this.outPath = outPath;
     }
 
     /** A console that discards all output. */
@@ -112,7 +117,7 @@ public final class Console {
                 new FileOutputStream(FileDescriptor.err),
                 Features.of(System.getProperties(), System.getenv()),
                 System.getenv(),
-                () -> stdoutType() == PIPE || stdoutType() == SOCKET,
+                Optional.of(STDOUT),
                 () -> unreadBytes(stdout));
     }
 
@@ -123,7 +128,7 @@ public final class Console {
 
     private static int stdoutType() {
         try {
-            return UnixAttributes.mode(Path.of("/dev/stdout")) & FILE_TYPE;
+            return UnixAttributes.mode(STDOUT) & FILE_TYPE;
         } catch (IOException unknown) {
             return 0;
         }
@@ -191,6 +196,32 @@ public final class Console {
         line(out, line, features.outTerminal());
     }
 
+    /**
+     * Makes stdout private to its owner if it is a file, which the shell has created for all users to read. Call it before creating or printing a secret.
+     *
+     * @throws CommandFailedException if the file remains readable by others
+     */
+    public void makeOutPrivate() {
+        Path file = outPath.filter(Files::isRegularFile).orElse(null);
+        try {
+            if (file != null && isShared(file)) {
+                Permissions.set(file, Permissions.PRIVATE_FILE);
+                if (isShared(file)) {
+                    throw new IOException("the file system ignores modes");
+                }
+            }
+        } catch (IOException e) {
+            throw new CommandFailedException(
+                    "the output is secret, but goes to a file that other users can read and that this command cannot restrict;"
+                            + " run 'umask 077' before you create the file, or pipe the output through 'cat' to accept its mode",
+                    e);
+        }
+    }
+
+    private static boolean isShared(Path file) throws IOException {
+        return Permissions.arePosix(file) && !Permissions.of(file).endsWith("------");
+    }
+
     /** Returns whether writing to stdout has failed, for example because the disk is full or the pipe is closed. */
     public boolean outFailed() {
         return out.checkError();
@@ -201,7 +232,7 @@ public final class Console {
      * text of the error depends on the locale.
      */
     public boolean readerHasGone() {
-        return outFailed() && outIsPipe.getAsBoolean();
+        return outFailed() && outPath.isPresent() && (stdoutType() == PIPE || stdoutType() == SOCKET);
     }
 
     /** Writes the result to stdout as one line of JSON. */

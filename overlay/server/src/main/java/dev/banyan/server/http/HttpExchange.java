@@ -19,14 +19,18 @@ import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.codec.http.TooLongHttpLineException;
+import io.netty.util.Attribute;
+import io.netty.util.AttributeKey;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -46,6 +50,8 @@ public final class HttpExchange implements Exchange {
 
     /** How often a write that has timed out checks whether its thread or connection is needed. */
     private static final Duration FULL_CHECK = Duration.ofSeconds(1);
+
+    private static final AttributeKey<OptionalInt> CLIENT_UID = AttributeKey.valueOf(HttpExchange.class, "uid");
 
     private final Channel channel;
     private final HttpRequest request;
@@ -96,6 +102,19 @@ public final class HttpExchange implements Exchange {
     @Override
     public Optional<String> header(String name) {
         return Optional.ofNullable(request.headers().get(name));
+    }
+
+    /** The user ID of the client; empty unless it runs on this machine under Linux. The first call for a connection blocks. */
+    public OptionalInt clientUid() {
+        Attribute<OptionalInt> known = channel.attr(CLIENT_UID);
+        if (known.get() == null) {
+            known.set(
+                    channel.remoteAddress() instanceof InetSocketAddress client
+                                    && channel.localAddress() instanceof InetSocketAddress server
+                            ? SocketOwners.uid(client, server)
+                            : OptionalInt.empty());
+        }
+        return known.get();
     }
 
     /** All request header fields with this name, in order. */

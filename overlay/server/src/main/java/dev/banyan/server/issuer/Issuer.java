@@ -4,6 +4,7 @@ import dev.banyan.overlay.enrol.EnrolRequest;
 import dev.banyan.overlay.enrol.EnrolResponse;
 import dev.banyan.overlay.enrol.EnrolResponse.Cause;
 import dev.banyan.overlay.enrol.EnrolResponse.Refused;
+import dev.banyan.overlay.enrol.JoinToken;
 import dev.banyan.overlay.records.core.DurableRecord;
 import dev.banyan.overlay.records.core.RecordTable;
 import dev.banyan.overlay.security.CertificateNames;
@@ -11,6 +12,7 @@ import dev.banyan.overlay.security.Certificates;
 import dev.banyan.overlay.security.PeerTrust;
 import dev.banyan.overlay.security.Revocation;
 import dev.banyan.server.ca.CertificateAuthority;
+import dev.banyan.server.kubernetes.PodIdentity;
 import dev.banyan.tree.config.Durations;
 import java.io.IOException;
 import java.security.cert.X509Certificate;
@@ -18,6 +20,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -44,6 +47,13 @@ public final class Issuer {
 
         /** Whether a running member has this name. */
         boolean isMember(String name);
+
+        /**
+         * The pod that a service account token was issued to; empty if the token is invalid.
+         *
+         * @throws IOException if Kubernetes cannot be asked
+         */
+        Optional<PodIdentity> podOf(String token) throws IOException;
 
         /** The digests of a node's durable records. */
         List<String> recordsOf(String name) throws IOException;
@@ -149,20 +159,22 @@ public final class Issuer {
                         () -> renew(received));
             }
             Optional<TokenEntry> token = directory.token(request.tokenId());
+            String[] credential = request.secret().split(JoinToken.PROOF_SEPARATOR, 2);
             if (token.isEmpty()
-                    || !token.get().hasSecret(request.secret())
-                    || failures.isExceeded(from + " #" + request.tokenId(), System.nanoTime())) {
+                    || !token.get().hasSecret(credential[0])
+                    || failures.isExceeded(from + " #" + request.tokenId(), System.nanoTime())
+                    || deleteTokensOfRevoked().contains(request.tokenId())) {
                 return limited(
                         from + " #" + token.map(TokenEntry::id).orElse(""),
                         what,
                         () -> denied(
-                                "the token is unknown or has been deleted; create a new one with 'banyan token create'"));
+                                "the token is unknown or has been deleted, perhaps by 'banyan revoke' without --keep-token; create a new one with 'banyan token create'"));
             }
             // Machines behind one NAT address share a token, so the refusal of one must not delay the others.
             return limited(
                     from + " #" + request.tokenId() + " " + CertificateNames.normalized(request.name()),
                     what,
-                    () -> join(received, token.get(), from));
+                    () -> join(received, token.get(), credential.length > 1 ? credential[1] : "", from));
         } catch (IOException e) {
             return unavailable(what, e);
         }
@@ -208,12 +220,19 @@ public final class Issuer {
                 && received.isSigned().getAsBoolean();
     }
 
-    private EnrolResponse join(EnrolRequest.Received received, TokenEntry token, String from) throws IOException {
+    private EnrolResponse join(EnrolRequest.Received received, TokenEntry token, String proof, String from)
+            throws IOException {
         if (!isSigned(received)) {
             return denied("the request is not signed with the key that it names");
         }
         EnrolRequest request = received.request();
         String name = request.name();
+        if (!token.terms().serviceAccount().isEmpty()) {
+            Optional<Refused> foreign = JoinRules.refuseByPod(token, name, host.podOf(proof));
+            if (foreign.isPresent()) {
+                return foreign.get();
+            }
+        }
         requireIntact(name);
         Instant now = clock.instant();
         JoinRules.Name wanted = new JoinRules.Name(
@@ -371,6 +390,20 @@ public final class Issuer {
                 name,
                 chain.get(0).getSerialNumber().toString(16));
         return chain;
+    }
+
+    /** Deletes the tokens with which revoked machines have joined, by whichever route the revocation has arrived. Returns their IDs. */
+    synchronized List<String> deleteTokensOfRevoked() throws IOException {
+        List<String> deleted = new ArrayList<>();
+        for (EnrolledNode node : nodes.values()) {
+            boolean isRevoked = host.trust().revocationsOf(node.name()).stream()
+                    .anyMatch(revocation -> !revocation.replaced() && node.isCoveredBy(revocation));
+            if (isRevoked && !directory.keepsTokenOf(node) && directory.deleteTokenOf(node)) {
+                LOG.warn("deleted token {}, with which the revoked node {} had joined", node.token(), node.name());
+                deleted.add(node.token());
+            }
+        }
+        return deleted;
     }
 
     /** Revokes the keys that machines have obtained between the signing of their revocation and its arrival here. */

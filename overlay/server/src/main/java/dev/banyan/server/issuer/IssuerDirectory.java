@@ -44,6 +44,7 @@ import java.util.regex.Pattern;
  * issuer.key                       the TLS key that tokens pin; written last
  * tokens/ID.json                   {@link TokenEntry}
  * uses/ID.json                     the number of machines that have joined with a token
+ * kept/NAME.json                   the token that stays valid although this node is revoked
  * nodes/NAME.json                  {@link EnrolledNode}
  * </pre>
  *
@@ -69,6 +70,8 @@ public record IssuerDirectory(Path path) {
     }
 
     record Uses(int count) {}
+
+    record Kept(String token) {}
 
     /** The issuer's directory in that state directory. */
     public static IssuerDirectory in(Path stateDirectory) {
@@ -205,6 +208,37 @@ public record IssuerDirectory(Path path) {
         return deleted;
     }
 
+    /** Whether the token with which a node has joined still exists, even if it is damaged. */
+    public boolean hasTokenOf(EnrolledNode node) {
+        return Files.exists(file("tokens", node.token()));
+    }
+
+    /** Exempts the token with which a node has joined from the node's revocation. */
+    public void keepTokenOf(EnrolledNode node) throws IOException {
+        write("kept", CertificateNames.normalized(node.name()), new Kept(node.token()));
+    }
+
+    /** Whether {@link #keepTokenOf} was called for this machine. */
+    boolean keepsTokenOf(EnrolledNode node) {
+        try {
+            return read(file("kept", CertificateNames.normalized(node.name())), Kept.class)
+                    .equals(Optional.of(new Kept(node.token())));
+        } catch (IOException damaged) {
+            return false;
+        }
+    }
+
+    /**
+     * Deletes the token with which a revoked node has joined, because its machine could join with it under another name. A token that is bound
+     * to pods admits the machine only under the revoked name, and stays. Returns whether a token was deleted.
+     */
+    public boolean deleteTokenOf(EnrolledNode node) throws IOException {
+        return intactToken(node.token())
+                        .filter(token -> !token.terms().serviceAccount().isEmpty())
+                        .isEmpty()
+                && deleteToken(node.token());
+    }
+
     /** The number of machines that have joined with a token. */
     public int uses(TokenEntry token) throws IOException {
         return read(file("uses", token.id()), Uses.class).map(Uses::count).orElse(0);
@@ -286,6 +320,9 @@ public record IssuerDirectory(Path path) {
             if (type == EnrolledNode.class && fields instanceof ObjectNode node) {
                 // Earlier releases never replace a key. They ignore this field, so the format is the same.
                 node.putIfAbsent("first", node.deepCopy().retain("keyId", "validFromMillis"));
+            }
+            if (fields.get("terms") instanceof ObjectNode terms) {
+                terms.putIfAbsent("serviceAccount", terms.textNode(""));
             }
             return Optional.of(Mapper.JSON.treeToValue(fields, type));
         } catch (NoSuchFileException e) {

@@ -27,6 +27,8 @@ import dev.banyan.overlay.security.PeerTrust;
 import dev.banyan.overlay.security.Revocation;
 import dev.banyan.overlay.security.SecuritySettings;
 import dev.banyan.overlay.security.Signer;
+import dev.banyan.server.kubernetes.ApiServerClient;
+import dev.banyan.server.kubernetes.PodIdentity;
 import dev.banyan.tree.config.Section;
 import io.netty.handler.ssl.SslContext;
 import io.netty.util.concurrent.DefaultThreadFactory;
@@ -230,7 +232,9 @@ public final class IssuerService implements EnrolmentPort, AutoCloseable {
                 announce(host, authority);
             }
             if (!author.equals(maintainedAuthor) || !digest.equals(maintainedDigest)) {
-                Objects.requireNonNull(issuer).extendRevocations();
+                Issuer started = Objects.requireNonNull(issuer);
+                started.deleteTokensOfRevoked();
+                started.extendRevocations();
                 carryOver(host, authority, List.of());
             }
             maintainedAuthor = author;
@@ -365,6 +369,11 @@ public final class IssuerService implements EnrolmentPort, AutoCloseable {
         @Override
         public boolean isMember(String name) {
             return group.memberNames().stream().anyMatch(name::equalsIgnoreCase);
+        }
+
+        @Override
+        public Optional<PodIdentity> podOf(String token) throws IOException {
+            return PodIdentity.of(token, ApiServerClient.as(token));
         }
 
         @Override

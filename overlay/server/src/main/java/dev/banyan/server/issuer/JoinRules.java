@@ -4,6 +4,7 @@ import dev.banyan.overlay.enrol.EnrolResponse.Cause;
 import dev.banyan.overlay.enrol.EnrolResponse.Refused;
 import dev.banyan.overlay.security.NodeNames;
 import dev.banyan.overlay.security.Revocation;
+import dev.banyan.server.kubernetes.PodIdentity;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
@@ -143,6 +144,22 @@ final class JoinRules {
             }
         }
         return Optional.empty();
+    }
+
+    /** Refuses a token that is bound to a service account, unless a pod of that account requests its own name, which for an edge pod is its host's. */
+    static Optional<Refused> refuseByPod(TokenEntry token, String name, Optional<PodIdentity> pod) {
+        Optional<String> own = pod.filter(
+                        one -> one.serviceAccount().equals(token.terms().serviceAccount()))
+                .map(one -> token.terms().core() ? one.name() : one.machine());
+        if (own.filter(name::equalsIgnoreCase).isPresent()) {
+            return Optional.empty();
+        }
+        return Optional.of(new Refused(
+                Cause.DENIED,
+                "token " + token.id()
+                        + own.map(allowed -> " admits this pod only as " + allowed + ", not as " + name)
+                                .orElse(" admits only the pods of the Helm chart")
+                        + "; use a token from 'banyan token create', in a pod through the chart's value tokenSecret"));
     }
 
     private static Decision deny(String text) {

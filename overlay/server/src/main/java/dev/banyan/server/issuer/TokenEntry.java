@@ -26,8 +26,20 @@ public record TokenEntry(String id, String secretHash, long createdMillis, long 
      * @param names the allowed names in lower case, in which {@code *} matches any text; empty for all
      * @param replace whether it may take the name of an enrolled node
      * @param deployers the nodes whose deployments the machines follow
+     * @param serviceAccount as {@code NAMESPACE:NAME}, if only the Kubernetes pods of this account may join, each under its own name; otherwise empty
      */
-    public record Terms(int uses, boolean core, List<String> names, boolean replace, List<String> deployers) {
+    public record Terms(
+            int uses,
+            boolean core,
+            List<String> names,
+            boolean replace,
+            List<String> deployers,
+            String serviceAccount) {
+        /** Terms for any machine. */
+        public Terms(int uses, boolean core, List<String> names, boolean replace, List<String> deployers) {
+            this(uses, core, names, replace, deployers, "");
+        }
+
         public Terms {
             deployers = List.copyOf(Objects.requireNonNullElse(deployers, List.of()));
             names = names.stream().map(CertificateNames::normalized).toList();

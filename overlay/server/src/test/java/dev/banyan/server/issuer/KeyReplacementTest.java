@@ -23,6 +23,7 @@ import dev.banyan.overlay.security.SecretFiles;
 import dev.banyan.overlay.security.SecuritySettings;
 import dev.banyan.overlay.security.Signer;
 import dev.banyan.overlay.security.TestAuthority;
+import dev.banyan.server.kubernetes.PodIdentity;
 import dev.banyan.tree.config.Section;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -61,6 +62,11 @@ class KeyReplacementTest {
         @Override
         public boolean isMember(String node) {
             return false;
+        }
+
+        @Override
+        public Optional<PodIdentity> podOf(String token) {
+            return Optional.empty();
         }
 
         @Override

@@ -89,7 +89,10 @@ public final class AccessCommand {
                 certificates(settings).pin(),
                 name,
                 grant.oidc() == null ? Optional.of(secret) : Optional.empty());
-        store(grant, replace);
+        if (token.secret().isPresent()) {
+            console.makeOutPrivate();
+        }
+        store(grant, options, replace);
         GrantReport report = GrantReport.of(grant, token.text());
         if (json) {
             console.printJson(report);
@@ -128,14 +131,16 @@ public final class AccessCommand {
         }
     }
 
-    private void store(Grant grant, boolean replace) {
+    private void store(Grant grant, GrantOptions options, boolean replace) {
         AccessDirectory directory = directory();
         run(() -> directory.locked(() -> {
-            boolean exists = directory.grant(grant.name()).isPresent();
+            Optional<Grant> former = directory.grant(grant.name());
+            boolean exists = former.isPresent();
             if (exists && !replace) {
                 throw new CommandFailedException("the grant '" + grant.name()
                         + "' already exists; choose another name, or pass --replace, which invalidates its token");
             }
+            former.ifPresent(options::requireLimitsOf);
             // First, so that no grant exists without a record.
             audit(
                     directory,

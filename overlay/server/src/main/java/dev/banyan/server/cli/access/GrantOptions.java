@@ -2,10 +2,13 @@ package dev.banyan.server.cli.access;
 
 import dev.banyan.overlay.DeployOptions;
 import dev.banyan.overlay.Selector;
+import dev.banyan.server.access.Grant;
 import dev.banyan.server.access.OidcTrust;
 import dev.banyan.server.access.Permissions;
 import dev.banyan.server.access.Verb;
+import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.DurationConverter;
+import dev.banyan.server.cli.ExitCode;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -60,9 +63,8 @@ final class GrantOptions {
     @Option(
             names = "--ttl",
             paramLabel = "TIME",
-            defaultValue = "none",
-            description = "How long the grant is valid, such as 8h or 90d, or 'none' (default: ${DEFAULT-VALUE}).")
-    private String ttl = "";
+            description = "How long the grant is valid, such as 8h or 90d, or 'none' (default: none).")
+    private @Nullable String ttl;
 
     @Option(
             names = "--issuer",
@@ -123,9 +125,27 @@ final class GrantOptions {
                         .toString();
     }
 
+    /** Fails the command if the replacement of a grant would lose one of its limits because an option was omitted. */
+    void requireLimitsOf(Grant former) {
+        List<String> limited = former.permissions().environments();
+        if (environments == null && !limited.contains("*")) {
+            throw omitted(former, "is limited to " + String.join(",", limited), "--environments", "'*' for all");
+        }
+        if (ttl == null && former.expiresMillis() != 0) {
+            throw omitted(former, "has an expiry", "--ttl", "'none' for no expiry");
+        }
+    }
+
+    private static CommandFailedException omitted(Grant former, String limit, String option, String unlimited) {
+        return new CommandFailedException(
+                "the grant '" + former.name() + "' " + limit + ", and was not replaced; pass " + option
+                        + " again, with " + unlimited,
+                ExitCode.USAGE);
+    }
+
     /** Returns 0 for never. */
     long expiresMillis(Instant now) {
-        if (ttl.equals("none")) {
+        if (ttl == null || ttl.equals("none")) {
             return 0;
         }
         try {

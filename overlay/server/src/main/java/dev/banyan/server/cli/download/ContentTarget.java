@@ -1,6 +1,7 @@
 package dev.banyan.server.cli.download;
 
 import dev.banyan.overlay.digest.Sha256;
+import dev.banyan.overlay.platform.Permissions;
 import dev.banyan.overlay.platform.Replacement;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.transfer.FileNames;
@@ -8,6 +9,7 @@ import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.DigestInputStream;
@@ -55,8 +57,12 @@ final class ContentTarget implements AutoCloseable {
         return new ContentTarget(null, null, stdout, digest);
     }
 
-    /** As {@link #stdout}, to a file, which is replaced if it exists. */
-    static ContentTarget file(Path file, Optional<String> digest) {
+    /**
+     * As {@link #stdout}, to a file. A file of this user that it replaces passes on its permissions.
+     *
+     * @param isPrivate whether a new file is for this user alone
+     */
+    static ContentTarget file(Path file, Optional<String> digest, boolean isPrivate) {
         FileNames.violation(String.valueOf(file.getFileName())).ifPresent(rule -> {
             throw new CommandFailedException("cannot write " + file + " (-o): " + rule);
         });
@@ -72,7 +78,12 @@ final class ContentTarget implements AutoCloseable {
         Path part = absolute.resolveSibling(
                 ".banyan-" + Long.toHexString(ThreadLocalRandom.current().nextLong()) + ".part");
         try {
-            FileOutputStream out = new FileOutputStream(part.toFile());
+            boolean isRestricted = isPrivate
+                    || (Files.exists(absolute)
+                            && Permissions.arePosix(absolute)
+                            && !Permissions.isReadableByAll(absolute));
+            FileOutputStream out =
+                    new FileOutputStream((isRestricted ? Permissions.createPrivateFile(part) : part).toFile());
             // For a signal, which ends the process without close().
             part.toFile().deleteOnExit();
             return new ContentTarget(absolute, part, out, digest);
@@ -130,7 +141,11 @@ final class ContentTarget implements AutoCloseable {
         partial = new PartialFile(file, url);
         try {
             out.close();
+            String permissions = Permissions.of(part);
             Optional<String> version = partial.takeInto(part);
+            if (version.isPresent() && !Permissions.of(part).equals(permissions)) {
+                Permissions.set(part, permissions);
+            }
             out = new FileOutputStream(part.toFile(), true);
             bytes = Files.size(part);
             version.ifPresent(this::keepIfInterrupted);
@@ -228,10 +243,22 @@ final class ContentTarget implements AutoCloseable {
             out.flush();
             if (part != null && file != null) {
                 out.close();
+                inheritAccess(file, part);
                 Replacement.system().move(part, file);
             }
         } catch (IOException e) {
             throw new CommandFailedException("cannot write " + (file == null ? "to stdout" : file) + ": " + e, e);
+        }
+    }
+
+    /** In a shared directory, another user could have prepared a file in order to read its successor. */
+    private static void inheritAccess(Path replaced, Path successor) throws IOException {
+        try {
+            if (Files.getOwner(replaced).equals(Files.getOwner(successor))) {
+                Permissions.copyAccess(replaced, successor);
+            }
+        } catch (FileSystemException e) {
+            // There is no such file, or this user cannot assign its group. The successor is no more readable than it.
         }
     }
 

@@ -2,6 +2,7 @@ package dev.banyan.server.cli.download;
 
 import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.fetch.origin.Origin;
+import dev.banyan.overlay.fetch.origin.core.Credentials;
 import dev.banyan.overlay.fetch.origin.core.HttpUrl;
 import dev.banyan.server.admin.json.SendReport;
 import dev.banyan.server.cli.CommandFailedException;
@@ -72,8 +73,9 @@ public final class GetCommand implements Runnable {
     @Option(
             names = {"-o", "-O", "--output"},
             paramLabel = "FILE",
-            description = "The output file, or '-' for stdout (default: the last segment of the URL). The file"
-                    + " appears, replacing any existing one, only when it is complete and verified.")
+            description =
+                    "The output file, or '-' for stdout (default: the last segment of the URL). The file"
+                            + " appears, replacing any existing one, only when it is complete and verified. A new file is private if the request has credentials or a query.")
     private @Nullable String output;
 
     @Option(
@@ -185,12 +187,22 @@ public final class GetCommand implements Runnable {
         }
         Path file = piped ? Path.of(STDOUT) : output == null ? namedAfter(uri) : given(output);
         Netrc netrc = Netrc.read(console, environment);
+        boolean isPrivate = hasCredentials(uri, options, netrc);
+        if (piped && isPrivate) {
+            console.makeOutPrivate();
+        }
         try (Downloader downloader = new Downloader(console, node, netrc, timeout);
                 ContentTarget target = piped
                         ? ContentTarget.stdout(stdout, options.digest())
-                        : ContentTarget.file(file, options.digest())) {
+                        : ContentTarget.file(file, options.digest(), isPrivate)) {
             withinTimeout(() -> get(downloader, uri, options, target, piped ? null : file));
         }
+    }
+
+    /** Other users of this machine could not download such content themselves. */
+    private static boolean hasCredentials(URI uri, FetchOptions options, Netrc netrc) {
+        return !Credentials.areAbsent(
+                HttpUrl.of(uri), netrc.addLogin(uri, options).headers());
     }
 
     private void getAll(DownloadList entries) {
@@ -213,7 +225,8 @@ public final class GetCommand implements Runnable {
             printResult(file, existingBytes.get(), startNanos, "FILE");
             return;
         }
-        try (ContentTarget target = ContentTarget.file(file, expected)) {
+        boolean isPrivate = hasCredentials(entry.url().toUri(), entry.options(), downloader.netrc());
+        try (ContentTarget target = ContentTarget.file(file, expected, isPrivate)) {
             withinTimeout(() -> {
                 String from = downloader.download(entry.url().toUri(), entry.options(), target, bytes -> {
                     progress.total(bytes);

@@ -55,6 +55,7 @@ public final class BackupCommand implements Runnable {
     private void write(IssuerBackup backup) throws IOException {
         String text = backup.text();
         if (file.toString().equals("-")) {
+            console.makeOutPrivate();
             console.print(text.strip());
             if (console.outFailed()) {
                 throw new IOException("cannot write to stdout");

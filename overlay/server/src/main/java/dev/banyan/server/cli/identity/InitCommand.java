@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -93,7 +94,7 @@ public final class InitCommand implements Runnable {
                     isNew,
                     lifetime == null ? List.of() : List.of("issuer.certificate-lifetime = " + setting(lifetime)));
             setup.report(console, isNew ? "initialised" : "already initialised", Optional.empty());
-            warnOfIgnoredOptions(NodeSetup.of(options).configured());
+            requireApplied(NodeSetup.of(options).configured());
         } catch (IOException e) {
             throw new CommandFailedException(String.valueOf(e.getMessage()), e);
         }
@@ -103,21 +104,24 @@ public final class InitCommand implements Runnable {
         console.note("  " + NodeSetup.command() + " ca backup FILE" + setup.nodeOption());
     }
 
-    private void warnOfIgnoredOptions(Config banyan) {
+    private void requireApplied(Config banyan) {
         Section settings = Section.at(banyan, "");
+        List<String> ignored = new ArrayList<>();
         if (!deployers.isEmpty()
                 && !(settings.has("deploy.from")
                         && settings.texts("deploy.from").containsAll(deployers))) {
-            console.error(
-                    "warning: --deploy-from was not applied to the existing configuration; set banyan.deploy.from there");
+            ignored.add("--deploy-from was not applied to the existing configuration; set banyan.deploy.from there");
         }
         if (lifetime != null
                 && lifetime.toSeconds()
                         != IssuerSettings.from(settings.section("issuer"))
                                 .certificateLifetime()
                                 .toSeconds()) {
-            console.error(
-                    "warning: --certificate-lifetime was not applied to the existing configuration; set banyan.issuer.certificate-lifetime there");
+            ignored.add(
+                    "--certificate-lifetime was not applied to the existing configuration; set banyan.issuer.certificate-lifetime there");
+        }
+        if (!ignored.isEmpty()) {
+            throw new CommandFailedException(String.join("; ", ignored));
         }
     }
 

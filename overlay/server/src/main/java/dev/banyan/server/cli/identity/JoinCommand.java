@@ -38,7 +38,7 @@ import picocli.CommandLine.Parameters;
             "Set up this machine as a node, with a join token.",
             "Generates a key, obtains a certificate from the issuer, and writes node.conf. The key never leaves this machine. Repeating the command changes nothing, unless the certificate is no longer valid or the machine has lost its address."
         },
-        footer = {"banyan join TOKEN", "banyan join --token-file token.txt --name web-1 --label role=web"})
+        footer = {"echo TOKEN | banyan join -", "banyan join --token-file token.txt --name web-1 --label role=web"})
 public final class JoinCommand implements Runnable {
     private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(60);
 
@@ -51,10 +51,7 @@ public final class JoinCommand implements Runnable {
                     "The output of 'banyan token create', or '-' to read it from stdin (default: $$BANYAN_JOIN_TOKEN).")
     private List<String> words = List.of();
 
-    @Option(
-            names = "--token-file",
-            paramLabel = "FILE",
-            description = "Read the token from a file, which keeps it out of the process list.")
+    @Option(names = "--token-file", paramLabel = "FILE", description = "Read the token from a file.")
     private @Nullable Path tokenFile;
 
     @Option(

@@ -24,7 +24,6 @@ import dev.banyan.server.cli.text.Format;
 import dev.banyan.server.cli.text.ShellWord;
 import dev.banyan.server.issuer.EnrolledNode;
 import dev.banyan.server.issuer.IssuerDirectory;
-import dev.banyan.server.issuer.TokenEntry;
 import dev.banyan.tree.config.Durations;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
@@ -49,7 +48,7 @@ import picocli.CommandLine.Parameters;
         name = "revoke",
         description = {
             "Revoke a node's certificates, and disconnect it.",
-            "All nodes close their connections to it and refuse new ones. Nodes that are offline learn of it when they start. A revocation cannot be undone, but the name can join again with a new token made for it.",
+            "All nodes close their connections to it and refuse new ones. Nodes that are offline learn of it when they start. The token with which it joined is deleted. A revocation cannot be undone, but the name can join again with a new token made for it.",
             "Run this on the issuer, or pass the CA with --ca. The command fails if a running member does not confirm the revocation or cannot enforce it."
         },
         footer = {
@@ -86,6 +85,12 @@ public final class RevokeCommand implements Runnable {
     private boolean force;
 
     @Option(
+            names = "--keep-token",
+            description =
+                    "Keep the token with which the node joined. A copy on its machine can then join under another name.")
+    private boolean keepToken;
+
+    @Option(
             names = "--timeout",
             paramLabel = "TIME",
             defaultValue = "60s",
@@ -114,12 +119,23 @@ public final class RevokeCommand implements Runnable {
             throw new CommandFailedException(
                     "NAME must be one node name without wildcards, was '" + name + "'", ExitCode.USAGE);
         }
+        if (keepToken
+                && (exported != null
+                        || !IssuerDirectory.in(node.stateDirectory()).exists())) {
+            throw new CommandFailedException(
+                    "--keep-token works only on the issuer, and not with --export; pass it with --import there",
+                    ExitCode.USAGE);
+        }
         try {
             if (imported != null) {
-                DurableRecord record = extended(read(imported));
+                DurableRecord record = enforce(read(imported));
                 submit(node.client(), record);
                 requireCovered(record);
             } else if (name != null && exported != null && caDirectory != null) {
+                if (Files.isRegularFile(exported) && Files.size(exported) > 0) {
+                    // Only an earlier export may be replaced; the CA's files are in reach of a mistyped name.
+                    read(exported);
+                }
                 DurableRecord record =
                         sign(name, new CaDirectory(caDirectory), new IssuerDirectory(caDirectory), false, List.of());
                 Files.writeString(exported, RecordCodec.toText(record));
@@ -146,15 +162,29 @@ public final class RevokeCommand implements Runnable {
         }
     }
 
-    /** On the issuer, adds the key that the node has obtained since the revocation was signed, so that the confirmations include it. */
-    private DurableRecord extended(DurableRecord record) throws IOException {
+    /**
+     * On the issuer, submits a revocation, and deletes or keeps the node's token. Returns the revocation with the key that the node has
+     * obtained since it was signed, so that the confirmations include it.
+     */
+    private DurableRecord enforce(DurableRecord record) throws IOException {
         IssuerDirectory issuer = IssuerDirectory.in(node.stateDirectory());
         Revocation revocation = RecordSignatures.revocationIn(record).orElse(null);
         if (revocation == null || !issuer.exists() || !NodeConfig.isNodeName(revocation.name())) {
             return record;
         }
+        Optional<EnrolledNode> holder =
+                intactNode(issuer, revocation.name()).filter(enrolled -> enrolled.isCoveredBy(revocation));
+        if (keepToken && holder.isPresent()) {
+            issuer.keepTokenOf(holder.get());
+        }
+        boolean hadToken = holder.filter(issuer::hasTokenOf).isPresent();
         // The node verifies the signature first.
         node.client().revoke(RecordCodec.toText(record));
+        // The running issuer may have deleted the token already.
+        if (!keepToken && hadToken && (issuer.deleteTokenOf(holder.get()) || !issuer.hasTokenOf(holder.get()))) {
+            console.note("deleted token " + holder.get().token() + ", with which " + revocation.name()
+                    + " had joined; new machines need another from 'banyan token create" + node.typed() + "'");
+        }
         Optional<Revocation> extended =
                 intactNode(issuer, revocation.name()).flatMap(enrolled -> enrolled.extend(revocation));
         return extended.isPresent()
@@ -218,26 +248,7 @@ public final class RevokeCommand implements Runnable {
                 target, RecordFiles.in(node.stateDirectory()).load());
         DurableRecord record =
                 sign(target, caDirectory == null ? issuer.ca() : new CaDirectory(caDirectory), issuer, isMember, kept);
-        try {
-            warnOfValidToken(issuer, target);
-        } catch (IOException e) {
-            console.error("warning: the token with which " + target + " joined may still be valid: " + e.getMessage());
-        }
-        // The node may be renewing its certificate right now.
-        submit(client, caDirectory == null ? extended(record) : record);
-    }
-
-    private void warnOfValidToken(IssuerDirectory issuer, String target) throws IOException {
-        Optional<TokenEntry> token =
-                issuer.token(issuer.node(target).map(EnrolledNode::token).orElse(""));
-        if (token.isPresent()
-                && !token.get().isExpired(Instant.now())
-                && !token.get().isUsedUp(issuer.uses(token.get()))) {
-            console.error(
-                    "warning: " + target + " joined with token " + token.get().id()
-                            + ", which is still valid for other names; if the machine may have a copy, run 'banyan token remove "
-                            + token.get().id() + node.typed() + "'");
-        }
+        submit(client, enforce(record));
     }
 
     private DurableRecord sign(
@@ -255,7 +266,8 @@ public final class RevokeCommand implements Runnable {
                         + " is known; check the name with 'banyan member list', or pass --force");
             }
         } catch (IOException e) {
-            console.error("warning: the key of " + target + " is unknown, so its certificates are revoked by date: "
+            console.error("warning: the key and the token of " + target
+                    + " are unknown, so its certificates are revoked by date, and you must remove its token: "
                     + e.getMessage());
         }
         Instant now = Instant.now();

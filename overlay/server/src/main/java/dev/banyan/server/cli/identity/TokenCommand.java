@@ -165,6 +165,7 @@ public final class TokenCommand {
         Duration lifetime = lifetime(options.ttl);
         IssuerDirectory issuer = issuer();
         List<String> addresses = addresses(options.addresses);
+        console.makeOutPrivate();
         try {
             JoinToken token = issuer.createToken(terms, lifetime, addresses, Instant.now());
             Line line = Line.of(issuer.token(token.id()).orElseThrow(), 0, token.text());
@@ -175,8 +176,10 @@ public final class TokenCommand {
             } else {
                 boolean hasOneName =
                         terms.names().size() == 1 && !terms.names().get(0).contains("*");
-                console.print(NodeSetup.command().replaceFirst(".*/.*", "./banyan") + " join " + token.text()
-                        + (hasOneName ? " --name " + options.names.get(0) : ""));
+                // Shells run echo themselves, so the token appears in no process list.
+                console.print(
+                        "echo " + token.text() + " | " + NodeSetup.command().replaceFirst(".*/.*", "./banyan")
+                                + " join -" + (hasOneName ? " --name " + options.names.get(0) : ""));
                 console.note("token " + line.id() + " enrols "
                         + (terms.uses() == 0
                                 ? "any number of " + line.role() + " nodes"
@@ -281,7 +284,10 @@ public final class TokenCommand {
                         entry.isExpired(Instant.now()) ? "expired" : entry.isUsedUp(line.used()) ? "used up" : "valid",
                         Objects.requireNonNullElse(line.expires(), "never"),
                         line.used() + (line.uses() == null ? "" : "/" + line.uses()),
-                        line.role() + (line.replace() ? ", replaces" : ""),
+                        line.role()
+                                + (!entry.terms().serviceAccount().isEmpty()
+                                        ? ", own pod"
+                                        : line.replace() ? ", replaces" : ""),
                         line.names().isEmpty() ? "any" : String.join(",", line.names())));
             }
         } catch (IOException e) {

@@ -43,6 +43,7 @@ public final class ConsoleCommand implements Runnable {
     @Override
     public void run() {
         AdminClient client = node.localOrRemoteClient(console);
+        console.makeOutPrivate();
         ConsoleCode code = client.consoleCode(readOnly);
         String address = (client.isRemote() ? "https://" : "http://") + client.address() + code.path();
         console.print(address);

@@ -12,6 +12,7 @@ import dev.banyan.server.cli.ConsoleFactory;
 import dev.banyan.server.cli.identity.InitCommand;
 import dev.banyan.server.issuer.IssuerDirectory;
 import dev.banyan.server.issuer.TokenEntry;
+import dev.banyan.server.kubernetes.KubernetesApi;
 import dev.banyan.tree.config.Section;
 import java.io.IOException;
 import java.time.Instant;
@@ -81,6 +82,7 @@ final class IssuerPod {
             issuer.deleteToken(id);
             token = Optional.empty();
         } else if (token.isEmpty()
+                || !secret.isBound()
                 || !issuer.hasToken(token.get())
                 || !token.get().issuer().addresses().contains(address())) {
             TokenEntry.Terms terms = new TokenEntry.Terms(
@@ -89,7 +91,8 @@ final class IssuerPod {
                     isCore ? List.of(workload.name() + "-*") : List.of(),
                     true,
                     NodeSettings.of(NodeConfig.load(pod.config(), List.of()).config())
-                            .deployers());
+                            .deployers(),
+                    pod.namespace() + ":" + workload.serviceAccount());
             token = Optional.of(issuer.replaceToken(id, terms, List.of(address()), Instant.now()));
             console.print("created " + token.get() + " for the Secret " + workload.secret());
         }

@@ -3,6 +3,7 @@ package dev.banyan.server.cli.kubernetes;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.banyan.overlay.enrol.JoinToken;
 import dev.banyan.server.cli.CommandFailedException;
+import dev.banyan.server.kubernetes.KubernetesApi;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -39,12 +40,17 @@ record JoinSecret(String path, ObjectNode object) {
         }
     }
 
+    /** Whether the issuer accepts the token only together with the pod's service account token. */
+    boolean isBound() {
+        return value("bound").isPresent();
+    }
+
     /** Replaces the content, unless it is the same. */
     void publish(KubernetesApi api, String ca, Optional<JoinToken> token) throws IOException {
         ObjectNode changed = object.deepCopy();
         ObjectNode data =
                 changed.putObject("data").put("format", encode(FORMAT)).put("ca", encode(ca));
-        token.ifPresent(present -> data.put("token", encode(present.text())));
+        token.ifPresent(present -> data.put("token", encode(present.text())).put("bound", encode("true")));
         if (!changed.equals(object)) {
             api.replace(path, changed);
         }

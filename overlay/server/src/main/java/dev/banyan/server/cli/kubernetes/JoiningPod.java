@@ -7,6 +7,7 @@ import dev.banyan.overlay.security.PemFile;
 import dev.banyan.overlay.security.SecretFiles;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.identity.IdentityReset;
+import dev.banyan.server.kubernetes.KubernetesApi;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
@@ -15,7 +16,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.util.Optional;
 
-/** Obtains the join token for a pod other than the issuer's, and discards the identity of a deleted cluster. Blocking. */
+/** Enrols a pod other than the issuer's, and discards the identity of a deleted cluster. Blocking. */
 final class JoiningPod {
     /** The token's file in {@link Pod#output}. */
     static final String TOKEN = "join-token";
@@ -26,6 +27,12 @@ final class JoiningPod {
     private final KubernetesApi api;
     private final Console console;
 
+    /** Obtains the pod's certificate with a token that is bound to its service account. */
+    interface Joiner {
+        /** Returns what the pod must wait for; empty if it has a certificate. */
+        Optional<String> join(JoinToken token) throws IOException;
+    }
+
     JoiningPod(Pod pod, KubernetesApi api, Console console) {
         this.pod = pod;
         this.api = api;
@@ -33,7 +40,7 @@ final class JoiningPod {
     }
 
     /** Returns what the pod must wait for; empty if the node can start. */
-    Optional<String> prepare() throws IOException {
+    Optional<String> prepare(Joiner joiner) throws IOException {
         if (pod.hasOperatorToken()) {
             return Optional.empty();
         }
@@ -63,6 +70,10 @@ final class JoiningPod {
             new IdentityReset(pod.config()).run(Console.silent());
             console.print("deleted the identity of another cluster in " + pod.state() + "; the node joins again");
         }
+        if (secret.isBound()) {
+            return joiner.join(token.get());
+        }
+        // The issuer still runs 0.3.0, because an upgrade restarts it last.
         SecretFiles.write(SecretFiles.Content.secret(
                 pod.output().resolve(TOKEN), token.get().text()));
         return Optional.empty();

@@ -36,9 +36,9 @@ record Pod(
      *
      * @param hasOperatorToken whether the values name a token Secret of the operator's
      */
-    record Workload(String name, boolean hasOperatorToken) {
+    record Workload(String name, String serviceAccount, boolean hasOperatorToken) {
         static Workload from(Section section) {
-            return new Workload(section.text("name"), section.flag("operator-token"));
+            return new Workload(section.text("name"), section.text("service-account"), section.flag("operator-token"));
         }
 
         String secret() {

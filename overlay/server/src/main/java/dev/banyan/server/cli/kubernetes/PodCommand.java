@@ -2,14 +2,23 @@ package dev.banyan.server.cli.kubernetes;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.ConfigUtil;
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.OverlaySettings;
+import dev.banyan.overlay.enrol.Enrolment;
+import dev.banyan.overlay.enrol.JoinToken;
+import dev.banyan.overlay.node.config.NodeConfig;
 import dev.banyan.overlay.security.SecretFiles;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.text.Format;
+import dev.banyan.server.kubernetes.ApiServerClient;
+import dev.banyan.server.kubernetes.KubernetesApi;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
@@ -18,7 +27,6 @@ import picocli.CommandLine.Parameters;
 /** {@code banyan node pod}: the steps of the Helm chart that need the Kubernetes API. Hidden, because only the chart of the same version calls it. */
 @Command(name = "pod", hidden = true, description = "Run a step of the Helm chart.")
 public final class PodCommand {
-    private static final Path CREDENTIALS = Path.of("/var/run/banyan-api");
     private static final Duration POLL_MIN = Duration.ofSeconds(1);
     private static final Duration POLL_MAX = Duration.ofSeconds(10);
 
@@ -45,20 +53,36 @@ public final class PodCommand {
         this.console = console;
     }
 
-    @Command(name = "prepare", hidden = true, description = "Obtain the pod's site and join token.")
+    @Command(name = "prepare", hidden = true, description = "Obtain the pod's site and certificate.")
     void prepare(@Parameters(paramLabel = "DIR") Path directory) throws InterruptedException {
-        KubernetesApi api = new ApiServerClient(System.getenv(), CREDENTIALS);
+        KubernetesApi api = ApiServerClient.own();
         Pod pod = Pod.read(directory.resolve("node.conf"), directory.resolve("chart.conf"));
-        repeat(() -> prepare(pod, api, console), WAIT_MAX).ifPresent(reason -> {
-            throw new CommandFailedException(reason);
-        });
+        repeat(() -> prepare(pod, api, console, token -> join(pod, token)), WAIT_MAX)
+                .ifPresent(reason -> {
+                    throw new CommandFailedException(reason);
+                });
+    }
+
+    /** Does nothing if the pod has a valid certificate. A short attempt lets the next one use the current Secret and service account token. */
+    private static Optional<String> join(Pod pod, JoinToken token) throws IOException {
+        OverlaySettings settings = NodeConfig.load(pod.config(), List.of("banyan.join.timeout=20s"))
+                .with(
+                        "banyan.join.token",
+                        token.withProof(ApiServerClient.ownToken()).text());
+        try {
+            Enrolment.prepare(settings.config(), Map.of());
+            return Optional.empty();
+        } catch (OverlayException e) {
+            return Optional.of(String.valueOf(e.getMessage()));
+        }
     }
 
     /** Makes one attempt to write {@code pod.conf}, which the node's configuration includes. Returns what to wait for. */
-    static Optional<String> prepare(Pod pod, KubernetesApi api, Console console) throws IOException {
+    static Optional<String> prepare(Pod pod, KubernetesApi api, Console console, JoiningPod.Joiner joiner)
+            throws IOException {
         Optional<String> pending = pod.isIssuer()
                 ? new IssuerPod(pod, api, console).prepare()
-                : new JoiningPod(pod, api, console).prepare();
+                : new JoiningPod(pod, api, console).prepare(joiner);
         if (pending.isEmpty()) {
             Path token = pod.output().resolve(JoiningPod.TOKEN);
             String settings = "banyan.join.token-file = "
@@ -90,7 +114,7 @@ public final class PodCommand {
     void awaitCleanup(
             @Parameters(paramLabel = "NAMESPACE") String namespace, @Parameters(paramLabel = "NAME") String name)
             throws InterruptedException {
-        KubernetesApi api = new ApiServerClient(System.getenv(), CREDENTIALS);
+        KubernetesApi api = ApiServerClient.own();
         String path = "/apis/apps/v1/namespaces/" + namespace + "/daemonsets/" + name;
         repeat(() -> unready(api.get(path).path("status")), CLEANUP_MAX)
                 .ifPresent(reason -> console.error("warning: gave up " + reason));

@@ -61,7 +61,9 @@ public final class LoginCommand implements Runnable {
         }
         NodeChoice choice = new NodeChoice(NodeOptions.defaultFile(), console.environment());
         if (print) {
-            console.print(choice.configured(console).authenticate());
+            String password = choice.configured(console).authenticate();
+            console.makeOutPrivate();
+            console.print(password);
             return;
         }
         RemoteNode node = new RemoteNode(RemoteNode.parse(read(), "the token"), "the token", console);

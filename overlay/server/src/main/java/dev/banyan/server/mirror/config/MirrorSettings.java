@@ -27,6 +27,7 @@ import org.slf4j.LoggerFactory;
  * @param hostsDirectory containerd's {@code config_path}, whose certificates the node uses
  * @param publicMaxAge how long after its last check a public image is served during an outage; zero for never
  * @param publicTags whether that includes tags, whose records any member can forge
+ * @param users the local users, besides root and the node's, who may read private content; {@code *} for all
  */
 public record MirrorSettings(
         int port,
@@ -37,7 +38,8 @@ public record MirrorSettings(
         List<String> pushedNames,
         Optional<Path> hostsDirectory,
         Duration publicMaxAge,
-        boolean publicTags) {
+        boolean publicTags,
+        List<String> users) {
     private static final Logger LOG = LoggerFactory.getLogger(MirrorSettings.class);
 
     private static final int PORT_MAX = 65_535;
@@ -86,7 +88,8 @@ public record MirrorSettings(
                 section.optionalPath("hosts-directory", ""),
                 section.durationBetween(
                         Duration.ZERO, Duration.ofDays(365), "public-image-max-age", Duration.ofDays(1)),
-                section.flag("serve-public-tags", false));
+                section.flag("serve-public-tags", false),
+                section.texts("users", List.of()));
     }
 
     private static <T> SortedMap<Integer, T> byPort(

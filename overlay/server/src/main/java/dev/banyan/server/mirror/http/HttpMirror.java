@@ -3,6 +3,7 @@ package dev.banyan.server.mirror.http;
 import dev.banyan.overlay.fetch.FetchRequests;
 import dev.banyan.overlay.fetch.FetchResources;
 import dev.banyan.server.http.HttpHandler;
+import dev.banyan.server.mirror.common.MirrorUsers;
 import dev.banyan.server.mirror.common.StoredResponses;
 import dev.banyan.server.mirror.config.MirrorSettings;
 import java.util.Objects;
@@ -23,6 +24,7 @@ public record HttpMirror(
                 origins,
                 group,
                 stored,
-                new OriginWait(origins.blocking()));
+                new OriginWait(origins.blocking()),
+                new MirrorUsers(settings.users()));
     }
 }

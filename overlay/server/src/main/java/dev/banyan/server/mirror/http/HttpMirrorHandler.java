@@ -2,9 +2,11 @@ package dev.banyan.server.mirror.http;
 
 import dev.banyan.overlay.fetch.FetchRequests;
 import dev.banyan.overlay.fetch.FetchResources;
+import dev.banyan.overlay.fetch.origin.core.HttpUrl;
 import dev.banyan.server.http.HttpExchange;
 import dev.banyan.server.http.HttpHandler;
 import dev.banyan.server.mirror.common.Loopback;
+import dev.banyan.server.mirror.common.MirrorUsers;
 import dev.banyan.server.mirror.common.Status;
 import dev.banyan.server.mirror.common.StoredResponses;
 import dev.banyan.server.mirror.config.MirroredOrigin;
@@ -14,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,7 +31,8 @@ record HttpMirrorHandler(
         FetchResources resources,
         Supplier<FetchRequests> group,
         StoredResponses stored,
-        OriginWait originWait)
+        OriginWait originWait,
+        MirrorUsers users)
         implements HttpHandler {
     private static final Logger LOG = LoggerFactory.getLogger(HttpMirrorHandler.class);
 
@@ -70,7 +74,9 @@ record HttpMirrorHandler(
 
     private void serve(HttpExchange exchange, URI uri) throws IOException {
         try {
-            new MirroredRequest(exchange, uri, this).serve();
+            if (!refuses(exchange, Stream.of(HttpUrl.of(uri)))) {
+                new MirroredRequest(exchange, uri, this).serve();
+            }
         } catch (IOException e) {
             if (exchange.isCommitted()) {
                 throw e;
@@ -79,6 +85,17 @@ record HttpMirrorHandler(
             exchange.responseHeaders().clear();
             reject(exchange, Status.BAD_GATEWAY, String.valueOf(e.getMessage()));
         }
+    }
+
+    /** Responds with 403 if the node has a client certificate for one of the servers, and the client's user may not use it. */
+    boolean refuses(HttpExchange exchange, Stream<HttpUrl> servers) throws IOException {
+        Optional<String> refusal = servers.anyMatch(resources::hasClientCertificate)
+                ? users.refusal(exchange, "an origin for which the node has a client certificate is")
+                : Optional.empty();
+        if (refusal.isPresent()) {
+            reject(exchange, Status.FORBIDDEN, refusal.get());
+        }
+        return refusal.isPresent();
     }
 
     private static void reject(HttpExchange exchange, int status, String message) throws IOException {

@@ -157,7 +157,11 @@ final class MirroredRequest {
                 copy.isPresent() ? mirror.originWait().await(call, copy.get()) : Optional.of(call.send());
         if (received.isPresent()) {
             try (OriginAnswer answer = received.get()) {
-                next.accept(answer);
+                // The handler has checked the requested server, but not the targets of redirects.
+                if (!mirror.refuses(
+                        exchange, answer.responses().stream().skip(1).map(ResponseHead::url))) {
+                    next.accept(answer);
+                }
             }
         }
     }

@@ -3,6 +3,7 @@ package dev.banyan.server.mirror.pushed;
 import dev.banyan.overlay.deploy.ServedImage;
 import dev.banyan.server.http.HttpExchange;
 import dev.banyan.server.mirror.common.Loopback;
+import dev.banyan.server.mirror.common.MirrorUsers;
 import dev.banyan.server.mirror.common.Status;
 import dev.banyan.server.mirror.config.MirrorSettings;
 import dev.banyan.server.mirror.config.Registry;
@@ -36,9 +37,11 @@ public record PushedRegistry(MirrorSettings settings, Function<String, List<Serv
                 .filter(name -> !Loopback.isAt(port, name));
         Optional<RegistryPath> path = RegistryPath.parse(exchange.uri().getPath());
         if (registry.isPresent()) {
-            return path.isPresent()
-                    && isOverridden(registry.get(), path.get())
-                    && override(pull(exchange, registry.get(), path.get()));
+            if (path.isEmpty() || !isOverridden(registry.get(), path.get())) {
+                return false;
+            }
+            PushedPull pull = pull(exchange, registry.get(), path.get());
+            return refuses(exchange, pull) || override(pull);
         }
         exchange.responseHeaders().set("Docker-Distribution-Api-Version", "registry/2.0");
         if (path.isPresent()
@@ -56,7 +59,7 @@ public record PushedRegistry(MirrorSettings settings, Function<String, List<Serv
             return true;
         }
         PushedPull pull = path.map(known -> pull(exchange, "localhost", known)).orElse(null);
-        if (pull != null && !pull.serve() && !pull.awaitsRepair()) {
+        if (pull != null && !refuses(exchange, pull) && !pull.serve() && !pull.awaitsRepair()) {
             String message = new PushedName(pull.path().name(), pull.path().reference())
                     + " has not been pushed to this member, and the request names no registry in banyan.mirror; see 'banyan image list'";
             if (pull.images().isEmpty()) {
@@ -66,6 +69,17 @@ public record PushedRegistry(MirrorSettings settings, Function<String, List<Serv
             }
         }
         return path.isPresent();
+    }
+
+    /** Responds with 403 if the repository has pushed images that the client's user may not read. */
+    private boolean refuses(HttpExchange exchange, PushedPull pull) throws IOException {
+        Optional<String> refusal = pull.images().isEmpty()
+                ? Optional.empty()
+                : new MirrorUsers(settings.users()).refusal(exchange, "pushed images are");
+        if (refusal.isPresent()) {
+            ErrorResponse.send(exchange, Status.FORBIDDEN, "DENIED", refusal.get());
+        }
+        return refusal.isPresent();
     }
 
     /** An empty list of referrers would hide those of the registry. */

@@ -246,6 +246,6 @@ final class Failover {
     private String outageAdvice() {
         return withoutOrigin
                 ? "; no member has this content cached"
-                : "; set banyan.mirror.serve-without-origin = on to serve all cached images during an outage";
+                : "; set banyan.mirror.serve-without-origin = on to serve all cached images during an outage, to root and banyan.mirror.users";
     }
 }

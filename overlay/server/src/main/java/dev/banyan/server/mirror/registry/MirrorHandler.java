@@ -3,6 +3,7 @@ package dev.banyan.server.mirror.registry;
 import dev.banyan.server.http.HttpExchange;
 import dev.banyan.server.http.HttpHandler;
 import dev.banyan.server.mirror.common.Loopback;
+import dev.banyan.server.mirror.common.MirrorUsers;
 import dev.banyan.server.mirror.common.Status;
 import dev.banyan.server.mirror.config.MirrorSettings;
 import dev.banyan.server.mirror.config.Registry;
@@ -94,8 +95,16 @@ final class MirrorHandler implements HttpHandler {
 
     private void route(Pull pull) throws IOException {
         Optional<Resource> resource = resource(pull);
-        if (resource.isPresent()) {
-            new Failover(pull, resource.get(), settings.withoutOrigin()).serve();
+        MirrorUsers users = new MirrorUsers(settings.users());
+        Optional<String> refusal = pull.client().hasClientCertificate()
+                ? users.refusal(pull.exchange(), "a registry for which the node has a client certificate is")
+                : Optional.empty();
+        if (refusal.isPresent()) {
+            ErrorResponse.send(pull.exchange(), Status.FORBIDDEN, "DENIED", refusal.get());
+        } else if (resource.isPresent()) {
+            boolean withoutOrigin = settings.withoutOrigin()
+                    && users.refusal(pull.exchange(), "cached images are").isEmpty();
+            new Failover(pull, resource.get(), withoutOrigin).serve();
         } else {
             ErrorResponse.send(
                     pull.exchange(), Status.NOT_FOUND, "NAME_INVALID", "this path is not part of the pull API");

@@ -8,6 +8,7 @@ import dev.banyan.overlay.fetch.origin.Origin;
 import dev.banyan.overlay.fetch.origin.OriginAnswer;
 import dev.banyan.overlay.fetch.origin.OriginContent;
 import dev.banyan.overlay.fetch.origin.OriginException;
+import dev.banyan.overlay.fetch.origin.core.HttpUrl;
 import dev.banyan.overlay.fetch.origin.core.Representation;
 import dev.banyan.server.mirror.config.Registry;
 import java.io.IOException;
@@ -65,6 +66,11 @@ final class RegistryClient {
                 System::nanoTime,
                 authorizations.areReused(),
                 parts -> group.bundles().ifPresent(bundles -> bundles.expect(parts)));
+    }
+
+    /** Whether the node may authenticate to the registry with a certificate of its own. Blocking. */
+    boolean hasClientCertificate() {
+        return origins.hasClientCertificate(HttpUrl.of(registry.base()));
     }
 
     Registry registry() {

@@ -9,6 +9,7 @@ import dev.banyan.overlay.fetch.cache.ContentCache;
 import dev.banyan.overlay.fetch.origin.Origin;
 import dev.banyan.overlay.fetch.origin.WebServer;
 import dev.banyan.overlay.node.config.NodeConfig;
+import dev.banyan.overlay.platform.Permissions;
 import dev.banyan.server.cli.ExitCode;
 import dev.banyan.server.cli.TestConsole;
 import dev.banyan.server.daemon.StandaloneNode;
@@ -34,6 +35,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** With a real node, or without one, and a web server on loopback. */
@@ -99,6 +102,24 @@ class GetCommandTest {
         assertThat(file).hasBinaryContent(CONTENT);
         assertThat(console.out()).contains("\"bytes\":300001", "\"file\":\"" + file + "\"");
         assertThat(console.err()).doesNotContain("directly");
+    }
+
+    @Test
+    @DisabledOnOs(OS.WINDOWS)
+    void aDownloadWithCredentialsIsPrivateAndAReplacedFileKeepsItsMode() throws IOException {
+        Path file = directory.resolve("private.tar");
+        Path open = directory.resolve("open.tar");
+
+        assertThat(get(config(), url(), "-o", open.toString())).isZero();
+        assertThat(Permissions.of(open)).isEqualTo(Permissions.of(Files.createFile(directory.resolve("by-umask"))));
+
+        assertThat(get(config(), url(), "-o", file.toString(), "-H", "Authorization: Bearer secret"))
+                .isZero();
+        assertThat(Permissions.of(file)).isEqualTo("rw-------");
+
+        Permissions.set(file, "rw-r-----");
+        assertThat(get(config(), url(), "-o", file.toString())).isZero();
+        assertThat(Permissions.of(file)).isEqualTo("rw-r-----");
     }
 
     @Test

@@ -26,7 +26,7 @@ class PartialFileTest {
 
     private Optional<String> complete(String url, String expected) {
         Path file = directory.resolve("model");
-        try (ContentTarget target = ContentTarget.file(file, Optional.of("sha256:" + Sha256.hex(expected)))) {
+        try (ContentTarget target = ContentTarget.file(file, Optional.of("sha256:" + Sha256.hex(expected)), false)) {
             Optional<String> version = target.resume(url, note -> {});
             target.write(new byte[] {'!'}, 1);
             target.finish();
@@ -65,7 +65,7 @@ class PartialFileTest {
     void aCommandThatFailsAtOnceKeepsTheFile() throws IOException {
         Files.writeString(kept(), FORMAT_1);
 
-        try (ContentTarget target = ContentTarget.file(directory.resolve("model"), Optional.empty())) {
+        try (ContentTarget target = ContentTarget.file(directory.resolve("model"), Optional.empty(), false)) {
             assertThat(target.resume(URL, note -> {})).isPresent();
         }
 

@@ -50,7 +50,10 @@ class InitCommandTest {
     void aRepetitionNamesTheOptionsThatItDoesNotApply() {
         assertThat(init("--address=127.0.0.1", "--deploy-from=a", "--certificate-lifetime=1d"))
                 .doesNotContain("not applied");
-        assertThat(init("--deploy-from=b", "--certificate-lifetime=2d"))
-                .contains("--deploy-from was not applied", "--certificate-lifetime was not applied");
+        TokenCluster.Run repeated =
+                TokenCluster.run("init", "--directory=" + directory, "--deploy-from=b", "--certificate-lifetime=2d");
+
+        repeated.fails("--deploy-from was not applied");
+        repeated.fails("--certificate-lifetime was not applied");
     }
 }

@@ -171,10 +171,9 @@ class RevokeTest {
         cluster.join(token, "thief").succeeds();
         cluster.join(token, "offline").succeeds();
         cluster.at("issuer", "revoke", "theif").fails("no node named theif");
-        TokenCluster.Run revoked = cluster.at("issuer", "revoke", "THIEF").succeeds();
+        TokenCluster.Run revoked =
+                cluster.at("issuer", "revoke", "THIEF", "--keep-token").succeeds();
         assertThat(revoked.out()).contains("probably offline: offline");
-        assertThat(revoked.err())
-                .contains("token remove " + JoinToken.parse(token).id());
         cluster.stop("issuer");
         cluster.start("issuer");
 
@@ -198,6 +197,39 @@ class RevokeTest {
         await().until(() -> refusals(alone) > before);
     }
 
+    @Test
+    void aRevokedMachineCannotJoinUnderAnotherNameWithItsToken() throws Exception {
+        cluster.init();
+        String token = cluster.token();
+        String unrelated = cluster.token();
+        cluster.join(token, "retired").succeeds();
+        cluster.at("issuer", "revoke", "retired", "--keep-token").succeeds();
+        cluster.join(token, "thief").succeeds();
+
+        assertThat(cluster.at("issuer", "revoke", "thief").succeeds().err())
+                .contains("deleted token " + JoinToken.parse(token).id());
+
+        cluster.join(token, "alias").fails("without --keep-token");
+        cluster.join(unrelated, "web").succeeds();
+    }
+
+    @Test
+    void anExportReplacesOnlyAnEarlierExport() throws Exception {
+        String ca = directory.resolve("ca").toString();
+        TokenCluster.run("ca", "init", "--directory", ca).succeeds();
+        Path key = directory.resolve("ca/ca.key");
+        String before = Files.readString(key);
+
+        TokenCluster.run("revoke", "web", "--force", "--ca", ca, "--export", key.toString())
+                .fails("is not a revocation");
+
+        assertThat(key).hasContent(before);
+        for (int run = 0; run < 2; run++) {
+            TokenCluster.run("revoke", "web", "--force", "--ca", ca, "--export", ca + "/web.revocation")
+                    .succeeds();
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"tokens/ID.json", "uses/ID.json", "nodes/thief.json"})
     @Tag("long")
@@ -208,7 +240,8 @@ class RevokeTest {
         String file = name.replace("ID", JoinToken.parse(token).id());
         Files.writeString(cluster.directory("issuer").resolve("state/issuer").resolve(file), "{");
 
-        assertThat(cluster.at("issuer", "revoke", "thief").succeeds().err()).contains("warning: ", file);
+        assertThat(cluster.at("issuer", "revoke", "thief").succeeds().err())
+                .contains(name.startsWith("nodes") ? file : "deleted token");
 
         assertThat(cluster.at("issuer", "revocation", "list").out()).contains("thief");
     }

@@ -15,6 +15,7 @@ import dev.banyan.overlay.node.config.NodeConfig;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.issuer.IssuerDirectory;
 import dev.banyan.server.issuer.TokenEntry;
+import dev.banyan.server.kubernetes.KubernetesApi;
 import dev.banyan.tree.config.Section;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -41,6 +42,7 @@ class PodPreparationTest {
     Path directory;
 
     private final Map<String, ObjectNode> objects = new HashMap<>();
+    private final Map<String, JoinToken> presented = new HashMap<>();
     private final KubernetesApi api = new KubernetesApi() {
         @Override
         public ObjectNode get(String path) {
@@ -61,9 +63,9 @@ class PodPreparationTest {
         assertThat(prepare(ISSUER)).isEmpty();
 
         assertThat(issuer().token(token("m1").id()).orElseThrow().terms())
-                .isEqualTo(new TokenEntry.Terms(0, false, List.of(), true, List.of(ISSUER)));
+                .isEqualTo(new TokenEntry.Terms(0, false, List.of(), true, List.of(ISSUER), "ns:b"));
         assertThat(issuer().token(token("b-core-1").id()).orElseThrow().terms())
-                .isEqualTo(new TokenEntry.Terms(0, true, List.of("b-core-*"), true, List.of(ISSUER)));
+                .isEqualTo(new TokenEntry.Terms(0, true, List.of("b-core-*"), true, List.of(ISSUER), "ns:b-core"));
     }
 
     @Test
@@ -78,6 +80,23 @@ class PodPreparationTest {
         assertThat(token("b-core-1")).isEqualTo(core);
         assertThat(issuer().hasToken(token("m1"))).isTrue();
         assertThat(issuer().hasToken(edge)).isFalse();
+    }
+
+    @Test
+    @Tag("smoke")
+    void theUnboundTokenOfAnEarlierReleaseWorksUntilTheIssuerIsUpgraded() throws IOException {
+        prepare(ISSUER);
+        JoinToken former = token("m1");
+        objects.values().forEach(secret -> secret.withObject("/data").remove("bound"));
+
+        assertThat(prepare("m1")).isEmpty();
+        assertThat(presented).isEmpty();
+        assertThat(JoinToken.read(tokenFile("m1"))).isEqualTo(former);
+
+        prepare(ISSUER);
+
+        assertThat(issuer().hasToken(former)).isFalse();
+        assertThat(issuer().hasToken(token("m1"))).isTrue();
     }
 
     @Test
@@ -198,15 +217,18 @@ class PodPreparationTest {
                 "ns",
                 "m1",
                 "",
-                new Pod.Workload("b-core", false),
-                new Pod.Workload("b-edge", false),
+                new Pod.Workload("b-core", "b-core", false),
+                new Pod.Workload("b-edge", "b", false),
                 home.resolve("operator-token"),
                 home,
                 false);
     }
 
     private Optional<String> prepare(String name) throws IOException {
-        return PodCommand.prepare(pod(name), api, Console.silent());
+        return PodCommand.prepare(pod(name), api, Console.silent(), token -> {
+            presented.put(name, token);
+            return Optional.empty();
+        });
     }
 
     private IssuerDirectory issuer() throws IOException {
@@ -215,7 +237,7 @@ class PodPreparationTest {
 
     private JoinToken token(String name) throws IOException {
         assertThat(prepare(name)).isEmpty();
-        return JoinToken.read(tokenFile(name));
+        return presented.remove(name);
     }
 
     private Path tokenFile(String name) throws IOException {

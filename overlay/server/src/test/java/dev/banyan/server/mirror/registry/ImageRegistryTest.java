@@ -111,7 +111,8 @@ class ImageRegistryTest {
                 List.of(),
                 Optional.empty(),
                 Duration.ZERO,
-                false);
+                false,
+                List.of("*"));
         return ImageRegistry.of(
                 origin,
                 ImageName.parse(registry.name() + "/app" + reference),

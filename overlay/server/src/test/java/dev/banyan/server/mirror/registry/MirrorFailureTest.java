@@ -173,7 +173,8 @@ class MirrorFailureTest {
                 List.of(),
                 Optional.empty(),
                 Duration.ZERO,
-                false);
+                false,
+                List.of("*"));
         GroupDownloads downloads = new GroupDownloads() {
             @Override
             public Optional<Bundles> bundles() {

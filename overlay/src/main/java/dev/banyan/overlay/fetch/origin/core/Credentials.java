@@ -32,7 +32,7 @@ public final class Credentials {
     private Credentials() {}
 
     /** Returns whether a request has no query, login or header that could identify its client. */
-    static boolean areAbsent(HttpUrl url, Map<String, String> headers) {
+    public static boolean areAbsent(HttpUrl url, Map<String, String> headers) {
         return url.query().isEmpty()
                 && url.credentials().isEmpty()
                 && headers.keySet().stream().allMatch(name -> PUBLIC_HEADERS.contains(name.toLowerCase(Locale.ROOT)));

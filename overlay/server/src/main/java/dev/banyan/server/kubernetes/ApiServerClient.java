@@ -1,10 +1,8 @@
-package dev.banyan.server.cli.kubernetes;
+package dev.banyan.server.kubernetes;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.banyan.overlay.security.PemFile;
-import dev.banyan.server.cli.CommandFailedException;
-import dev.banyan.server.cli.ExitCode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -15,34 +13,58 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.X509Certificate;
-import java.util.Map;
+import java.util.Optional;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
-/** Calls the API server from inside a pod, as the pod's service account. Not thread-safe. */
-final class ApiServerClient implements KubernetesApi {
-    private static final int TIMEOUT_MILLIS = 30_000;
+/** Calls the API server from inside a pod of the chart. Not thread-safe. */
+public final class ApiServerClient implements KubernetesApi {
+    /** The volume of the init container, with {@code token} and {@code ca.crt}. */
+    private static final Path CREDENTIALS = Path.of("/var/run/banyan-api");
+
+    /** The volume of a core node's container, with only {@code ca.crt}. */
+    private static final Path AUTHORITY = Path.of("/var/run/banyan-api-ca");
+
+    /** The issuer handles no other request while it waits. */
+    private static final int TIMEOUT_MILLIS = 10_000;
+
     private static final int RESPONSE_BYTES_MAX = 4 << 20;
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    private final String server;
-    private final Path credentials;
+    private final Path volume;
+    private final Optional<String> token;
     private @Nullable SSLSocketFactory sockets;
 
-    /** @param credentials the directory of {@code token} and {@code ca.crt} */
-    ApiServerClient(Map<String, String> environment, Path credentials) {
-        String host = environment.get("KUBERNETES_SERVICE_HOST");
+    private ApiServerClient(Path volume, Optional<String> token) {
+        this.volume = volume;
+        this.token = token;
+    }
+
+    /** A client that authenticates as this pod. */
+    public static ApiServerClient own() {
+        return new ApiServerClient(CREDENTIALS, Optional.empty());
+    }
+
+    /** A client that authenticates with another pod's token. */
+    public static ApiServerClient as(String token) {
+        return new ApiServerClient(AUTHORITY, Optional.of(token));
+    }
+
+    /** Reads the service account token of this pod, which the kubelet replaces before it expires. */
+    public static String ownToken() throws IOException {
+        return Files.readString(CREDENTIALS.resolve("token")).strip();
+    }
+
+    private static String server() throws IOException {
+        String host = System.getenv("KUBERNETES_SERVICE_HOST");
         if (host == null) {
-            throw new CommandFailedException(
-                    "KUBERNETES_SERVICE_HOST is not set; only the pods of the Helm chart run this command",
-                    ExitCode.USAGE);
+            throw new IOException("KUBERNETES_SERVICE_HOST is not set; this works only in a pod of the Helm chart");
         }
-        this.server = "https://" + (host.contains(":") ? "[" + host + "]" : host) + ":"
-                + environment.getOrDefault("KUBERNETES_SERVICE_PORT", "443");
-        this.credentials = credentials;
+        return "https://" + (host.contains(":") ? "[" + host + "]" : host) + ":"
+                + System.getenv().getOrDefault("KUBERNETES_SERVICE_PORT", "443");
     }
 
     @Override
@@ -56,6 +78,7 @@ final class ApiServerClient implements KubernetesApi {
     }
 
     private ObjectNode request(String method, String path, @Nullable ObjectNode body) throws IOException {
+        String server = server();
         try {
             HttpsURLConnection connection =
                     (HttpsURLConnection) URI.create(server + path).toURL().openConnection(Proxy.NO_PROXY);
@@ -65,16 +88,16 @@ final class ApiServerClient implements KubernetesApi {
             connection.setInstanceFollowRedirects(false);
             connection.setRequestMethod(method);
             connection.setRequestProperty("Accept", "application/json");
-            // The kubelet replaces the token before it expires.
-            connection.setRequestProperty(
-                    "Authorization",
-                    "Bearer " + Files.readString(credentials.resolve("token")).strip());
+            connection.setRequestProperty("Authorization", "Bearer " + (token.isPresent() ? token.get() : ownToken()));
             if (body != null) {
                 connection.setDoOutput(true);
                 connection.setRequestProperty("Content-Type", "application/json");
                 try (OutputStream out = connection.getOutputStream()) {
                     out.write(JSON.writeValueAsBytes(body));
                 }
+            }
+            if (connection.getResponseCode() == HttpsURLConnection.HTTP_UNAUTHORIZED) {
+                throw new UnauthorizedException(server + " does not accept the service account token");
             }
             if (connection.getResponseCode() != HttpsURLConnection.HTTP_OK) {
                 // The body may quote a Secret.
@@ -83,6 +106,8 @@ final class ApiServerClient implements KubernetesApi {
             try (InputStream in = connection.getInputStream()) {
                 return JSON.readValue(in.readNBytes(RESPONSE_BYTES_MAX), ObjectNode.class);
             }
+        } catch (UnauthorizedException e) {
+            throw e;
         } catch (IOException | GeneralSecurityException e) {
             throw new IOException(
                     method + " " + server + path + " failed: " + e.getMessage()
@@ -95,7 +120,7 @@ final class ApiServerClient implements KubernetesApi {
         if (sockets == null) {
             KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
             store.load(null, null);
-            for (X509Certificate certificate : PemFile.readCertificates(credentials.resolve("ca.crt"))) {
+            for (X509Certificate certificate : PemFile.readCertificates(volume.resolve("ca.crt"))) {
                 store.setCertificateEntry("ca-" + store.size(), certificate);
             }
             TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());

@@ -1,0 +1,62 @@
+package dev.banyan.server.mirror.common;
+
+import dev.banyan.overlay.platform.ProcFiles;
+import dev.banyan.server.http.HttpExchange;
+import java.io.IOException;
+import java.nio.file.FileSystems;
+import java.nio.file.attribute.UserPrincipalLookupService;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.regex.Pattern;
+
+/**
+ * The local users who may read what no origin authorizes with the client's own credentials. Root and the node's user always may, because they
+ * can read it on disk. All methods block.
+ *
+ * @param listed {@code banyan.mirror.users}: names, user IDs, or {@code *} for all
+ */
+public record MirrorUsers(List<String> listed) {
+    /** Root, and the effective user of this process. */
+    private static final List<String> ALWAYS = List.of(
+            "0",
+            ProcFiles.read("self/status")
+                    .flatMap(status -> Pattern.compile("(?m)^Uid:\\s+\\d+\\s+(\\d+)")
+                            .matcher(status)
+                            .results()
+                            .findFirst())
+                    .map(found -> found.group(1))
+                    .orElse("0"));
+
+    /**
+     * Returns why the client is refused, or empty if it is allowed.
+     *
+     * @param what the subject of the message, such as "pushed images are"
+     */
+    public Optional<String> refusal(HttpExchange exchange, String what) {
+        return listed.contains("*") ? Optional.empty() : refusal(exchange.clientUid(), what);
+    }
+
+    Optional<String> refusal(OptionalInt client, String what) {
+        String rule = what + " served only to root, the node's user and the users in banyan.mirror.users";
+        if (client.isEmpty()) {
+            return Optional.of(
+                    rule
+                            + ", but this system does not report the client's user; set banyan.mirror.users = [\"*\"] to allow all local users");
+        }
+        String uid = Integer.toUnsignedString(client.getAsInt());
+        return ALWAYS.contains(uid) || listed.stream().anyMatch(user -> denotes(user, uid))
+                ? Optional.empty()
+                : Optional.of(rule + "; add the user " + uid + " there, and restart the node");
+    }
+
+    /** Names are resolved each time, because an account may be created after the node has started. */
+    private static boolean denotes(String user, String uid) {
+        UserPrincipalLookupService accounts = FileSystems.getDefault().getUserPrincipalLookupService();
+        try {
+            return user.equals(uid) || accounts.lookupPrincipalByName(user).equals(accounts.lookupPrincipalByName(uid));
+        } catch (IOException unknown) {
+            return false;
+        }
+    }
+}
