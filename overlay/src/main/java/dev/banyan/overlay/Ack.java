@@ -1,9 +1,12 @@
 package dev.banyan.overlay;
 
-/** When a published message is acknowledged. */
+/** When a published message is acknowledged. On a durable topic, a store must also have it; see {@link AckRequirement}. */
 public enum Ack {
     /** When the message is in this node's log. It may not have reached any other member yet. */
     SENT,
-    /** When every subscribing member has received the message or is listed in {@link Receipt#departed}. */
+    /**
+     * When every subscribing member, or every selected recipient, has received the message. The acknowledgement fails if nobody subscribes, or if a
+     * member that may subscribe has departed or is unreachable. {@link AckRequirement#members} accepts fewer members.
+     */
     ALL
 }

@@ -2,38 +2,53 @@ package dev.banyan.overlay;
 
 /** What the acknowledgement of a message must confirm, in addition to {@link PublisherOptions#ack}. Immutable. */
 public final class AckRequirement {
-    private static final AckRequirement NONE = new AckRequirement(0, 0);
+    private static final AckRequirement DEFAULTS = new AckRequirement(0, 0, true);
+    private static final AckRequirement NONE = new AckRequirement(0, 0, false);
 
     private final int minMembers;
     private final int storedCopies;
+    private final boolean awaitsStore;
 
-    private AckRequirement(int minMembers, int storedCopies) {
+    private AckRequirement(int minMembers, int storedCopies, boolean awaitsStore) {
         if (minMembers < 0 || storedCopies < 0) {
             throw new IllegalArgumentException(
                     "the number of members or copies must not be negative, was " + Math.min(minMembers, storedCopies));
         }
         this.minMembers = minMembers;
         this.storedCopies = storedCopies;
+        this.awaitsStore = awaitsStore;
     }
 
-    /** Returns the requirement that adds nothing. */
+    /** Returns the requirement of a publisher that is given none: on a durable topic, one store has synced the message to disk. */
+    public static AckRequirement defaults() {
+        return DEFAULTS;
+    }
+
+    /** Returns the requirement that adds nothing. Even on a durable topic, an acknowledged message can then be lost with its publisher's node. */
     public static AckRequirement none() {
         return NONE;
     }
 
-    /** Returns the requirement that at least this many subscribing members have received the message. Above 0, it implies {@link Ack#ALL}. */
+    /** Returns {@link #defaults}, and the requirement that at least this many subscribing members have received the message. Other members may lack it,
+     * unless the options have {@link Ack#ALL}. With selected recipients, only those count.
+     */
     public static AckRequirement members(int count) {
-        return new AckRequirement(count, 0);
+        return new AckRequirement(count, 0, true);
     }
 
     /** Returns the requirement that this many nodes have synced the message to disk; see {@code banyan.topic.durable}. */
     public static AckRequirement stored(int copies) {
-        return new AckRequirement(0, copies);
+        return new AckRequirement(0, copies, true);
     }
 
     /** Returns the number of subscribing members that must have received the message. */
     public int minMembers() {
         return minMembers;
+    }
+
+    /** Returns whether a message on a durable topic must be stored, also if {@link #storedCopies} is 0. */
+    public boolean awaitsStore() {
+        return awaitsStore;
     }
 
     /** Returns the number of nodes that must have stored the message. */

@@ -54,8 +54,8 @@ public record PublisherOptions(Ack ack, Optional<Duration> timeout, List<String>
 
     /**
      * Returns a copy whose messages are delivered only on these members. A label such as {@code role=web} selects the
-     * members that have it when they read a message. The messages still travel to all subscribing members, and
-     * acknowledgements count all of them.
+     * members that have it when they read a message. The messages still travel to all subscribing members, but
+     * acknowledgements count only the recipients.
      *
      * @param namesAndLabels member names and labels; {@link Topic#publisher(PublisherOptions)} fails if one of them
      *     matches no member

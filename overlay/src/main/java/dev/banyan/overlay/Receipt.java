@@ -9,9 +9,10 @@ import java.util.List;
  * @param ack the acknowledgement mode that was satisfied
  * @param members the number of subscribing members whose node has received the message; their subscriptions may not
  *     have read it yet. A demoted member ({@link SlowPolicy#DEMOTE}) counts again once it resumes reading. A subtree
- *     that is changing its parent may briefly be counted twice. 0 for {@link Ack#SENT}
+ *     that is changing its parent may briefly be counted twice. With selected recipients, only those count.
+ *     With {@link Ack#SENT} or {@link AckRequirement#stored}, the number of stored copies
  * @param departed the members that have not been waited for since the message was published and may lack it, oldest
- *     first. Empty for {@link Ack#SENT}
+ *     first. Empty except with {@link AckRequirement#members}
  * @param rootChanged whether the tree's root may have changed in the meantime. Members that were lost together with a
  *     previous root are not listed in {@code departed}. This is also {@code true} if the publisher's node had not yet
  *     heard from the current root about this stream, as is usual for the first messages

@@ -33,7 +33,7 @@ public interface Topic<T> {
 
     /**
      * Opens a publisher. Its messages are numbered from 1 and delivered in order. It uses memory on this node and on
-     * others until it is closed.
+     * others until it is closed. On a durable topic, its acknowledgements wait for a store; see {@link AckRequirement#defaults}.
      *
      * @throws OverlayException if a name, label or selector in the options matches no member
      */
@@ -82,7 +82,8 @@ public interface Topic<T> {
     Subscription listen(SubscribeOptions options, Consumer<? super Delivery<T>> listener);
 
     /**
-     * Subscribes to new messages with a callback, and logs a warning if messages are missing. See {@link #onMessage(SubscribeOptions, Consumer, Consumer)}.
+     * Subscribes to new messages with a callback. A gap ends the subscription, and fails {@link Subscription#ended}. To continue after gaps, use
+     * {@link #onMessage(SubscribeOptions, Consumer, Consumer)}.
      */
     Subscription onMessage(Consumer<? super Delivery.Message<T>> onMessage);
 
@@ -120,7 +121,7 @@ public interface Topic<T> {
     /** As {@link #listen(SubscribeOptions, Consumer)}, with further options, such as an error handler. */
     Subscription listen(ListenOptions options, Consumer<? super Delivery<T>> listener);
 
-    /** As {@link #onMessage(Consumer)}, with options, such as an error handler. */
+    /** As {@link #onMessage(Consumer)}, with options. An error handler also receives the gaps, and the subscription then continues. */
     Subscription onMessage(ListenOptions options, Consumer<? super Delivery.Message<T>> onMessage);
 
     /**

@@ -42,8 +42,8 @@ public interface TopicPattern<T> {
     Subscription listen(SubscribeOptions options, Consumer<? super TopicDelivery<T>> listener);
 
     /**
-     * Subscribes to new messages with a callback that takes the topic's name and the message. Logs a warning if
-     * messages are missing.
+     * Subscribes to new messages with a callback that takes the topic's name and the message. A gap ends the
+     * subscription, and fails {@link Subscription#ended}.
      */
     Subscription onMessage(BiConsumer<? super String, ? super Delivery.Message<T>> onMessage);
 

@@ -2,7 +2,7 @@ package dev.banyan.server;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import dev.banyan.overlay.Ack;
+import dev.banyan.overlay.AckRequirement;
 import dev.banyan.overlay.Group;
 import dev.banyan.overlay.Overlay;
 import dev.banyan.overlay.OverlaySettings;
@@ -104,10 +104,7 @@ final class ClassArchiveWarmup {
             new SplittableRandom(0).nextBytes(content);
             Path file = Files.write(directory.resolve("file"), content);
             await(issuer.group().send(file).completion());
-            await(issuer.group()
-                    .topic("news", TopicCodec.text())
-                    .publisher(PublisherOptions.defaults().withAck(Ack.ALL))
-                    .publish("hello"));
+            await(issuer.group().topic("news", TopicCodec.text()).publisher().publish("hello"));
             for (String command : COMMANDS) {
                 command(core, command.split(" "));
                 command(edge, (command + " --json").split(" "));
@@ -166,7 +163,7 @@ final class ClassArchiveWarmup {
                 .listen(SubscribeOptions.latest(), delivery -> {})
                 .ready());
         Publisher<String> publisher = atRoot.topic("news", TopicCodec.text())
-                .publisher(PublisherOptions.defaults().withAck(Ack.ALL));
+                .publisher(PublisherOptions.defaults(), AckRequirement.members(1));
         await(publisher.publish("before"));
         relay.crash();
         await(publisher.publish("after"));

@@ -21,6 +21,8 @@ final class MemberLifecycle implements GroupLifecycle.Listener {
     private volatile boolean awaitsContact;
     /** Joining waits for it, so that the first subscription knows whether its topic is stored. */
     private volatile CompletionStage<Boolean> storesDiscovered = CompletableFuture.completedFuture(false);
+    /** The first acknowledgement waits for it, so that a publisher knows whether its topic is stored. */
+    private volatile CompletableFuture<Boolean> firstDiscovery = CompletableFuture.completedFuture(false);
     /** The topic counters of earlier sessions. */
     private volatile Optional<TopicStats> earlierTopics = Optional.empty();
 
@@ -35,6 +37,9 @@ final class MemberLifecycle implements GroupLifecycle.Listener {
     void onEvent(OverlayEvent event) {
         if (event instanceof OverlayEvent.ParentChanged moved) {
             moved.to().ifPresent(parent -> storesDiscovered = features.durableTopics.discover(parent));
+            if (awaitsContact) {
+                firstDiscovery = storesDiscovered.toCompletableFuture();
+            }
         }
         if (event instanceof OverlayEvent.ParentChanged changed && changed.to().isEmpty()) {
             rootSinceNanos = nanoClock.getAsLong();
@@ -59,7 +64,7 @@ final class MemberLifecycle implements GroupLifecycle.Listener {
     }
 
     RecipientResolver.Contact contact() {
-        if (!awaitsContact) {
+        if (!awaitsContact && firstDiscovery.isDone()) {
             return RecipientResolver.Contact.ESTABLISHED;
         }
         return features.sessions.isLeft() ? RecipientResolver.Contact.MISSED : RecipientResolver.Contact.AWAITED;

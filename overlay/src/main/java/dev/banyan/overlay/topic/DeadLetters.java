@@ -40,6 +40,7 @@ final class DeadLetters {
                         source.runtime(),
                         source.addressees(),
                         source.listeners(),
+                        source.survey(),
                         name,
                         source.durable()),
                 TopicCodec.bytes());

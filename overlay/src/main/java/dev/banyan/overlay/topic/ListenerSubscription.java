@@ -138,6 +138,11 @@ final class ListenerSubscription<T> implements Subscription {
             } else if (reader.retries(delivery)) {
                 LOG.warn("a listener has failed on a message of topic {}", reader.topic(), e);
             } else {
+                if (e instanceof MissedMessagesException missed && missed.isPermanent()) {
+                    // The failure reports the gap, which would otherwise end every later subscription of a durable
+                    // name.
+                    reader.acknowledge(delivery);
+                }
                 throw e;
             }
             if (reader.retries(delivery)) {
@@ -164,7 +169,7 @@ final class ListenerSubscription<T> implements Subscription {
             }
             end(null);
         } catch (Throwable e) {
-            LOG.warn(
+            LOG.error(
                     "a subscription to topic {} ended because the subscription or its listener failed",
                     wiring.topic(),
                     e);

@@ -14,13 +14,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.apache.pekko.stream.javadsl.Source;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** A topic pattern on live streams. */
 final class LivePattern<T> implements TopicPattern<T> {
-    private static final Logger LOG = LoggerFactory.getLogger(LivePattern.class);
-
     private final TopicWiring wiring;
     private final TopicCodec<T> codec;
 
@@ -63,9 +59,9 @@ final class LivePattern<T> implements TopicPattern<T> {
 
     @Override
     public Subscription onMessage(BiConsumer<? super String, ? super Delivery.Message<T>> onMessage) {
-        // One log for all topics, so that the limit on warnings does not grow with their number.
-        GapLog gaps = new GapLog(wiring.runtime().nanoClock(), LOG::warn);
-        return onMessage(SubscribeOptions.latest(), onMessage, gaps::report);
+        return onMessage(SubscribeOptions.latest(), onMessage, (topic, gap) -> {
+            throw new MissedMessagesException(topic, gap);
+        });
     }
 
     @Override

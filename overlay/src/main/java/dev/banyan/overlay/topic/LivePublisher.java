@@ -12,19 +12,19 @@ import dev.banyan.overlay.Receipt;
 import dev.banyan.overlay.TopicCodec;
 import dev.banyan.overlay.live.OutgoingStream;
 import dev.banyan.overlay.live.PublisherListener;
-import dev.banyan.overlay.live.core.Departed;
 import dev.banyan.overlay.live.core.LiveEffect;
+import dev.banyan.overlay.topic.DeliveryCheck.Verdict;
 import dev.banyan.overlay.topicstore.StoredAcks;
 import dev.banyan.tree.config.Durations;
 import io.netty.buffer.ByteBuf;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
@@ -37,12 +37,15 @@ final class LivePublisher<T> implements Publisher<T> {
     private static final Duration CONTACT_POLL = Duration.ofMillis(100);
     private static final String ALONE =
             "this node has not met another member of its group, so nobody has received it; check its seeds";
+    private static final String WITHOUT_STORE =
+            "; to publish without waiting for a store, use --ack sent (ack=sent, AckRequirement.none())";
 
     private final Object lock = new Object();
     private final TopicWiring wiring;
     private final TopicCodec<T> codec;
     private final Ack ack;
-    private final int minMembers;
+    private final int storedCopies;
+    private final BooleanSupplier awaitsStore;
     private final PublisherRecipients receivers;
     private final Duration timeout;
     private final Executor callbacks;
@@ -67,8 +70,29 @@ final class LivePublisher<T> implements Publisher<T> {
     private final OutgoingStream stream;
     private final PublisherId id;
 
-    /** Null unless acknowledgements require stored copies. */
-    private final @Nullable StoredAcks stored;
+    private final DeliveryCheck check;
+
+    /** The verdict on the last report of {@link Ack#ALL}. Each check follows the previous one, which keeps the receipts in order. */
+    private CompletionStage<Verdict> verdict = CompletableFuture.completedStage(Verdict.SENT);
+
+    /** The receipts that wait for a verdict. */
+    private int judgedCount;
+
+    /** The first verdict that failed, which {@link #close} repeats. */
+    private volatile @Nullable OverlayException shortfall;
+
+    /** The last message that has been handed over, and its end. */
+    private long handedNumber;
+
+    private long handedEnd;
+
+    /** The last messages for which a report of {@link Ack#ALL} has been requested, and has arrived. */
+    private long askedNumber;
+
+    private volatile long reportedNumber;
+
+    /** Null until an acknowledgement has required stored copies. */
+    private @Nullable StoredAcks stored;
 
     /** The first message that was published without a receipt, from which on {@link #close} vouches for the stored copies. */
     private long firstWithoutReceipt = Long.MAX_VALUE;
@@ -82,8 +106,13 @@ final class LivePublisher<T> implements Publisher<T> {
             Executor callbacks) {
         this.wiring = wiring;
         this.codec = codec;
-        this.minMembers = requirement.minMembers();
-        this.ack = minMembers > 0 ? Ack.ALL : options.ack();
+        this.ack = requirement.minMembers() > 0 ? Ack.ALL : options.ack();
+        this.storedCopies = requirement.storedCopies();
+        this.awaitsStore = storedCopies == 0
+                        && requirement.awaitsStore()
+                        && wiring.durable().isPresent()
+                ? wiring.durable().get().presence(wiring.topic())
+                : () -> storedCopies > 0;
         this.receivers = new PublisherRecipients(
                 options.receivers(), wiring.addressees(), wiring.runtime().nanoClock());
         this.timeout = options.timeout().orElse(wiring.settings().receiptTimeout());
@@ -94,11 +123,11 @@ final class LivePublisher<T> implements Publisher<T> {
         synchronized (lock) {
             this.stream = wiring.streams().publish(wiring.topic(), new Listener());
             this.id = Publishers.idOf(stream.stream());
-            this.stored = requirement.storedCopies() == 0
-                    ? null
-                    : wiring.durable()
-                            .orElseThrow()
-                            .acknowledgements(stream.stream(), requirement.storedCopies(), timeout, callbacks);
+            this.check = new DeliveryCheck(
+                    wiring,
+                    id,
+                    receivers,
+                    new DeliveryCheck.Demand(options.ack() == Ack.ALL, requirement.minMembers(), timeout));
         }
     }
 
@@ -176,18 +205,23 @@ final class LivePublisher<T> implements Publisher<T> {
     private CompletableFuture<Done> end(String why) {
         handOver(outbox.take());
         CompletableFuture<Done> done = new CompletableFuture<>();
-        if (outbox.number() > 0 && (ack == Ack.ALL || !outbox.isWritten() || withheld != null || stored != null)) {
+        boolean isPending = ack == Ack.ALL || !outbox.isWritten() || withheld != null;
+        if (outbox.number() > 0 && (isPending || awaitsStore.getAsBoolean())) {
             CompletableFuture<Receipt> last = new CompletableFuture<>();
             last.whenComplete((receipt, failure) -> {
-                if (failure == null) {
+                Throwable first = shortfall == null ? failure : shortfall;
+                if (first == null) {
                     done.complete(Done.getInstance());
                 } else {
-                    done.completeExceptionally(failure);
+                    done.completeExceptionally(first);
                 }
             });
-            await(last, Math.min(firstWithoutReceipt, outbox.number()));
-            if (ack == Ack.ALL) {
-                stream.askReceipt(outbox.number(), outbox.end());
+            ReceiptLine.Waiting waiting = waiting(Math.min(firstWithoutReceipt, outbox.number()), last);
+            if (!isPending || reportedNumber == outbox.number()) {
+                settleAfter(List.of(waiting), verdict);
+            } else {
+                await(waiting);
+                askForReport();
             }
         } else {
             done.complete(Done.getInstance());
@@ -285,7 +319,7 @@ final class LivePublisher<T> implements Publisher<T> {
             outbox.add(message, micros);
             if (receipt != null) {
                 receiptWanted = ack == Ack.ALL;
-                await(receipt, outbox.number());
+                await(waiting(outbox.number(), receipt));
             } else {
                 firstWithoutReceipt = Math.min(firstWithoutReceipt, outbox.number());
             }
@@ -295,7 +329,7 @@ final class LivePublisher<T> implements Publisher<T> {
     }
 
     private void checkReceiptRoom() {
-        int pending = Math.max(receipts.size(), stored == null ? 0 : stored.pending());
+        int pending = receipts.size() + judgedCount + (stored == null ? 0 : stored.pending());
         if (pending >= receiptsMax()) {
             throw new OverlayException("cannot publish: publisher " + name() + " has " + pending
                     + " unacknowledged messages; wait for acknowledgements, use the flow, or raise"
@@ -321,46 +355,32 @@ final class LivePublisher<T> implements Publisher<T> {
         if (batch.isEmpty()) {
             return;
         }
-        boolean asks = receiptWanted;
+        boolean asks = receiptWanted || askedNumber == reportedNumber;
         receiptWanted = false;
-        long number = outbox.number();
-        long end = outbox.end();
+        handedNumber = outbox.number();
+        handedEnd = outbox.end();
         outbox.left(wiring.runtime().nanoClock().getAsLong());
         stream.write(batch.get());
         if (asks) {
-            stream.askReceipt(number, end);
+            askForReport();
         }
     }
 
-    /** @param from the first message that must be stored, if any must */
-    @SuppressWarnings("FutureReturnValueIgnored") // the callback handles both outcomes
-    private void await(CompletableFuture<Receipt> receipt, long from) {
-        if (stored == null) {
-            awaitDelivery(receipt);
-            return;
+    /** A report names only the members that depart while it is awaited, so one is awaited even if the application wants no receipts. */
+    private void askForReport() {
+        if (ack == Ack.ALL && askedNumber < handedNumber) {
+            askedNumber = handedNumber;
+            stream.askReceipt(handedNumber, handedEnd);
         }
-        CompletableFuture<Integer> copies = new CompletableFuture<>();
-        CompletableFuture<Receipt> delivered = new CompletableFuture<>();
-        if (ack == Ack.ALL) {
-            awaitDelivery(delivered);
-        } else {
-            delivered.complete(new Receipt(wiring.topic(), id, outbox.number(), ack, 0, List.of(), false));
-        }
-        copies.thenCompose(count -> delivered.thenApply(live ->
-                        new Receipt(live.topic(), id, live.number(), ack, count, live.departed(), live.rootChanged())))
-                .whenComplete((result, failure) -> {
-                    if (failure == null) {
-                        receipt.complete(result);
-                    } else {
-                        receipt.completeExceptionally(Objects.requireNonNullElse(failure.getCause(), failure));
-                    }
-                });
-        stored.await(from, outbox.number(), copies);
     }
 
-    private void awaitDelivery(CompletableFuture<Receipt> receipt) {
+    private ReceiptLine.Waiting waiting(long from, CompletableFuture<Receipt> receipt) {
         long deadline = wiring.runtime().nanoClock().getAsLong() + timeout.toNanos();
-        receipts.add(new ReceiptLine.Waiting(outbox.number(), outbox.end(), deadline, receipt));
+        return new ReceiptLine.Waiting(from, outbox.number(), outbox.end(), deadline, receipt);
+    }
+
+    private void await(ReceiptLine.Waiting waiting) {
+        receipts.add(waiting);
         if (!timerRuns) {
             timerRuns = true;
             cancelTimer = wiring.runtime().timer().after(timeout, this::late);
@@ -400,16 +420,73 @@ final class LivePublisher<T> implements Publisher<T> {
         }
     }
 
-    private void complete(List<ReceiptLine.Waiting> waiting, Function<ReceiptLine.Waiting, Receipt> receipt) {
-        if (!waiting.isEmpty()) {
-            callbacks.execute(() -> waiting.forEach(next -> next.receipt().complete(receipt.apply(next))));
+    private void settleAfter(List<ReceiptLine.Waiting> waiting, CompletionStage<Verdict> next) {
+        judgedCount += waiting.size();
+        verdict = next.thenApply(known -> {
+            synchronized (lock) {
+                judgedCount -= waiting.size();
+                settle(waiting, known);
+            }
+            return known;
+        });
+    }
+
+    /** Completes receipts whose delivery is decided, or passes them on to the stores. Under the lock. */
+    private void settle(List<ReceiptLine.Waiting> waiting, Verdict delivery) {
+        if (delivery.problem().isPresent()) {
+            String problem = delivery.problem().get();
+            if (shortfall == null) {
+                shortfall = new OverlayException("a message of publisher " + name() + " " + problem);
+            }
+            fail(
+                    waiting,
+                    next -> new OverlayException(
+                            "message " + next.number() + " of publisher " + name() + " " + problem));
+        } else if (!waiting.isEmpty() && awaitsStore.getAsBoolean()) {
+            waiting.forEach(next -> awaitCopies(next, delivery));
+        } else if (!waiting.isEmpty()) {
+            callbacks.execute(() -> waiting.forEach(next -> succeed(next, delivery.members(), delivery)));
         }
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // the callback handles both outcomes
+    private void awaitCopies(ReceiptLine.Waiting waiting, Verdict delivery) {
+        if (stored == null) {
+            stored = wiring.durable()
+                    .orElseThrow()
+                    .acknowledgements(stream.stream(), Math.max(1, storedCopies), timeout, callbacks);
+        }
+        CompletableFuture<Integer> copies = new CompletableFuture<>();
+        copies.whenComplete((count, failure) -> {
+            if (failure == null) {
+                succeed(waiting, storedCopies == 0 && ack == Ack.ALL ? delivery.members() : count, delivery);
+            } else {
+                waiting.receipt()
+                        .completeExceptionally(
+                                storedCopies > 0
+                                        ? failure
+                                        : new OverlayException(failure.getMessage() + WITHOUT_STORE));
+            }
+        });
+        stored.await(waiting.from(), waiting.number(), waiting.deadlineNanos() - timeout.toNanos(), copies);
+    }
+
+    private void succeed(ReceiptLine.Waiting waiting, int members, Verdict delivery) {
+        waiting.receipt()
+                .complete(new Receipt(
+                        wiring.topic(),
+                        id,
+                        waiting.number(),
+                        ack,
+                        members,
+                        delivery.departed(),
+                        delivery.rootChanged()));
     }
 
     /** Runs an acknowledgement, which covers all earlier ones, as soon as somebody can have received the messages. Under the lock. */
     private void acknowledge(Runnable acknowledgement) {
         RecipientResolver.Contact contact = wiring.addressees().contact();
-        if (contact == RecipientResolver.Contact.ESTABLISHED || !audience.isEmpty()) {
+        if (contact == RecipientResolver.Contact.ESTABLISHED || storedCopies > 0 || !audience.isEmpty()) {
             withheld = null;
             acknowledgement.run();
             releaseTimer();
@@ -463,15 +540,6 @@ final class LivePublisher<T> implements Publisher<T> {
         return id + " on topic " + wiring.topic();
     }
 
-    private Receipt.Departed departed(Departed gone) {
-        Receipt.Cause cause = switch (gone.cause()) {
-            case GONE -> Receipt.Cause.LEFT;
-            case STRUCK -> Receipt.Cause.STRUCK;
-            case DEMOTED -> Receipt.Cause.DEMOTED;
-        };
-        return new Receipt.Departed(gone.member().name(), cause);
-    }
-
     private final class Listener implements PublisherListener {
         @Override
         public void written(long offset) {
@@ -479,9 +547,7 @@ final class LivePublisher<T> implements Publisher<T> {
                 outbox.written(offset, wiring.runtime().nanoClock().getAsLong());
                 gatherOrHandOver();
                 if (ack == Ack.SENT) {
-                    acknowledge(() -> complete(
-                            receipts.takeWritten(offset),
-                            next -> new Receipt(wiring.topic(), id, next.number(), Ack.SENT, 0, List.of(), false)));
+                    acknowledge(() -> settle(receipts.takeWritten(offset), Verdict.SENT));
                 }
                 if (outbox.isHalfEmpty()) {
                     wakeWhoAwaitsRoom();
@@ -490,29 +556,16 @@ final class LivePublisher<T> implements Publisher<T> {
         }
 
         @Override
-        public void receipt(LiveEffect.ReceiptReady receipt) {
-            List<Receipt.Departed> departed = receipt.departed().stream()
-                    .map(LivePublisher.this::departed)
-                    .toList();
+        public void receipt(LiveEffect.ReceiptReady report) {
             synchronized (lock) {
-                if (receipt.members() < minMembers) {
-                    fail(
-                            receipts.takeUpTo(receipt.number()),
-                            next -> new OverlayException("message " + next.number() + " of publisher " + name()
-                                    + " has reached only " + receipt.members() + " of the " + minMembers
-                                    + " required subscribing members"));
-                    return;
+                reportedNumber = Math.max(reportedNumber, report.number());
+                if (over.isEmpty() && askedNumber == reportedNumber) {
+                    askForReport();
                 }
-                acknowledge(() -> complete(
-                        receipts.takeUpTo(receipt.number()),
-                        next -> new Receipt(
-                                wiring.topic(),
-                                id,
-                                next.number(),
-                                Ack.ALL,
-                                receipt.members(),
-                                departed,
-                                !receipt.sameRoot())));
+                settleAfter(
+                        receipts.takeUpTo(report.number()),
+                        verdict.thenCompose(previous -> check.judge(report, reportedNumber)));
+                releaseTimer();
             }
         }
 

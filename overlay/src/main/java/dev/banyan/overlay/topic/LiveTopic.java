@@ -18,13 +18,9 @@ import java.util.concurrent.Flow;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.apache.pekko.stream.javadsl.Source;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** A topic on live streams. */
 final class LiveTopic<T> implements Topic<T> {
-    private static final Logger LOG = LoggerFactory.getLogger(LiveTopic.class);
-
     private final TopicWiring wiring;
     private final TopicCodec<T> codec;
 
@@ -50,7 +46,7 @@ final class LiveTopic<T> implements Topic<T> {
 
     @Override
     public Publisher<T> publisher(PublisherOptions options) {
-        return publisher(options, AckRequirement.none());
+        return publisher(options, AckRequirement.defaults());
     }
 
     @Override
@@ -65,7 +61,7 @@ final class LiveTopic<T> implements Topic<T> {
 
     @Override
     public BlockingPublisher<T> blockingPublisher(PublisherOptions options) {
-        return blockingPublisher(options, AckRequirement.none());
+        return blockingPublisher(options, AckRequirement.defaults());
     }
 
     @Override
@@ -113,8 +109,9 @@ final class LiveTopic<T> implements Topic<T> {
 
     @Override
     public Subscription onMessage(ListenOptions options, Consumer<? super Delivery.Message<T>> onMessage) {
-        GapLog gaps = new GapLog(wiring.runtime().nanoClock(), LOG::warn);
-        return ListenerSubscription.start(wiring, codec, options, dispatch(onMessage, gap -> gaps.report(name(), gap)));
+        return ListenerSubscription.start(wiring, codec, options, dispatch(onMessage, gap -> {
+            throw new MissedMessagesException(name(), gap);
+        }));
     }
 
     @Override

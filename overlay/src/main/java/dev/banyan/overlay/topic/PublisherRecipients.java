@@ -3,6 +3,7 @@ package dev.banyan.overlay.topic;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.Selector;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
@@ -38,6 +39,28 @@ final class PublisherRecipients {
         if (!hasSelector) {
             return receivers;
         }
+        List<String> members = members();
+        return members.isEmpty() ? NOBODY : members;
+    }
+
+    boolean isEverybody() {
+        return receivers.isEmpty();
+    }
+
+    /** Whether labels decide who is a recipient. */
+    boolean followsLabels() {
+        return names().size() < receivers.size();
+    }
+
+    /** The recipients that are listed by name and need match no selector, also if they are no longer members. */
+    List<String> names() {
+        return hasSelector
+                ? List.of()
+                : receivers.stream().filter(entry -> !entry.contains("=")).toList();
+    }
+
+    /** The current members among the recipients, unless {@link #isEverybody}. */
+    List<String> members() {
         long nowNanos = nanoClock.getAsLong();
         if (nowNanos - resolved.atNanos() >= REFRESH_NANOS) {
             resolved = new Resolved(resolve(), nowNanos);
@@ -48,14 +71,17 @@ final class PublisherRecipients {
     /** Each listed name or label is resolved alone, so that one that has gone does not stop the messages for the others. */
     private List<String> resolve() {
         List<String> listed = Selector.namesAndLabels(receivers);
-        Selector selector = Selector.in(receivers).orElseThrow();
-        List<String> names = listed.isEmpty()
+        Optional<Selector> selector = Selector.in(receivers);
+        return listed.isEmpty()
                 ? matching(receivers)
                 : listed.stream()
-                        .flatMap(entry -> matching(selector.restrict(List.of(entry))).stream())
+                        .map(List::of)
+                        .flatMap(entry ->
+                                matching(selector.map(conditions -> conditions.restrict(entry))
+                                                .orElse(entry))
+                                        .stream())
                         .distinct()
                         .toList();
-        return names.isEmpty() ? NOBODY : names;
     }
 
     private List<String> matching(List<String> some) {

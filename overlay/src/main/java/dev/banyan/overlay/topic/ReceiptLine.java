@@ -12,10 +12,11 @@ final class ReceiptLine {
     /**
      * Somebody waits.
      *
+     * @param from the first message that must be stored, if the topic is durable
      * @param number of the message
      * @param end where it ends in the stream
      */
-    record Waiting(long number, long end, long deadlineNanos, CompletableFuture<Receipt> receipt) {}
+    record Waiting(long from, long number, long end, long deadlineNanos, CompletableFuture<Receipt> receipt) {}
 
     private final ArrayDeque<Waiting> line = new ArrayDeque<>();
     /** Those that have waited long enough, and whose receipts have not come yet. */

@@ -68,6 +68,7 @@ final class Reception<T> {
     private Map<PublisherId, Long> processed = Map.of();
     private Optional<Instant> since = Optional.empty();
     private ObjLongConsumer<PublisherId> forOthers = (publisher, number) -> {};
+    private ObjLongConsumer<PublisherId> addressed = (publisher, number) -> {};
     private @Nullable Consumer<DeadLetters.Original> originals;
     private long workedOffBytes;
     private long lastMicros = -1;
@@ -98,6 +99,11 @@ final class Reception<T> {
     /** Sets who gets the numbers of the messages that are addressed to other members. */
     void onForOthers(ObjLongConsumer<PublisherId> listener) {
         forOthers = listener;
+    }
+
+    /** Sets who gets the numbers of the messages whose list of recipients includes this member. */
+    void onAddressed(ObjLongConsumer<PublisherId> listener) {
+        addressed = listener;
     }
 
     /** Sets who gets a copy of each message before it is decoded. A value that cannot be decoded then always becomes a gap. */
@@ -200,12 +206,14 @@ final class Reception<T> {
     private @Nullable Delivery<T> message(Reading reading, MessageReader reader) {
         ByteBuffer body = reader.body();
         try {
-            Headers headers = reader.hasHeaders()
-                    ? RecipientHeader.open(HeaderBlock.decode(body), addressees).orElse(null)
-                    : Headers.NONE;
-            if (headers == null) {
-                forOthers.accept(reading.publisher, reader.number());
-                return null;
+            Headers headers = reader.hasHeaders() ? HeaderBlock.decode(body) : Headers.NONE;
+            if (reader.hasHeaders() && RecipientHeader.isIn(headers)) {
+                headers = RecipientHeader.open(headers, addressees).orElse(null);
+                if (headers == null) {
+                    forOthers.accept(reading.publisher, reader.number());
+                    return null;
+                }
+                addressed.accept(reading.publisher, reader.number());
             }
             if (originals != null) {
                 byte[] copy = new byte[body.remaining()];

@@ -37,13 +37,13 @@ final class RecipientHeader {
         }
     }
 
-    /** The headers as the publisher gave them; empty if the message is for other members. */
+    static boolean isIn(Headers headers) {
+        return headers.text(HEADER).isPresent();
+    }
+
+    /** The headers of a message with recipients, as the publisher gave them; empty if the message is for other members. */
     static Optional<Headers> open(Headers headers, RecipientResolver addressees) {
-        Optional<String> receivers = headers.text(HEADER);
-        if (receivers.isEmpty()) {
-            return Optional.of(headers);
-        }
-        if (Stream.of(receivers.get().split(",", -1)).noneMatch(addressees::isThisMember)) {
+        if (Stream.of(headers.text(HEADER).orElseThrow().split(",", -1)).noneMatch(addressees::isThisMember)) {
             return Optional.empty();
         }
         Map<String, byte[]> given = new LinkedHashMap<>();

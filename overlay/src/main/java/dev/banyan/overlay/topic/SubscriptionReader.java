@@ -55,6 +55,7 @@ final class SubscriptionReader<T> {
 
     /** Subscribes. */
     void open(ListenOptions options) {
+        reception.onAddressed(wiring.survey()::delivered);
         ReplayRequest request = new ReplayRequest(
                 wiring.key(),
                 options,
@@ -80,6 +81,7 @@ final class SubscriptionReader<T> {
                     .ifPresent(limit -> limit(limit, options.durableName().orElseThrow(), replay));
             incoming = replay;
         }
+        wiring.survey().opened(this, wiring.key());
         grant();
     }
 
@@ -253,6 +255,7 @@ final class SubscriptionReader<T> {
 
     /** Ends the subscription, and gives back what was not read. */
     void close() {
+        wiring.survey().closed(this);
         stopLimiter(false);
         if (incoming != null) {
             incoming.cancel();

@@ -22,6 +22,7 @@ record TopicWiring(
         TopicRuntime runtime,
         RecipientResolver addressees,
         Set<ListenerSubscription<?>> listeners,
+        SubscriberSurvey survey,
         String key,
         Optional<DurableTopics> durable) {
     CompletionStage<PurgeResult> purge() {

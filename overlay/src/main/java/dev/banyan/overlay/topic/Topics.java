@@ -33,18 +33,8 @@ public final class Topics {
     /**
      * @param group its name
      * @param nanoClock monotonic
+     * @param queries by which members confirm messages for selected recipients
      */
-    public Topics(
-            String group,
-            LiveStreams streams,
-            TopicSettings settings,
-            LongSupplier nanoClock,
-            RecipientResolver addressees,
-            DurableTopics durable) {
-        this(group, streams, settings, TopicRuntime.of(nanoClock), addressees, Optional.of(durable));
-    }
-
-    /** As above, with the queries by which members confirm messages for selected recipients. */
     public Topics(
             String group,
             LiveStreams streams,
@@ -53,7 +43,7 @@ public final class Topics {
             RecipientResolver addressees,
             DurableTopics durable,
             QueryService queries) {
-        this(group, streams, settings, nanoClock, addressees, durable);
+        this(group, streams, settings, TopicRuntime.of(nanoClock), addressees, Optional.of(durable));
         survey.start(queries);
     }
 
@@ -136,7 +126,7 @@ public final class Topics {
                     "invalid topic name '" + name + "' in group " + group + ": " + e.getMessage(), e);
         }
         return new LiveTopic<>(
-                new TopicWiring(name, streams, settings, runtime, addressees, listeners, name, durable), codec);
+                new TopicWiring(name, streams, settings, runtime, addressees, listeners, survey, name, durable), codec);
     }
 
     /**
@@ -153,7 +143,8 @@ public final class Topics {
                     "invalid topic pattern '" + pattern + "' in group " + group + ": " + e.getMessage(), e);
         }
         return new LivePattern<>(
-                new TopicWiring(pattern, streams, settings, runtime, addressees, listeners, filter.key(), durable),
+                new TopicWiring(
+                        pattern, streams, settings, runtime, addressees, listeners, survey, filter.key(), durable),
                 codec);
     }
 }

@@ -87,8 +87,13 @@ public final class StoredAcks implements StoreContext.Activity {
 
     /** Completes {@code copies} with the number of stores that have synced a range of messages, once they are enough. Any thread, in the order of {@code to}. */
     public void await(long from, long to, CompletableFuture<Integer> copies) {
+        await(from, to, context.host.nanos(), copies);
+    }
+
+    /** As {@link #await(long, long, CompletableFuture)}, with a timeout that began earlier. */
+    public void await(long from, long to, long sinceNanos, CompletableFuture<Integer> copies) {
         pending.incrementAndGet();
-        line.add(new Waiting(from, to, context.host.nanos(), copies));
+        line.add(new Waiting(from, to, sinceNanos, copies));
         if (woken.compareAndSet(false, true)) {
             context.host.loop().execute(this::wake);
         }

@@ -67,6 +67,9 @@ final class FakeStreams implements LiveStreams {
         return subscription;
     }
 
+    /** Whether acknowledgements say that members are cut off. */
+    boolean partitioned;
+
     @Override
     public CompletionStage<Boolean> isPartitioned() {
         return CompletableFuture.completedFuture(false);
@@ -191,7 +194,7 @@ final class FakeStreams implements LiveStreams {
 
         /** Every member has all up to that message. */
         void receipt(long number, int members, Departed... departed) {
-            listener.receipt(new LiveEffect.ReceiptReady(id, number, members, List.of(departed), true));
+            listener.receipt(new LiveEffect.ReceiptReady(id, number, members, List.of(departed), true, partitioned));
         }
     }
 

@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.banyan.overlay.Ack;
+import dev.banyan.overlay.AckRequirement;
 import dev.banyan.overlay.Headers;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.Publisher;
 import dev.banyan.overlay.PublisherOptions;
 import dev.banyan.overlay.Receipt;
 import dev.banyan.overlay.Records;
+import dev.banyan.overlay.Topic;
 import dev.banyan.overlay.TopicCodec;
 import dev.banyan.overlay.live.core.Departed;
 import dev.banyan.tree.protocol.NodeId;
@@ -40,14 +42,17 @@ class LivePublisherTest {
     }
 
     private <T> Publisher<T> publisher(TopicCodec<T> codec, PublisherOptions options, String... settings) {
+        return topic(codec, settings).publisher(options);
+    }
+
+    private <T> Topic<T> topic(TopicCodec<T> codec, String... settings) {
         return new Topics(
                         "g",
                         streams,
                         Records.with(ManualRuntime.settings(settings), "batchBytes", batchBytes),
                         runtime.runtime(),
                         OnlyMember.A)
-                .topic("news", codec)
-                .publisher(options);
+                .topic("news", codec);
     }
 
     @AfterEach
@@ -207,8 +212,9 @@ class LivePublisherTest {
     }
 
     @Test
-    void aReceiptOfAllNamesWhoIsGone() {
-        Publisher<byte[]> publisher = publisher(ALL);
+    void aReceiptWithAMinimumNamesWhoIsGone() {
+        Publisher<byte[]> publisher =
+                topic(TopicCodec.bytes()).publisher(PublisherOptions.defaults(), AckRequirement.members(5));
         CompletableFuture<Receipt> receipt = publisher.publish(bytes(10)).toCompletableFuture();
         write();
         assertThat(receipt).isNotDone();
@@ -250,10 +256,69 @@ class LivePublisherTest {
     }
 
     @Test
-    void nobodyIsAskedForReceiptsThatNobodyWants() {
-        publisher(ALL).tryPublish(bytes(10));
+    void messagesWithoutReceiptsAwaitOneReportAtATime() {
+        Publisher<byte[]> publisher = publisher(ALL);
+        for (int i = 0; i < 3; i++) {
+            publisher.tryPublish(bytes(10));
+            write();
+        }
+        assertThat(stream().asked).containsExactly(1L);
+        stream().receipt(1, 2);
+        assertThat(stream().asked).containsExactly(1L, 3L);
+    }
+
+    @Test
+    void aReceiptOfAllFailsIfAMemberDepartsNobodySubscribesOrMembersAreCutOff() {
+        Publisher<byte[]> publisher = publisher(ALL);
+        List<CompletionStage<Receipt>> receipts = new ArrayList<>();
+        for (int i = 0; i < 4; i++) {
+            receipts.add(publisher.publish(bytes(10)));
+            write();
+        }
+        stream().receipt(1, 1, new Departed(new NodeId("c", 1, "h:1"), Optional.empty(), Departed.Cause.STRUCK));
+        stream().receipt(2, 0);
+        streams.partitioned = true;
+        stream().receipt(3, 1);
+        streams.partitioned = false;
+        stream().receipt(4, 2);
+        runtime.tell();
+
+        assertThat(failure(receipts.get(0))).hasMessageContainingAll("not by c (stopped responding)", "--min-members");
+        assertThat(failure(receipts.get(1))).hasMessageContaining("no subscriber");
+        assertThat(failure(receipts.get(2))).hasMessageContaining("others are unreachable");
+        assertThat(receipts.get(3).toCompletableFuture().join().members()).isEqualTo(2);
+    }
+
+    @Test
+    void aCloseForAllFailsIfAMemberMissedAnEarlierMessage() {
+        Publisher<byte[]> publisher = publisher(ALL);
+        publisher.tryPublish(bytes(1));
         write();
-        assertThat(stream().asked).isEmpty();
+        stream()
+                .receipt(
+                        1,
+                        1,
+                        new Departed(new NodeId("c", 1, "h:1"), Optional.of(stream().id), Departed.Cause.DEMOTED));
+        publisher.tryPublish(bytes(1));
+        CompletionStage<Done> closed = publisher.close();
+        write();
+        stream().receipt(2, 2);
+        runtime.tell();
+
+        assertThat(failure(closed)).hasMessageContaining("not by c (too slow");
+    }
+
+    @Test
+    void aCloseForAllSucceedsIfTheSubscribersLeaveAfterTheLastReceipt() {
+        Publisher<byte[]> publisher = publisher(ALL);
+        publisher.publish(bytes(1));
+        write();
+        stream().receipt(1, 1);
+        CompletableFuture<Done> closed = publisher.close().toCompletableFuture();
+        runtime.tell();
+
+        assertThat(stream().asked).containsExactly(1L);
+        assertThat(closed).isCompletedWithValue(Done.getInstance());
     }
 
     @Test
@@ -392,7 +457,7 @@ class LivePublisherTest {
         publisher.tryPublish(bytes(1));
         CompletableFuture<Done> closed = publisher.close().toCompletableFuture();
         write();
-        assertThat(stream().asked).containsExactly(2L);
+        assertThat(stream().asked).endsWith(2L);
         assertThat(closed).isNotDone();
         stream().receipt(2, 1);
         runtime.tell();

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.banyan.overlay.Ack;
 import dev.banyan.overlay.AckRequirement;
 import dev.banyan.overlay.BlockingPublisher;
 import dev.banyan.overlay.Delivery;
@@ -180,9 +179,8 @@ class BanyanClusterTest {
                     .waitUntilReady(PATIENCE);
             cluster.freeze(frozen);
             cluster.awaitConvergence();
-            try (BlockingPublisher<String> publisher = cluster.group("b")
-                    .topic("news", TopicCodec.text())
-                    .blockingPublisher(PublisherOptions.defaults().withAck(Ack.ALL))) {
+            try (BlockingPublisher<String> publisher =
+                    cluster.group("b").topic("news", TopicCodec.text()).blockingPublisher()) {
                 publisher.publishAndWait("meanwhile");
             }
 

@@ -5,7 +5,7 @@ import dev.banyan.bench.live.Loopback;
 import dev.banyan.bench.live.MessageLayout;
 import dev.banyan.bench.live.Wire;
 import dev.banyan.bench.live.member.Outgoing;
-import dev.banyan.overlay.Ack;
+import dev.banyan.overlay.AckRequirement;
 import dev.banyan.overlay.Publisher;
 import dev.banyan.overlay.PublisherOptions;
 import dev.banyan.overlay.Receipt;
@@ -36,7 +36,7 @@ final class ConfirmedPublisher {
     private volatile long number;
 
     ConfirmedPublisher(Topic<byte[]> topic) {
-        publisher = topic.publisher(PublisherOptions.defaults().withAck(Ack.ALL));
+        publisher = topic.publisher(PublisherOptions.defaults(), AckRequirement.members(1));
         outgoing = new Outgoing(publisher);
     }
 

@@ -183,7 +183,7 @@ class CommandsOnNodesTest {
             TestConsole writer = new TestConsole();
             assertThat(publish(writer, "for " + to + "\n", "zones", "--ack", "all", "--to", to))
                     .as(writer.err())
-                    .isEqualTo(ExitCode.OK);
+                    .isEqualTo(to.equals("zone=south") ? ExitCode.OK : ExitCode.FAILED);
         }
 
         assertThat(reading.orTimeout(SOON.toSeconds(), TimeUnit.SECONDS).join()).isEqualTo(ExitCode.OK);
@@ -201,12 +201,16 @@ class CommandsOnNodesTest {
         for (String where : List.of("zone!=south", "zone=south,rack!=1")) {
             assertThat(publish(writer, where + "\n", "selected", "--ack", "all", "--where", where))
                     .as(writer.err())
-                    .isEqualTo(ExitCode.OK);
+                    .isEqualTo(where.equals("zone!=south") ? ExitCode.FAILED : ExitCode.OK);
         }
         assertThat(reading.orTimeout(SOON.toSeconds(), TimeUnit.SECONDS).join()).isEqualTo(ExitCode.OK);
         assertThat(reader.out()).isEqualTo("zone=south,rack!=1\n");
         assertThat(writer.err())
-                .contains("selected 1 member: a", "selected 1 member: b", "no member has a label named 'rack'");
+                .contains(
+                        "selected 1 member: a",
+                        "0 members, but by no subscriber on a",
+                        "selected 1 member: b",
+                        "no member has a label named 'rack'");
     }
 
     @Test
@@ -373,6 +377,10 @@ class CommandsOnNodesTest {
     @Test
     void publishingFailsWhenTheNodeLeaves() throws IOException {
         StandaloneNode leaving = start("c", "");
+        TestConsole reader = new TestConsole();
+        var unused = CompletableFuture.supplyAsync(
+                () -> reader.run("subscribe", "news", "--slow=demote", "--node=" + config("c")), THREADS);
+        await().until(() -> reader.err().contains("subscribed to news"));
         TestConsole writer = new TestConsole();
         CompletableFuture<Integer> writing = CompletableFuture.supplyAsync(
                 () -> writer.run(

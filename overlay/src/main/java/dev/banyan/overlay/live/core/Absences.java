@@ -76,7 +76,6 @@ final class Absences {
     private long losses;
     private long lossNanos = LiveState.NEVER;
     private long rootSinceNanos;
-    private long partialSinceNanos;
     private long reviewNanos = Long.MAX_VALUE;
     private long farewellNanos = Long.MAX_VALUE;
     private long parentSinceNanos;
@@ -497,11 +496,12 @@ final class Absences {
             fetches.retryAll();
         }
         boolean partial = detached || (coverage != null && coverage.partial());
+        state.wasComplete |= coverage != null && !partial;
         if (partial != state.partial) {
             state.partial = partial;
             if (partial) {
-                partialSinceNanos = state.nowNanos;
-            } else if (state.nowNanos - partialSinceNanos
+                state.partialSinceNanos = state.nowNanos;
+            } else if (state.nowNanos - state.partialSinceNanos
                     >= state.settings.orphanGrace().toNanos()) {
                 state.catchUpUntilNanos = state.nowNanos + CATCH_UP_NANOS;
             }

@@ -105,8 +105,10 @@ public sealed interface LiveEffect {
      *     slow; in the order in which the waiting for them ended
      * @param sameRoot false if the root of the tree may have changed since the message was published, in which case
      *     {@code departed} may omit members that disappeared together with the former root
+     * @param partitioned whether members that were evicted earlier may still return; they are neither counted nor listed
      */
-    record ReceiptReady(StreamId stream, long number, int members, List<Departed> departed, boolean sameRoot)
+    record ReceiptReady(
+            StreamId stream, long number, int members, List<Departed> departed, boolean sameRoot, boolean partitioned)
             implements LiveEffect {
         public ReceiptReady {
             departed = List.copyOf(departed);

@@ -83,6 +83,12 @@ final class LiveState {
     /** Whether this node is cut off from the root, or the root expects a disconnected member to return. */
     boolean partial;
 
+    /** When {@link #partial} last became true. */
+    long partialSinceNanos;
+
+    /** Whether this node has ever known that no member is disconnected. */
+    boolean wasComplete;
+
     /**
      * Whether this node is not the root, and either has no parent or is still waiting for the first {@link
      * RecoveryMessage.Coverage} message from a new parent.
@@ -322,5 +328,13 @@ final class LiveState {
             }
         }
         return known;
+    }
+
+    /** Whether members are cut off for longer than a change of parent takes, so that acknowledgements no longer wait for them. */
+    boolean isPartitioned() {
+        return partial
+                && (!wasComplete
+                        || nowNanos - partialSinceNanos
+                                >= settings.orphanGrace().toNanos());
     }
 }

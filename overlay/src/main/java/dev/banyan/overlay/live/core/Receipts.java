@@ -158,7 +158,12 @@ final class Receipts {
         while (line != null && !line.isEmpty() && line.peek().end <= stream.toldFloor) {
             Waiting done = line.remove();
             state.emit(new LiveEffect.ReceiptReady(
-                    stream.id, done.number, stream.members, List.copyOf(done.departed), done.sameRoot));
+                    stream.id,
+                    done.number,
+                    stream.members,
+                    List.copyOf(done.departed),
+                    done.sameRoot,
+                    state.isPartitioned()));
         }
         if (audiencesTold.getOrDefault(stream.id, 0) != stream.members) {
             audiencesTold.put(stream.id, stream.members);
@@ -178,7 +183,7 @@ final class Receipts {
             // Pass sameRoot = false. The watermark may come from another root, whose list of evicted members this node
             // has not received.
             state.emit(new LiveEffect.ReceiptReady(
-                    stream.id, done.number, last.members(), List.copyOf(done.departed), false));
+                    stream.id, done.number, last.members(), List.copyOf(done.departed), false, state.isPartitioned()));
         }
         if (line != null && !line.isEmpty()) {
             state.emit(new LiveEffect.PublisherFailed(

@@ -99,7 +99,7 @@ class OmittedMemberTest extends OneNode {
         waits(1);
 
         assertThat(only(LiveEffect.ReceiptReady.class, effects))
-                .containsExactly(new LiveEffect.ReceiptReady(OWN, 1, 0, List.of(slow(ME, OWN)), true));
+                .containsExactly(new LiveEffect.ReceiptReady(OWN, 1, 0, List.of(slow(ME, OWN)), true, false));
     }
 
     @Test
@@ -116,7 +116,7 @@ class OmittedMemberTest extends OneNode {
         waits(1);
 
         assertThat(only(LiveEffect.ReceiptReady.class, effects))
-                .containsExactly(new LiveEffect.ReceiptReady(OWN, end.number(), 1, List.of(), true));
+                .containsExactly(new LiveEffect.ReceiptReady(OWN, end.number(), 1, List.of(), true, false));
     }
 
     @Test

@@ -262,7 +262,7 @@ class StreamEndingsTest extends OneNode {
         says(new LiveFrame.Recovery(new RecoveryMessage.Acknowledged(own, 199, 3)));
         List<LiveEffect> effects = says(new LiveFrame.Forget(own, EndCause.CLOSED));
         assertThat(only(LiveEffect.ReceiptReady.class, effects))
-                .containsExactly(new LiveEffect.ReceiptReady(own, 1, 3, List.of(), false));
+                .containsExactly(new LiveEffect.ReceiptReady(own, 1, 3, List.of(), false, false));
         assertThat(only(LiveEffect.PublisherFailed.class, effects)).hasSize(1);
     }
 

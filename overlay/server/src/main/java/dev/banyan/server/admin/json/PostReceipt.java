@@ -1,7 +1,6 @@
 package dev.banyan.server.admin.json;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import dev.banyan.overlay.Ack;
 import dev.banyan.overlay.Receipt;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  * @param departed members that were dropped meanwhile, and may lack messages
  * @param rootChanged whether the root changed, so that {@code departed} may be incomplete
  * @param copies with STORED, the number of nodes that have at least stored them
- * @param warning with ALL, set if nobody received a message, a member departed, or members are unreachable
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record PostReceipt(
@@ -27,11 +25,10 @@ public record PostReceipt(
         int members,
         List<PublishReport.Departed> departed,
         boolean rootChanged,
-        @Nullable Integer copies,
-        @Nullable String warning) {
+        @Nullable Integer copies) {
 
     /** Combines one or more receipts, in the order of their messages. */
-    public static PostReceipt of(List<Receipt> receipts, int copies, boolean partitioned) {
+    public static PostReceipt of(List<Receipt> receipts, int copies) {
         List<PublishReport.OfMessage> each = receipts.stream()
                 .map(receipt -> PublishReport.OfMessage.of(receipt, copies))
                 .toList();
@@ -47,17 +44,11 @@ public record PostReceipt(
                 members,
                 departed,
                 receipts.stream().anyMatch(Receipt::rootChanged),
-                last.copies(),
-                last.ack().equals(Ack.ALL.name()) ? warning(members, departed, partitioned) : null);
+                last.copies());
     }
 
-    private static @Nullable String warning(int members, List<PublishReport.Departed> departed, boolean partitioned) {
-        if (members == 0) {
-            return "no subscriber has confirmed the delivery";
-        }
-        if (!departed.isEmpty()) {
-            return "the departed members have not confirmed the delivery";
-        }
-        return partitioned ? PublishReport.PARTITIONED : null;
+    /** As {@link #of(List, int)}. */
+    public static PostReceipt of(List<Receipt> receipts, int copies, boolean unused) {
+        return of(receipts, copies);
     }
 }

@@ -1,6 +1,7 @@
 package dev.banyan.server.admin.json;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import dev.banyan.overlay.Ack;
 import dev.banyan.overlay.Receipt;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -11,17 +12,12 @@ import org.jspecify.annotations.Nullable;
  * @param receipts the next acknowledgements, in order
  * @param published the total number of messages; ends the stream
  * @param error why publishing failed; ends the stream
- * @param warning with {@code published}, set if the acknowledgements may omit subscribers
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record PublishReport(
         @Nullable List<OfMessage> receipts,
         @Nullable Long published,
-        @Nullable String error,
-        @Nullable String warning) {
-    static final String PARTITIONED =
-            "some members are unreachable, and any subscribers on them have not confirmed the delivery";
-
+        @Nullable String error) {
     /**
      * The acknowledgement of one message.
      *
@@ -44,7 +40,9 @@ public record PublishReport(
             departed = List.copyOf(departed);
         }
 
-        static OfMessage of(Receipt receipt, int copies) {
+        static OfMessage of(Receipt receipt, int required) {
+            // Without a requirement, such a receipt counts copies only on a durable topic.
+            int copies = required == 0 && receipt.ack() == Ack.SENT ? Math.min(1, receipt.members()) : required;
             return new OfMessage(
                     receipt.number(),
                     copies > 0 ? "STORED" : receipt.ack().name(),
@@ -67,15 +65,15 @@ public record PublishReport(
 
     public static PublishReport receipts(List<Receipt> receipts, int copies) {
         return new PublishReport(
-                receipts.stream().map(receipt -> OfMessage.of(receipt, copies)).toList(), null, null, null);
+                receipts.stream().map(receipt -> OfMessage.of(receipt, copies)).toList(), null, null);
     }
 
-    /** Returns the final report, with a warning if members are cut off from the tree. */
-    public static PublishReport published(long messages, boolean partitioned) {
-        return new PublishReport(null, messages, null, partitioned ? PARTITIONED : null);
+    /** Returns the final report. */
+    public static PublishReport published(long messages) {
+        return new PublishReport(null, messages, null);
     }
 
     public static PublishReport error(String message) {
-        return new PublishReport(null, null, message, null);
+        return new PublishReport(null, null, message);
     }
 }

@@ -14,7 +14,6 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -102,8 +101,7 @@ final class PublishRoutes extends AllDirectives {
         }
         Function<List<PostedMessage>, CompletionStage<HttpResponse>> publish = outgoing -> gateway.publishers
                 .publish(access, target, withinLimit(outgoing))
-                .thenCompose(outcome ->
-                        isPartitioned(target).thenApply(partitioned -> response(outcome, target, partitioned)));
+                .thenApply(outcome -> response(outcome, target));
         String key = request.getHeader("Idempotency-Key").map(HttpHeader::value).orElse(null);
         if (key == null) {
             return publish.apply(messages);
@@ -119,8 +117,7 @@ final class PublishRoutes extends AllDirectives {
         String fingerprint = Base64.getEncoder().encodeToString(digest.digest());
         KeyedPublication.Request keyed =
                 new KeyedPublication.Request(IdempotencyKeys.qualified(access, key), fingerprint, target, messages);
-        Optional<KeyedPublication> publication =
-                gateway.journal.map(journal -> new KeyedPublication(system, backend, journal, keyed, publish));
+        KeyedPublication publication = new KeyedPublication(system, backend, gateway.journal, keyed, publish);
         Instant began = Instant.now();
         return gateway.keys
                 .once(
@@ -128,13 +125,10 @@ final class PublishRoutes extends AllDirectives {
                         key,
                         fingerprint,
                         () -> publication
-                                .map(KeyedPublication::run)
-                                .orElseGet(() -> publish.apply(messages))
+                                .run()
                                 .thenApply(response -> new KeyedPublication.Result(response, began, false)),
                         KeyedPublication.Result::repeated)
-                .thenCompose(result -> publication
-                        .map(journalled -> journalled.reconsider(result))
-                        .orElseGet(() -> CompletableFuture.completedStage(result.response())));
+                .thenCompose(publication::reconsider);
     }
 
     /** The node's own header counts towards the size of a message. */
@@ -156,19 +150,11 @@ final class PublishRoutes extends AllDirectives {
                 new TreeMap<>(Map.<String, Object>of("error", error, "acknowledged", acknowledged)));
     }
 
-    /** False unless the client waits for all members. Never fails, because the messages are already published. */
-    private CompletionStage<Boolean> isPartitioned(PublishTarget target) {
-        return target.isConfirmed() && target.copies() == 0
-                ? backend.isPartitioned().exceptionally(stopped -> false)
-                : CompletableFuture.completedStage(false);
-    }
-
-    private static HttpResponse response(PublishQueue.Outcome outcome, PublishTarget target, boolean partitioned) {
+    private static HttpResponse response(PublishQueue.Outcome outcome, PublishTarget target) {
         return outcome.failure()
                 .map(failure -> unacknowledged(
                         String.valueOf(failure.getMessage()), outcome.receipts().size()))
-                .orElseGet(() -> Responses.json(
-                        StatusCodes.OK, PostReceipt.of(outcome.receipts(), target.copies(), partitioned)));
+                .orElseGet(() -> Responses.json(StatusCodes.OK, PostReceipt.of(outcome.receipts(), target.copies())));
     }
 
     private synchronized void admit(TopicAccess access, long bytes) {
@@ -211,8 +197,7 @@ final class PublishRoutes extends AllDirectives {
                         target.isConfirmed()
                                 ? reports(target.copies())
                                 : Flow.<Receipt>create().mapConcat(receipt -> List.of()))
-                .concatLazy(Source.lazyCompletionStage(() -> isPartitioned(target)
-                        .thenApply(partitioned -> PublishReport.published(published.get(), partitioned))))
+                .concatLazy(Source.lazySingle(() -> PublishReport.published(published.get())))
                 .recover(OpenStreams.failed(PublishReport::error))
                 .<Message>map(report -> TextMessage.create(new String(Responses.bytes(report), StandardCharsets.UTF_8)))
                 .watchTermination(streams::counted);

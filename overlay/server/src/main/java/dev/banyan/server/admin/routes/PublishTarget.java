@@ -8,9 +8,14 @@ import dev.banyan.server.admin.request.BadRequestException;
 import dev.banyan.server.admin.request.RequestValues;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
-/** The topic and the parameters of a request to publish. Equal targets share a publisher. */
-record PublishTarget(String topic, PublisherOptions options, int minMembers, int copies) {
+/**
+ * The topic and the parameters of a request to publish. Equal targets share a publisher.
+ *
+ * @param awaitsStore whether a durable topic requires a stored copy, also if {@code copies} is 0
+ */
+record PublishTarget(String topic, PublisherOptions options, int minMembers, int copies, boolean awaitsStore) {
     static final List<String> PARAMETERS = List.of("ack", "to", RequestValues.WHERE, "minMembers", "copies", "timeout");
 
     private static final Duration TIMEOUT_MAX = Duration.ofHours(1);
@@ -24,7 +29,7 @@ record PublishTarget(String topic, PublisherOptions options, int minMembers, int
             throw new BadRequestException("the parameter 'copies' requires ack=stored");
         }
         PublisherOptions options = new PublisherOptions(
-                ack.equals("all") || minMembers > 0 ? Ack.ALL : Ack.SENT,
+                ack.equals("all") ? Ack.ALL : Ack.SENT,
                 query.parsed(
                         "timeout",
                         "a duration from 1ms to 1h",
@@ -41,20 +46,39 @@ record PublishTarget(String topic, PublisherOptions options, int minMembers, int
         options = RequestValues.selector(query.values())
                 .map(options::withSelector)
                 .orElse(options);
-        // A receipt also counts the subscribers that are not among the recipients.
-        if (minMembers > 0 && (stored || !options.receivers().isEmpty())) {
-            throw new BadRequestException(
-                    "the parameter 'minMembers' cannot be combined with ack=stored, 'to' or 'where'");
+        if (minMembers > 0 && stored) {
+            throw new BadRequestException("the parameter 'minMembers' cannot be combined with ack=stored");
         }
-        return new PublishTarget(topic, options, minMembers, copies);
+        boolean awaitsStore = minMembers > 0 || !query.text("ack").equals(Optional.of("sent"));
+        return new PublishTarget(topic, options, minMembers, copies, awaitsStore);
     }
 
     AckRequirement requirement() {
-        return copies > 0 ? AckRequirement.stored(copies) : AckRequirement.members(minMembers);
+        if (copies > 0) {
+            return AckRequirement.stored(copies);
+        }
+        return awaitsStore ? AckRequirement.members(minMembers) : AckRequirement.none();
     }
 
-    /** Whether a receipt says more than that the message was sent. */
+    /** The number of stores that must have a message if the topic is durable. */
+    int durableCopies() {
+        return Math.max(copies, awaitsStore ? 1 : 0);
+    }
+
+    /** Whether members must confirm a message. */
+    boolean awaitsMembers() {
+        return minMembers > 0 || options.ack() == Ack.ALL;
+    }
+
+    /** Whether the client has asked for more than the default acknowledgement. */
     boolean isConfirmed() {
-        return copies > 0 || options.ack() == Ack.ALL;
+        return copies > 0 || awaitsMembers();
+    }
+
+    /** Part of the fingerprints in the journal of idempotency keys, so it must not change between releases. */
+    @Override
+    public String toString() {
+        return "PublishTarget[topic=" + topic + ", options=" + (minMembers > 0 ? options.withAck(Ack.ALL) : options)
+                + ", minMembers=" + minMembers + ", copies=" + copies + "]";
     }
 }

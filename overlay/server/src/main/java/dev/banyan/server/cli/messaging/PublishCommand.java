@@ -20,7 +20,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -72,11 +71,10 @@ public final class PublishCommand implements Runnable {
     @Option(
             names = "--ack",
             paramLabel = "LEVEL",
-            defaultValue = "sent",
             description = "When a message is acknowledged. 'sent': once it is sent; 'all': once every"
-                    + " subscribed member has received it, even if there is none; 'stored': once it is on disk (banyan.topic.durable). The last two print a line per message (default:"
-                    + " ${DEFAULT-VALUE}).")
-    private Acknowledgement ack = Acknowledgement.sent;
+                    + " subscribing or selected member has received it, and there is at least one; 'stored': once it is on disk (banyan.topic.durable). The last two print a line per message."
+                    + " Default: 'stored' on a durable topic, otherwise 'sent'.")
+    private @Nullable Acknowledgement ack;
 
     @Option(
             names = "--copies",
@@ -87,7 +85,8 @@ public final class PublishCommand implements Runnable {
     @Option(
             names = "--min-members",
             paramLabel = "N",
-            description = "Wait until N members subscribe, and fail unless N receive each message. Implies --ack all.")
+            description =
+                    "Wait until N members subscribe, and fail unless N receive each message. Without --ack all, other members may lack it.")
     private @Nullable Integer minMembers;
 
     @Option(
@@ -97,9 +96,6 @@ public final class PublishCommand implements Runnable {
             description =
                     "How long to wait for --min-members, and for each acknowledgement; at most 1h (default: the node's banyan.topic.receipt-timeout, 30s).")
     private @Nullable Duration timeout;
-
-    private final AtomicLong receivedByNobody = new AtomicLong();
-    private final AtomicLong missedByDeparted = new AtomicLong();
 
     @Mixin
     private final TargetOptions targets = new TargetOptions();
@@ -137,31 +133,13 @@ public final class PublishCommand implements Runnable {
                 .publish(topic, path == null ? argumentOrStdin() : fileContent(path), parameters, this::show);
         long published = Objects.requireNonNull(report.published());
         console.note("banyan: published " + published + (published == 1 ? " message" : " messages") + " on " + topic);
-        warn(receivedByNobody.get(), "no subscriber has confirmed ");
-        warn(missedByDeparted.get(), "the members named above have not confirmed ");
-        String warning = report.warning();
-        if (warning != null && minMembers == null && missedByDeparted.get() == 0) {
-            warn(warning);
-        }
-    }
-
-    private void warn(long messages, String problem) {
-        if (messages > 0) {
-            warn(problem + Format.count(messages, "message", "messages"));
-        }
-    }
-
-    private void warn(String problem) {
-        String advice = allowsMinMembers() ? "; use --min-members N to make this an error" : "";
-        console.note("banyan: warning: " + problem + advice);
-    }
-
-    private boolean allowsMinMembers() {
-        return ack != Acknowledgement.stored && !targets.isGiven();
     }
 
     private Map<String, String> parameters() {
-        Map<String, String> parameters = new HashMap<>(Map.of("ack", ack.name()));
+        Map<String, String> parameters = new HashMap<>();
+        if (ack != null) {
+            parameters.put("ack", ack.name());
+        }
         if (!targets.to().isEmpty()) {
             parameters.put("to", String.join(",", targets.to()));
         }
@@ -173,7 +151,7 @@ public final class PublishCommand implements Runnable {
         }
         if (minMembers != null) {
             require(minMembers > 0, "--min-members must be 1 or more, was " + minMembers);
-            require(allowsMinMembers(), "--min-members cannot be combined with --ack stored, --to or --where");
+            require(ack != Acknowledgement.stored, "--min-members cannot be combined with --ack stored");
             parameters.put("minMembers", minMembers.toString());
         }
         if (timeout != null) {
@@ -208,10 +186,6 @@ public final class PublishCommand implements Runnable {
     }
 
     private void show(PublishReport.OfMessage acknowledgement) {
-        if (ack != Acknowledgement.stored && minMembers == null) {
-            receivedByNobody.addAndGet(acknowledgement.members() == 0 ? 1 : 0);
-            missedByDeparted.addAndGet(acknowledgement.departed().isEmpty() ? 0 : 1);
-        }
         if (json) {
             console.printJson(acknowledgement);
         } else {

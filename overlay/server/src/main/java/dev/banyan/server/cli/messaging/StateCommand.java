@@ -68,7 +68,7 @@ public final class StateCommand {
             name = "get",
             description = {
                 "Print the values in a table.",
-                "With MEMBER, prints only that member's value, and fails if it has none."
+                "With MEMBER, prints only that member's value, and fails if it has none or, without --json, has left the group."
             },
             footer = {"banyan state get load", "banyan state get load web-1"})
     void get(
@@ -86,6 +86,9 @@ public final class StateCommand {
                                     + ShellWord.of(table) + "' lists the members that have one"));
             if (json) {
                 console.printJson(value);
+            } else if (Boolean.FALSE.equals(value.alive())) {
+                throw new CommandFailedException(
+                        member + " has left the group, so its value is stale; --json prints it anyway");
             } else {
                 console.print(value.shown());
             }
@@ -174,7 +177,7 @@ public final class StateCommand {
             name = "watch",
             description = {
                 "Print a table's values, then follow its changes.",
-                "Prints one line per value or change, until interrupted."
+                "Prints one line per value or change, until interrupted. Fails if the node stops."
             },
             footer = {"banyan state watch load --json"})
     void watch(
@@ -185,7 +188,7 @@ public final class StateCommand {
             return !console.outFailed();
         });
         if (ended) {
-            console.note("banyan: the node has left its group");
+            throw new CommandFailedException("the change stream ended because the node has stopped or left its group");
         }
     }
 

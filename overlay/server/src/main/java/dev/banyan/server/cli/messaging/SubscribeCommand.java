@@ -1,5 +1,6 @@
 package dev.banyan.server.cli.messaging;
 
+import dev.banyan.overlay.Delivery;
 import dev.banyan.overlay.DeliveryLimit;
 import dev.banyan.overlay.status.DurableReport;
 import dev.banyan.server.admin.StartPositions;
@@ -40,8 +41,9 @@ import picocli.CommandLine.Spec;
         description = {
             "Print the messages published to a topic.",
             "Prints one line per message, until interrupted. The messages of each publisher arrive in"
-                    + " order and without duplicates; gaps are reported on stderr. A message that is not valid"
-                    + " UTF-8 is printed in base64.",
+                    + " order and without duplicates; a message that is not valid"
+                    + " UTF-8 is printed in base64. The command fails if messages are missing, or if the node stops and"
+                    + " neither --durable nor --reconnect is given.",
             "With --json, the first line is {\"type\":\"ready\"}, and the subscription covers everything"
                     + " published after it. With --json --count 1, that line goes to stderr, so that stdout"
                     + " contains only the message."
@@ -51,7 +53,7 @@ import picocli.CommandLine.Spec;
             "banyan subscribe logs --from earliest --slow block",
             "banyan subscribe config --count 1 --json",
             "banyan subscribe jobs --durable worker --exec ./run-job",
-            "banyan subscribe 'orders.>' --pattern --durable billing --reconnect"
+            "banyan subscribe 'orders.>' --pattern --durable billing"
         })
 public final class SubscribeCommand implements Runnable {
     private static final String LEAVING = "the subscription ended because the node is leaving its group";
@@ -97,13 +99,13 @@ public final class SubscribeCommand implements Runnable {
             names = "--durable",
             paramLabel = "NAME",
             description =
-                    "Continue where the last subscription of this name stopped on this node; --from applies only to the first. A message counts as processed once it is written to stdout or, with a pipe, read from it, and may be repeated after a failure.")
+                    "Continue where the last subscription of this name stopped on this node; --from applies only to the first. The command also resumes after a restart of the node. A message counts as processed once it is written to stdout or, with a pipe, read from it, and may be repeated after a failure.")
     private @Nullable String durable;
 
     @Option(
             names = "--reconnect",
             description =
-                    "Wait for the node if it is down or restarts, and resume the subscription. Without --durable, messages may be missed meanwhile, which is reported as a gap.")
+                    "Wait for the node if it is down or restarts, and resume the subscription. Without --durable, messages may be missed meanwhile, which is reported but is no failure.")
     private boolean reconnect;
 
     @Option(
@@ -118,16 +120,15 @@ public final class SubscribeCommand implements Runnable {
     @Option(
             names = "--slow",
             paramLabel = "POLICY",
-            defaultValue = "demote",
-            description = "What happens if the output is read too slowly. 'demote': messages may be skipped;"
-                    + " 'block': all publishers and subscribers wait; 'disconnect': the subscription ends"
-                    + " (default: ${DEFAULT-VALUE}).")
-    private Slow slow = Slow.demote;
+            description = "What happens if the output is read too slowly. 'demote': messages are skipped, as with"
+                    + " --allow-gaps; 'block': all publishers and subscribers wait; 'disconnect': the subscription ends."
+                    + " By default, the command fails at the first message that it has missed.")
+    private @Nullable Slow slow;
 
-    @Option(
-            names = "--count",
-            paramLabel = "N",
-            description = "Exit after N messages. Fails if the node leaves its group first.")
+    @Option(names = "--allow-gaps", description = "Report missing messages and continue, instead of failing.")
+    private boolean allowGaps;
+
+    @Option(names = "--count", paramLabel = "N", description = "Exit after N messages.")
     private long count = ENDLESS;
 
     @Option(names = "--json", description = "Print one JSON object per line, including gaps and ended publishers.")
@@ -166,6 +167,11 @@ public final class SubscribeCommand implements Runnable {
     private boolean isFinished;
 
     private boolean wasConnected;
+    private boolean wasReady;
+
+    /** The cause of a gap that fails the command. */
+    private @Nullable String lossCause;
+
     private long lines;
     private long lastEventNanos;
     private boolean ready;
@@ -213,11 +219,7 @@ public final class SubscribeCommand implements Runnable {
         Map<String, String> parameters = parameters(start);
         while (true) {
             try {
-                if (reconnect) {
-                    keepSubscribed(parameters);
-                } else {
-                    subscribeOnce(parameters);
-                }
+                keepSubscribed(parameters);
                 return;
             } catch (MessageProgram.Failure e) {
                 if (maxDeliveries == null) {
@@ -254,35 +256,22 @@ public final class SubscribeCommand implements Runnable {
         }
     }
 
-    private void subscribeOnce(Map<String, String> parameters) {
-        TopicClient client = node.client().topics();
-        LineStream stream = client.subscribe(topic, parameters);
-        try {
-            if (!consume(client, stream)) {
-                return;
-            }
-        } catch (CommandFailedException e) {
-            if (!(e.getCause() instanceof IOException)) {
-                throw e;
-            }
-            throw new CommandFailedException(
-                    e.getMessage()
-                            + (durable == null
-                                    ? "; --from earliest replays the retained messages, and --durable NAME makes a subscription resumable"
-                                    : "; repeat the command to resume, or add --reconnect"),
-                    e);
-        }
-        if (count != ENDLESS) {
-            throw new CommandFailedException(
-                    LEAVING + "; received " + (count - left) + " of " + count + " messages (--count)");
-        }
-        console.note("banyan: " + LEAVING);
+    /** Without --reconnect, a first attempt that fails is more likely a mistake than a restart. */
+    private boolean resumes() {
+        return reconnect || (durable != null && wasReady);
     }
 
     private void keepSubscribed(Map<String, String> parameters) {
         Duration delay = RETRY_MIN;
         String reported = "";
         for (Optional<String> why = attempt(parameters); why.isPresent(); why = attempt(parameters)) {
+            if (!resumes()) {
+                throw new CommandFailedException(why.get()
+                        + (count == ENDLESS
+                                ? ""
+                                : "; received " + (count - left) + " of " + count + " messages (--count)")
+                        + (wasReady ? "; --durable NAME or --reconnect resumes after a restart" : ""));
+            }
             if (ready || !why.get().equals(reported)) {
                 reported = why.get();
                 console.note("banyan: " + reported + "; reconnecting");
@@ -304,18 +293,24 @@ public final class SubscribeCommand implements Runnable {
         try {
             // The address and the token can change with a restart.
             TopicClient client = node.client().topics();
-            stream = client.subscribe(topic, parameters, durable == null ? resumption.headers() : Map.of());
-            if (wasConnected && durable == null && !resumption.hasPosition()) {
+            stream = client.subscribe(topic, parameters, usesEventIds() ? resumption.headers() : Map.of());
+            if (wasConnected && usesEventIds() && !resumption.hasPosition()) {
                 show(TopicLine.interrupted(), Json.line(TopicLine.interrupted()));
             }
             wasConnected = true;
             return consume(client, stream) ? Optional.of(LEAVING) : Optional.empty();
         } catch (CommandFailedException e) {
-            if (isFinished || stop.isRequested() || (stream == null && !(e.getCause() instanceof IOException))) {
+            if (isFinished
+                    || stop.isRequested()
+                    || (stream == null && !(resumes() && e.getCause() instanceof IOException))) {
                 throw e;
             }
             return Optional.of(String.valueOf(e.getMessage()));
         }
+    }
+
+    private boolean usesEventIds() {
+        return reconnect && durable == null;
     }
 
     /** Returns true if the node ended the subscription. */
@@ -332,7 +327,7 @@ public final class SubscribeCommand implements Runnable {
                 printed.awaitReader(maxDeliveries == null ? IDLE_PAUSE : FINAL_PAUSE);
                 saver.save();
             };
-            if (!reconnect || durable != null) {
+            if (!usesEventIds()) {
                 return stream.forEach(line -> handle(saver, line), onIdle);
             }
             return stream.forEachWithEmpty(
@@ -348,7 +343,10 @@ public final class SubscribeCommand implements Runnable {
     }
 
     private Map<String, String> parameters(String start) {
-        Map<String, String> parameters = new HashMap<>(Map.of("from", start, "slow", slow.name()));
+        Map<String, String> parameters = new HashMap<>(Map.of("from", start));
+        if (slow != null) {
+            parameters.put("slow", slow.name());
+        }
         if (pattern) {
             parameters.put("pattern", "true");
         } else if (durable == null && topic.matches("(.*\\.)?[*>](\\..*)?")) {
@@ -369,9 +367,13 @@ public final class SubscribeCommand implements Runnable {
         TopicLine event = Json.read(line, TopicLine.class);
         lastEventNanos = System.nanoTime();
         ready |= TopicLine.READY.equals(event.type());
+        wasReady |= ready;
         replays &= !TopicLine.REPLAYED.equals(event.type());
         stop.check();
-        if (reconnect && resumption.isRepeated(event)) {
+        if (lossCause != null && TopicLine.MESSAGE.equals(event.type())) {
+            finish(saver);
+        }
+        if (resumption.isRepeated(event)) {
             processed(event);
         } else if (program != null && TopicLine.MESSAGE.equals(event.type())) {
             execute(program, saver, event);
@@ -380,20 +382,44 @@ public final class SubscribeCommand implements Runnable {
             left -= show(event, line);
             processed(event);
         }
-        boolean failed = console.outFailed();
-        if (failed || left == 0) {
-            isFinished = true;
-            if (!failed && !printed.awaitReader(FINAL_PAUSE)) {
-                console.note(
-                        "banyan: warning: the last messages have not been read from stdout, and will be delivered again");
-            }
-            saver.end();
+        if (TopicLine.GAP.equals(event.type()) && !tolerates(event)) {
+            lossCause = String.valueOf(event.cause());
+        }
+        if (console.outFailed() || left == 0 || isLossComplete()) {
+            finish(saver);
             return false;
         }
         if (++lines % ACK_EVERY == 0) {
             saver.save();
         }
         return true;
+    }
+
+    /** A durable name first reads all consecutive gaps of its replay, so that they fail only one run. */
+    private boolean isLossComplete() {
+        return lossCause != null && (durable == null || !replays);
+    }
+
+    /** Saves the position, and fails if messages were missing. */
+    private void finish(PositionSaver saver) {
+        isFinished = true;
+        if (!console.outFailed() && !printed.awaitReader(FINAL_PAUSE)) {
+            console.note(
+                    "banyan: warning: the last messages have not been read from stdout, and will be delivered again");
+        }
+        if (lossCause == null) {
+            saver.end();
+            return;
+        }
+        saver.stop(maxDeliveries != null);
+        throw new CommandFailedException("the subscription to " + topic
+                + " is incomplete; use --allow-gaps to continue after a gap"
+                + (lossCause.equals(Delivery.Gap.Reason.SLOW.name()) ? ", or --slow block to make publishers wait" : "")
+                + (durable == null ? "" : "; the next run continues after this one"));
+    }
+
+    private boolean tolerates(TopicLine gap) {
+        return allowGaps || slow == Slow.demote || (usesEventIds() && TopicLine.INTERRUPTED.equals(gap.cause()));
     }
 
     private void execute(MessageProgram command, PositionSaver saver, TopicLine message) {
@@ -413,7 +439,7 @@ public final class SubscribeCommand implements Runnable {
     }
 
     private void processed(TopicLine event) {
-        if (reconnect) {
+        if (reconnect || durable != null) {
             resumption.processed(event);
         }
         if (!console.outFailed() && event.ack() != null) {

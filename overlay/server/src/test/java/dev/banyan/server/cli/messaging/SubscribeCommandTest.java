@@ -13,19 +13,17 @@ class SubscribeCommandTest extends AdminCommandTest {
     private static final String TRUNCATED = "{\"type\":\"ready\"}\n{\"type\":\"mess";
 
     @Test
-    void anInterruptedSubscriptionFailsAndSaysHowToGetTheMissedMessages() {
-        admin.answers("GET /v1/topics/news/messages?from=latest&slow=demote", 200, TRUNCATED);
+    void anInterruptedSubscriptionFailsAndSaysWhy() {
+        admin.answers("GET /v1/topics/news/messages?from=latest", 200, TRUNCATED);
 
         assertThat(run("subscribe", "news")).isEqualTo(ExitCode.FAILED);
-        assertThat(recorded.err()).contains("was interrupted", "--from earliest", "--durable NAME");
+        assertThat(recorded.err()).contains("was interrupted");
     }
 
     @Test
     void jsonSurvivesAnOutputEncodingOtherThanUtf8() {
         admin.answers(
-                "GET /v1/topics/news/messages?from=latest&slow=demote",
-                200,
-                "{\"type\":\"message\",\"value\":\"B\u00e4ume\"}\n");
+                "GET /v1/topics/news/messages?from=latest", 200, "{\"type\":\"message\",\"value\":\"B\u00e4ume\"}\n");
         TestConsole ascii = new TestConsole(new Features(false, false, 80, false, StandardCharsets.US_ASCII));
 
         ascii.run("subscribe", "news", "--json", "--node", admin.config());
@@ -34,10 +32,26 @@ class SubscribeCommandTest extends AdminCommandTest {
     }
 
     @Test
-    void anInterruptedDurableSubscriptionSaysHowToResume() {
-        admin.answers("GET /v1/topics/news/messages?durable=a&from=latest&slow=demote", 200, TRUNCATED);
+    void aGapFailsTheCommandUnlessItIsAllowed() {
+        String lines = """
+                {"type":"gap","publisher":"a#1/1","from":1,"to":9,"cause":"SLOW"}
+                {"type":"message","publisher":"a#1/1","number":10,"value":"tenth"}
+                """;
+        admin.answers("GET /v1/topics/news/messages?from=latest", 200, lines);
+        admin.answers("GET /v1/topics/news/messages?from=latest&slow=demote", 200, lines);
 
-        assertThat(run("subscribe", "news", "--durable", "a")).isEqualTo(ExitCode.FAILED);
-        assertThat(recorded.err()).contains("was interrupted", "repeat the command to resume");
+        assertThat(run("subscribe", "news", "--count", "1")).isEqualTo(ExitCode.FAILED);
+        assertThat(recorded.err()).contains("messages 1 to 9", "--allow-gaps", "--slow block");
+        assertThat(recorded.out()).isEmpty();
+        assertThat(run("subscribe", "news", "--count", "1", "--allow-gaps")).isEqualTo(ExitCode.OK);
+        assertThat(run("subscribe", "news", "--count", "1", "--slow", "demote")).isEqualTo(ExitCode.OK);
+    }
+
+    @Test
+    void aSubscriptionThatItsNodeEndsFails() {
+        admin.answers("GET /v1/topics/news/messages?from=latest", 200, "{\"type\":\"ready\"}\n");
+
+        assertThat(run("subscribe", "news")).isEqualTo(ExitCode.FAILED);
+        assertThat(recorded.err()).contains("the node is leaving", "--reconnect");
     }
 }

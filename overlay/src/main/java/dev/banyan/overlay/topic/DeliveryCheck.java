@@ -1,0 +1,178 @@
+package dev.banyan.overlay.topic;
+
+import dev.banyan.overlay.GatheredAnswers;
+import dev.banyan.overlay.PublisherId;
+import dev.banyan.overlay.Receipt;
+import dev.banyan.overlay.live.core.Departed;
+import dev.banyan.overlay.live.core.LiveEffect;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Decides whether the messages of one publisher have reached the members that they were meant for. One check at a time, on any thread. */
+final class DeliveryCheck {
+    private static final Duration SURVEY_TIMEOUT_MAX = Duration.ofSeconds(10);
+    private static final int NAMES_MAX = 10;
+
+    /**
+     * What a publisher demands.
+     *
+     * @param everyMember whether no subscribing or selected member may lack a message
+     */
+    record Demand(boolean everyMember, int minMembers, Duration timeout) {}
+
+    /**
+     * The outcome for some consecutive messages.
+     *
+     * @param problem why they are not acknowledged; continues a sentence whose subject is a message
+     */
+    record Verdict(int members, List<Receipt.Departed> departed, boolean rootChanged, Optional<String> problem) {
+        static final Verdict SENT = new Verdict(0, List.of(), false, Optional.empty());
+    }
+
+    /** The responses of the selected members, which hold for the messages up to {@code number}. */
+    private record Survey(long number, List<String> members, CompletionStage<GatheredAnswers<String>> answers) {}
+
+    private final TopicWiring wiring;
+    private final PublisherId publisher;
+    private final PublisherRecipients recipients;
+    private final Demand demand;
+    private volatile @Nullable Survey survey;
+
+    DeliveryCheck(TopicWiring wiring, PublisherId publisher, PublisherRecipients recipients, Demand demand) {
+        this.wiring = wiring;
+        this.publisher = publisher;
+        this.recipients = recipients;
+        this.demand = demand;
+    }
+
+    /**
+     * Judges what the tree has reported. The stage never fails, and is complete at once unless recipients are selected.
+     *
+     * @param newest the number of the last message with such a report, so that all that wait share one survey
+     */
+    CompletionStage<Verdict> judge(LiveEffect.ReceiptReady report, long newest) {
+        if (recipients.isEverybody()) {
+            return CompletableFuture.completedStage(verdict(report, report.members(), report.departed(), List.of()));
+        }
+        List<String> selected = recipients.members();
+        List<String> named = recipients.names();
+        List<Departed> departed = report.departed().stream()
+                .filter(gone -> selected.contains(gone.member().name())
+                        || named.contains(gone.member().name())
+                        // The labels of a member that has gone are no longer known.
+                        || (gone.cause() != Departed.Cause.DEMOTED && recipients.followsLabels()))
+                .toList();
+        if (selected.isEmpty() || report.members() == 0) {
+            return CompletableFuture.completedStage(verdict(report, 0, departed, named));
+        }
+        return answers(selected, report.number(), newest)
+                .thenApply(answers -> {
+                    Set<String> confirmed = selected.stream()
+                            .filter(member -> SubscriberSurvey.covers(answers, member, report.number()))
+                            .filter(member -> departed.stream()
+                                    .noneMatch(gone -> gone.member().name().equals(member)))
+                            .collect(Collectors.toSet());
+                    // Members that are only assumed to subscribe can exceed the tree's count.
+                    boolean isExact = confirmed.size() <= report.members();
+                    return verdict(
+                            report,
+                            Math.min(confirmed.size(), report.members()),
+                            departed,
+                            Stream.concat(selected.stream(), named.stream())
+                                    .distinct()
+                                    .filter(member -> !isExact || !confirmed.contains(member))
+                                    .toList());
+                })
+                .exceptionally(failure -> new Verdict(
+                        0,
+                        List.of(),
+                        false,
+                        Optional.of("is not confirmed by its recipients: "
+                                + Objects.requireNonNullElse(failure.getCause(), failure)
+                                        .getMessage())));
+    }
+
+    private CompletionStage<GatheredAnswers<String>> answers(List<String> selected, long number, long newest) {
+        Survey last = survey;
+        if (last == null || last.number() < number || !last.members().equals(selected)) {
+            Duration timeout = Collections.min(List.of(demand.timeout(), SURVEY_TIMEOUT_MAX));
+            last = new Survey(newest, selected, wiring.survey().ask(wiring.topic(), publisher, selected, timeout));
+            survey = last;
+        }
+        return last.answers();
+    }
+
+    private Verdict verdict(
+            LiveEffect.ReceiptReady report, int members, List<Departed> gone, List<String> unconfirmed) {
+        List<Receipt.Departed> departed =
+                gone.stream().map(DeliveryCheck::departed).toList();
+        Optional<String> problem;
+        if (members < demand.minMembers()) {
+            problem = Optional.of(
+                    "has reached only " + members + " of the " + demand.minMembers() + " required subscribing members");
+        } else if (demand.everyMember()) {
+            problem = shortfall(report, members, departed, unconfirmed)
+                    .map(
+                            text -> text
+                                    + (members == 0
+                                            ? "; to publish without a confirmation, omit --ack all (Ack.ALL)"
+                                            : "; to accept fewer members, replace --ack all (Ack.ALL) by --min-members N (minMembers, AckRequirement.members)"));
+        } else {
+            problem = Optional.empty();
+        }
+        return new Verdict(members, departed, !report.sameRoot(), problem);
+    }
+
+    private Optional<String> shortfall(
+            LiveEffect.ReceiptReady report, int members, List<Receipt.Departed> departed, List<String> unconfirmed) {
+        String reached = "is confirmed by " + members + (members == 1 ? " member" : " members");
+        if (!departed.isEmpty()) {
+            return Optional.of(reached + ", but not by "
+                    + listed(departed.stream().map(DeliveryCheck::describe).toList()));
+        }
+        if (!unconfirmed.isEmpty()) {
+            return Optional.of(reached + ", but by no subscriber on " + listed(unconfirmed));
+        }
+        if (members == 0) {
+            return Optional.of("has reached no subscriber"
+                    + (wiring.addressees().contact() == RecipientResolver.Contact.ESTABLISHED
+                            ? ""
+                            : ", because this node has not met another member of its group; check its seeds"));
+        }
+        return report.partitioned() && (recipients.isEverybody() || recipients.followsLabels())
+                ? Optional.of(reached + ", but others are unreachable and may subscribe too (see 'banyan tree')")
+                : Optional.empty();
+    }
+
+    private static String listed(List<String> names) {
+        return names.stream().limit(NAMES_MAX).collect(Collectors.joining(", "))
+                + (names.size() > NAMES_MAX ? " and " + (names.size() - NAMES_MAX) + " more" : "");
+    }
+
+    private static String describe(Receipt.Departed gone) {
+        return gone.member()
+                + switch (gone.cause()) {
+                    case LEFT -> " (left the group)";
+                    case STRUCK -> " (stopped responding)";
+                    case DEMOTED -> " (too slow, or does not permit this publisher)";
+                };
+    }
+
+    private static Receipt.Departed departed(Departed gone) {
+        Receipt.Cause cause = switch (gone.cause()) {
+            case GONE -> Receipt.Cause.LEFT;
+            case STRUCK -> Receipt.Cause.STRUCK;
+            case DEMOTED -> Receipt.Cause.DEMOTED;
+        };
+        return new Receipt.Departed(gone.member().name(), cause);
+    }
+}

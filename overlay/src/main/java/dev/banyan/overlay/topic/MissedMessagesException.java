@@ -1,0 +1,27 @@
+package dev.banyan.overlay.topic;
+
+import dev.banyan.overlay.Delivery;
+import dev.banyan.overlay.OverlayException;
+
+/** A gap in a subscription that has no gap listener. */
+final class MissedMessagesException extends OverlayException {
+    private static final long serialVersionUID = 1;
+
+    private final boolean isPermanent;
+
+    MissedMessagesException(String topic, Delivery.Gap<?> gap) {
+        super("a subscription to topic " + topic
+                + (gap.marksInterruption()
+                        ? " was interrupted, and may have missed messages"
+                        : " missed messages " + gap.from() + " to " + gap.to() + " of publisher " + gap.publisher()
+                                + " (" + gap.reason() + ")")
+                + "; to continue after a gap, give onMessage a gap listener or an error handler"
+                + (gap.reason() == Delivery.Gap.Reason.SLOW ? ", or prevent it with SlowPolicy.BLOCK" : ""));
+        this.isPermanent = gap.reason() != Delivery.Gap.Reason.UNDECODABLE;
+    }
+
+    /** False if a later subscription with another codec could still read the messages. */
+    boolean isPermanent() {
+        return isPermanent;
+    }
+}
