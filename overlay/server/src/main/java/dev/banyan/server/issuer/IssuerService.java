@@ -65,6 +65,11 @@ public final class IssuerService implements EnrolmentPort, AutoCloseable {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
+    /** After a start, so that the issuer has received the records that were written while it was down. */
+    private static final Duration FIRST_CUTOFF = Duration.ofHours(1);
+
+    private static final Duration CUTOFF_INTERVAL = Duration.ofDays(1);
+
     private final IssuerDirectory directory;
     private final SslContext context;
     private final ThreadPoolExecutor thread;
@@ -74,6 +79,7 @@ public final class IssuerService implements EnrolmentPort, AutoCloseable {
 
     // Guarded by this object.
     private @Nullable NodeHost nodeHost;
+    private long cutoffDueNanos = System.nanoTime() + FIRST_CUTOFF.toNanos();
     private String maintainedDigest = "";
     private String maintainedAuthor = "";
     private String lastProblem = "";
@@ -237,6 +243,9 @@ public final class IssuerService implements EnrolmentPort, AutoCloseable {
                 started.extendRevocations();
                 carryOver(host, authority, List.of());
             }
+            if (System.nanoTime() - cutoffDueNanos >= 0) {
+                cutOffExpired(host, authority);
+            }
             maintainedAuthor = author;
             maintainedDigest = digest;
             lastProblem = "";
@@ -248,6 +257,18 @@ public final class IssuerService implements EnrolmentPort, AutoCloseable {
                         directory.path(),
                         lastProblem);
             }
+        }
+    }
+
+    /** Keeps the certificates that have expired from signing further records. Does nothing until a peer has sent its records. */
+    private void cutOffExpired(NodeHost host, Signer authority) throws IOException {
+        if (host.node().trust().records().received().isDone()) {
+            Instant now = Instant.now();
+            List<DurableRecord> known = host.await(host.node().trust().records().query(RecordTable::all));
+            for (DurableRecord record : Endorsements.withCutoff(known, authority, now)) {
+                host.publish(record);
+            }
+            cutoffDueNanos = System.nanoTime() + CUTOFF_INTERVAL.toNanos();
         }
     }
 
