@@ -303,10 +303,11 @@ class OverlayNodeTest {
     }
 
     @Test
-    void anEmptyFileArrives() throws Exception {
+    void anEmptyFileArrivesOnlyIfItIsAllowed() throws Exception {
         Nodes.Party party = nodes.party("empty", "a", "b").receiveEverywhere();
         Path file = nodes.file("empty.bin", 0);
-        Nodes.assertVerified(party.at("a").send(file), "b");
+        assertThatThrownBy(() -> party.at("a").send(file)).hasMessageContaining("it is empty");
+        Nodes.assertVerified(party.at("a").send(file, SendOptions.defaults().allowing(SendOptions.Allow.EMPTY)), "b");
         party.assertReceived(file, "b");
     }
 

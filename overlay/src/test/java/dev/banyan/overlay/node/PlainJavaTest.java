@@ -180,7 +180,10 @@ class PlainJavaTest {
         assertThatThrownBy(() -> a.send("long", new ByteArrayInputStream(bytes(3 << 20)), SendOptions.defaults()))
                 .hasMessageContaining("banyan.bulk.spool.limit");
 
-        assertThat(a.send("empty", InputStream.nullInputStream(), SendOptions.defaults())
+        assertThat(a.send(
+                                "empty",
+                                InputStream.nullInputStream(),
+                                SendOptions.defaults().allowing(SendOptions.Allow.EMPTY))
                         .waitFor(SOON)
                         .verified())
                 .isEqualTo(1);

@@ -186,7 +186,7 @@ class ImagePushProcessTest {
             String file = Files.writeString(directory.resolve("app.txt"), "1").toString();
             for (String[] command : List.of(
                     push,
-                    new String[] {"send", file, "--name", "copy.txt"},
+                    new String[] {"send", file, "--name", "copy.txt", "--allow-unreachable"},
                     new String[] {"deploy", file, "--dry-run"},
                     new String[] {"deploy", file},
                     new String[] {"deployment", "status", "app.txt", "--verify"})) {

@@ -147,7 +147,7 @@ final class RemoteSamples {
         add("POST /v1/deploy", "/v1/deploy?environment=live")
                 .body("{'upload':'none','name':'shop','where':'role=web'}");
         add("POST /v1/send")
-                .body("{'upload':'%s','where':'role=web'}".formatted(begin.apply("send", "shop.dat")))
+                .body("{'upload':'%s','where':'role=web','allow':['empty']}".formatted(begin.apply("send", "shop.dat")))
                 .notFoundFor(NAME, ENVIRONMENT);
         add("POST /v1/images/push")
                 .body("{'upload':'%s','where':'role=web'}".formatted(begin.apply("push", "shop")))
