@@ -86,15 +86,6 @@ final class KeyedPublication {
         this.storedKey = hash(request.key() + "\n" + request.fingerprint());
     }
 
-    KeyedPublication(
-            ActorSystem<?> system,
-            TopicBackend backend,
-            KeyJournal journal,
-            Request request,
-            Function<List<PostedMessage>, CompletionStage<HttpResponse>> publish) {
-        this(system, backend, Optional.of(journal), request, publish);
-    }
-
     private static String hash(String text) {
         byte[] digest = Sha256.create().digest(text.getBytes(StandardCharsets.UTF_8));
         return Base64.getUrlEncoder().withoutPadding().encodeToString(Arrays.copyOf(digest, HASH_BYTES));
@@ -111,7 +102,8 @@ final class KeyedPublication {
     CompletionStage<HttpResponse> reconsider(Result first) {
         if (!first.isRepeated()
                 || !first.response().status().equals(StatusCodes.GATEWAY_TIMEOUT)
-                || target.copies() == 0
+                || target.durableCopies() == 0
+                || target.awaitsMembers()
                 || !target.options().receivers().isEmpty()) {
             return CompletableFuture.completedStage(first.response());
         }
@@ -217,9 +209,10 @@ final class KeyedPublication {
 
     /** A replay does not show how many stores have synced a message. */
     private CompletionStage<List<Receipt>> confirmed(List<Receipt> found) {
-        return target.copies() == 0
+        return target.durableCopies() == 0
                 ? CompletableFuture.completedStage(found)
-                : backend.awaitStored(found.get(0), found.get(found.size() - 1).number(), target.copies(), timeout())
+                : backend.awaitStored(
+                                found.get(0), found.get(found.size() - 1).number(), target.durableCopies(), timeout())
                         .thenApply(copies -> found);
     }
 
@@ -227,11 +220,11 @@ final class KeyedPublication {
         Receipt first = found.get(0);
         String published = "the first request with this key published " + found.size() + " of "
                 + request.messages().size() + " messages, from number " + first.number() + " of " + first.publisher();
-        if (target.copies() == 0 && target.isConfirmed()) {
+        if (target.awaitsMembers()) {
             return PublishRoutes.unacknowledged(published + "; it is unknown which members received them", 0);
         }
         return found.size() == request.messages().size()
-                ? Responses.json(StatusCodes.OK, PostReceipt.of(found, target.copies(), false))
+                ? Responses.json(StatusCodes.OK, PostReceipt.of(found, target.durableCopies()))
                 : PublishRoutes.unacknowledged(published, found.size());
     }
 

@@ -258,6 +258,10 @@ class HttpTopicsTest {
                     .toList();
             assertThat(concurrent).map(response -> response.join().statusCode()).containsOnly(200);
 
+            assertSameMessages(
+                    post(200, keyed(store, "d.k/messages", "plain"), "m"),
+                    post(200, keyed(edge, "d.k/messages", "plain"), "m"));
+
             // Clients of different nodes may number their requests alike.
             post(200, keyed(edge, path, "1"), "mine");
             post(200, keyed(store, path, "1"), "theirs");
@@ -269,7 +273,7 @@ class HttpTopicsTest {
             assertSameMessages(post(200, keyed(store, "d.k/batch?ack=stored", "batch"), batch), both);
             assertThat(store.client().durableTopics().topics())
                     .singleElement()
-                    .matches(topic -> topic.messages() == 1 + 10 + 2 + 2);
+                    .matches(topic -> topic.messages() == 1 + 10 + 1 + 2 + 2);
         }
     }
 
