@@ -54,8 +54,9 @@ public interface Questions<Q, A> {
     }
 
     /**
-     * Registers this node's responder for queries of this kind. With certificates, it runs only for this node and for its
-     * deployers ({@code banyan.deploy.from}), if it has any; {@link #answer(List, Function)} permits other nodes.
+     * Registers this node's responder for queries of this kind. It runs only for this node and its deployers, provided
+     * that the node has joined with a token, or has certificates and {@code banyan.deploy.from}; {@link #answer(List,
+     * Function)} permits other nodes.
      *
      * @param how computes a response. It is called for up to 8 queries concurrently, on threads where it may block. If
      *     it throws, the node logs the exception and sends no response; {@link #query} reports the message of an

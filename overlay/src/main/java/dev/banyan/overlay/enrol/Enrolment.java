@@ -130,12 +130,20 @@ public final class Enrolment {
         try {
             Config routed = withProxy(config, identity);
             return CurrentAddresses.apply(
-                    certificate.isPresent() ? routed : withIdentity(routed, identity),
+                    closedByDefault(certificate.isPresent() ? routed : withIdentity(routed, identity)),
                     identity,
                     peers -> LocalMachine.routedAddress(peers, route(Section.at(routed, ROOT))));
         } catch (IOException e) {
             throw banyan.unavailable("state-directory", String.valueOf(e.getMessage()));
         }
+    }
+
+    /** Anyone with a token can become a member, so an enrolled node without deployers grants nothing to other members. */
+    private static Config closedByDefault(Config config) {
+        Section banyan = Section.at(config, ROOT);
+        return banyan.has("deploy.from") || !banyan.texts("receive.hook-from").isEmpty()
+                ? config
+                : config.withValue(ROOT + ".deploy.from", ConfigValueFactory.fromAnyRef(List.of(), ORIGIN));
     }
 
     private static Config withProxy(Config config, IdentityDirectory identity) throws IOException {

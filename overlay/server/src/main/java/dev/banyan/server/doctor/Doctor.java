@@ -136,6 +136,7 @@ public final class Doctor {
             findings.addAll(SignatureCheck.run(status, hasOthers));
             durable.addAll(status.durableTopics());
         });
+        findings.addAll(SignatureCheck.deployers(settings));
         findings.addAll(SignatureCheck.stores(settings.group().topic().permissions(), durable));
     }
 

@@ -1,6 +1,7 @@
 package dev.banyan.server.doctor;
 
 import dev.banyan.overlay.live.core.TopicFilter;
+import dev.banyan.overlay.node.config.NodeSettings;
 import dev.banyan.overlay.status.NodeStatus;
 import dev.banyan.overlay.text.NameList;
 import dev.banyan.overlay.topicsigning.TopicPermissions;
@@ -62,6 +63,18 @@ public final class SignatureCheck {
                             + "); search its log for 'rejected' to see why"));
         }
         return findings;
+    }
+
+    /** Reports a node that has certificates, but names no nodes to trust. */
+    static List<Finding> deployers(NodeSettings settings) {
+        return settings.security().credentials().isEmpty()
+                        || settings.authorized().isPresent()
+                ? List.of()
+                : List.of(
+                        new Finding(
+                                ADVICE,
+                                false,
+                                "this node names no deployers, so every member may send it files, purge its store and run its responders; set banyan.deploy.from"));
     }
 
     /** Reports durable topics that have permitted publishers, but whose store any member may pose as. */

@@ -69,7 +69,7 @@ public final class AnswerCommand implements Runnable {
             paramLabel = "NODES",
             description = "Run the program only for queries that these nodes have signed: names or patterns such as"
                     + " 'ops-*', separated by commas; '*' for all members. Default: this node and its deployers, or all"
-                    + " members if it has no certificates or no deployers.")
+                    + " members if it has no certificates, or has your own and no banyan.deploy.from.")
     private List<String> from = List.of();
 
     @Mixin

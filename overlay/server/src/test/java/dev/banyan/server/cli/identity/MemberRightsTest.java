@@ -7,6 +7,8 @@ import dev.banyan.overlay.Group;
 import dev.banyan.overlay.QueryResult;
 import dev.banyan.overlay.Questions;
 import dev.banyan.overlay.TopicCodec;
+import dev.banyan.overlay.node.config.NodeSettings;
+import dev.banyan.overlay.security.NodeNames;
 import dev.banyan.server.Main;
 import dev.banyan.server.cli.RecordedConsole;
 import java.io.IOException;
@@ -167,6 +169,16 @@ class MemberRightsTest {
                 .toCompletableFuture()
                 .join();
         assertThat(own.answers().byMember()).containsEntry("app", "self");
+    }
+
+    @Test
+    void aMachineThatJoinsWithoutDeployersPermitsNobody() throws IOException {
+        cluster.join(cluster.token("--deploy-from", ""), "lone").succeeds();
+
+        NodeSettings settings = NodeSettings.of(cluster.settings("lone").config());
+
+        assertThat(settings.sources().from().patterns()).isEmpty();
+        assertThat(settings.authorized()).contains(new NodeNames(List.of()));
     }
 
     @Test
