@@ -256,7 +256,8 @@ class SignedTransfersTest {
         Path piped = nodes.file("piped", 700_000);
         List<Path> files = List.of(nodes.file("empty", 0), nodes.file("small", 100), nodes.file("large", 2_000_000));
         for (Path file : files) {
-            Nodes.assertVerified(build.send(file), "relay", "web");
+            Nodes.assertVerified(
+                    build.send(file, SendOptions.defaults().allowing(SendOptions.Allow.EMPTY)), "relay", "web");
         }
         Nodes.assertVerified(
                 build.send(
