@@ -68,6 +68,7 @@ class TopicFaultsTest {
             subscribe(cluster, "b");
             subscribe(cluster, "c");
             BlockingPublisher<String> publisher = topic(cluster, "a").blockingPublisher(ALL);
+            publisher.waitForSubscribers(2, WAIT);
             assertThat(publisher.publishAndWait("first").members()).isEqualTo(2);
 
             cluster.freeze("c");
@@ -89,6 +90,7 @@ class TopicFaultsTest {
             subscribe(cluster, "a");
             subscribe(cluster, "b");
             Topic<String> orders = topic(cluster, "a");
+            orders.blockingPublisher().waitForSubscribers(2, WAIT);
 
             assertThatThrownBy(() -> orders.blockingPublisher(ALL.withReceivers(List.of("c")))
                             .publishAndWait("m"))

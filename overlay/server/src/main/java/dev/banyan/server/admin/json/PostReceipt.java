@@ -46,9 +46,4 @@ public record PostReceipt(
                 receipts.stream().anyMatch(Receipt::rootChanged),
                 last.copies());
     }
-
-    /** As {@link #of(List, int)}. */
-    public static PostReceipt of(List<Receipt> receipts, int copies, boolean unused) {
-        return of(receipts, copies);
-    }
 }

@@ -108,7 +108,7 @@ class HttpTopicsGuideTest {
 
             environment.put("URL", a.url);
             assertThat(shell("Publish with curl").result())
-                    .contains("\"members\":1")
+                    .contains("\"published\":1")
                     .isEqualTo(shell("Publish with curl").result());
             assertThat(shell("Publish a batch").result()).contains("\"published\":2");
             start("python3", "-c", example("Python"), AWKWARD).result();
