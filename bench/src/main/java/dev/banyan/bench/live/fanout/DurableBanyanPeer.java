@@ -27,6 +27,8 @@ public final class DurableBanyanPeer extends BanyanPeer {
                         own.directory(),
                         "banyan.topic.durable",
                         List.of(">"),
+                        "banyan.topic.durable-max-bytes",
+                        "1GiB",
                         "banyan.topic.publish-buffer",
                         "1GiB")
                 : Map.of();
