@@ -139,7 +139,7 @@ class HttpTopicsTest {
                 "{\"value\":\"\",\"headers\":{\"\\u0000to\":\"b\"}}")) {
             post(400, request("t.invalid/batch"), "{\"messages\":[{\"value\":\"valid\"}," + entry + "]}");
         }
-        for (String query : List.of("copies=2", "minMembers=0", "timeout=0s", "minMembers=1&to=a")) {
+        for (String query : List.of("copies=2", "minMembers=0", "timeout=0s", "minMembers=1&ack=stored")) {
             post(400, request("t.invalid/messages?" + query), "m");
         }
         post(409, request("t.invalid/messages?to=nobody"), "m");
@@ -330,16 +330,16 @@ class HttpTopicsTest {
     }
 
     @Test
-    void aMessageForNobodyIsAWarningOrWithAMinimumAnError() {
-        assertThat(post(200, request("t.nobody/messages?ack=all"), "m")
-                        .path("warning")
+    void aMessageThatNobodyConfirmsIsAnError() {
+        assertThat(post(504, request("t.nobody/messages?ack=all"), "m")
+                        .path("error")
                         .asText())
                 .contains("no subscriber");
         assertThat(post(409, request("t.nobody/messages?minMembers=1&timeout=50ms"), "m")
                         .toString())
                 .contains("0 of the 1");
-        assertThat(node.run(ExitCode.OK, "publish t.nobody m --ack all").err())
-                .contains("warning: no subscriber has confirmed 1 message");
+        assertThat(node.run(ExitCode.FAILED, "publish t.nobody m --ack all").err())
+                .contains("no subscriber", "omit --ack all");
         assertThat(node.run(ExitCode.FAILED, "publish t.nobody m --min-members 1 --timeout 50ms")
                         .err())
                 .contains("0 of the 1");
@@ -347,11 +347,15 @@ class HttpTopicsTest {
     }
 
     @Test
-    void aWarningSuggestsAMinimumOnlyIfTheOtherOptionsAllowOne() {
-        assertThat(node.run(ExitCode.OK, "publish t.unread m --ack all").err()).contains("--min-members");
-        assertThat(node.run(ExitCode.OK, "publish t.unread m --ack all --to a").err())
-                .contains("warning: no subscriber")
-                .doesNotContain("--min-members");
+    void aDurableTopicIsStoredUnlessTheRequestWaivesIt() {
+        assertThat(post(200, request("d.default/messages"), "m").path("ack").asText())
+                .isEqualTo("STORED");
+        assertThat(post(200, request("d.default/messages?ack=sent"), "m")
+                        .path("ack")
+                        .asText())
+                .isEqualTo("SENT");
+        assertThat(post(200, request("t.default/messages"), "m").path("ack").asText())
+                .isEqualTo("SENT");
     }
 
     @Test
@@ -373,7 +377,7 @@ class HttpTopicsTest {
     @Test
     void wildcardsAreOrdinaryCharactersUnlessAPatternIsRequested() throws Exception {
         try (EventReader reader = ready(request("t.plain.*/messages"))) {
-            post(200, request("t.plain.eu/messages?ack=all"), "matching");
+            post(504, request("t.plain.eu/messages?ack=all"), "matching");
             post(200, request("t.plain.*/messages"), "literal");
             assertThat(reader.nextValue()).isEqualTo("literal");
         }
@@ -381,7 +385,7 @@ class HttpTopicsTest {
 
     @Test
     void aResumedSubscriptionGetsExactlyWhatItMissed() throws Exception {
-        node.run(ExitCode.OK, "publish t.resume too-early --ack all");
+        node.run(ExitCode.FAILED, "publish t.resume too-early --ack all");
         String id;
         try (EventReader reader = ready(request("t.resume/messages"))) {
             node.run(ExitCode.OK, "publish t.resume seen");
@@ -390,7 +394,7 @@ class HttpTopicsTest {
             assertThat(reader.nextValue()).isEqualTo("seen");
             id = reader.lastId;
         }
-        node.run(ExitCode.OK, "publish t.resume closed --ack all");
+        node.run(ExitCode.OK, "publish t.resume closed");
         post(200, request("t.resume/messages"), "open");
 
         try (EventReader reader =
@@ -1064,7 +1068,7 @@ class HttpTopicsTest {
                 id = reader.lastId;
             }
             for (int i = 0; i < 6; i++) {
-                small.run(ExitCode.OK, "publish t.dropped m --ack all");
+                small.run(ExitCode.FAILED, "publish t.dropped m --ack all");
             }
             try (EventReader reader = new EventReader(
                     CLIENT, request(small, SHOP, "t.dropped/messages").header("Last-Event-ID", id))) {
