@@ -245,7 +245,11 @@ class RemotePortTest {
     private static Response sendEmpty(String token, String name, String options, String key) {
         String id = beginSend(token, name, 0).json().get("id").asText();
         return cluster.call(
-                token, "POST /v1/send", "{\"upload\":\"" + id + "\"" + options + "}", "Idempotency-Key", key);
+                token,
+                "POST /v1/send",
+                "{\"allow\":[\"empty\"],\"upload\":\"" + id + "\"" + options + "}",
+                "Idempotency-Key",
+                key);
     }
 
     @Test

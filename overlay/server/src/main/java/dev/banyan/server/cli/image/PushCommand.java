@@ -78,8 +78,7 @@ final class PushCommand implements Runnable {
             names = "--keep",
             paramLabel = "N",
             description =
-                    "Keep the last N pushes of the repository with this selector, and remove older ones (default: as in the last push, or "
-                            + ImageCatalog.KEEP_DEFAULT + ").")
+                    "Keep the last N pushes of the repository with this selector, and remove older ones (default: as in the last push; at first, all are kept).")
     private @Nullable Integer keep;
 
     @Option(names = "--pin", description = "Exempt these tags from --keep, until they are removed.")
