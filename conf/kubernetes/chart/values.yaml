@@ -98,7 +98,7 @@ core:
 
 edge:
   # Your own Secret, whose key "token" enrols the edge pods. "" = RELEASE-edge-token if it exists, or else a token that
-  # the issuer creates.
+  # the issuer creates, which admits each host only under its own name.
   tokenSecret: ""
   # Keeps each machine's identity and image cache, and the files that it receives.
   hostPath: /var/lib/banyan

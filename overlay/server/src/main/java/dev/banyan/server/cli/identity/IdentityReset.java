@@ -99,7 +99,7 @@ public final class IdentityReset {
         console.print("enrol this machine with:");
         console.print(
                 isInstalled || file.endsWith("node.conf")
-                        ? "  " + NodeSetup.command() + " join TOKEN"
+                        ? "  echo TOKEN | " + NodeSetup.command() + " join -"
                                 + (isInstalled
                                         ? ""
                                         : " --directory " + ShellWord.of(Objects.requireNonNull(file.getParent())))
