@@ -80,12 +80,16 @@ class ReleasedAdminApiTest {
             run("preload", "preload", origin.uri("/b").toString());
         }
         run("store list", "store", "list");
+        Thread subscriber = new Thread(() ->
+                Main.run(RecordedConsole.piped().console(), "subscribe", "news", "--count=1", "--node=" + node.config));
+        subscriber.setDaemon(true);
+        subscriber.start();
         run(
                 "publish",
                 "publish",
                 "news",
-                "--ack",
-                "all",
+                "--min-members",
+                "1",
                 "--file",
                 site.resolve("index").toString());
         node.post("/v1/state/load", "{\"value\": \"1\"}");

@@ -50,7 +50,6 @@ class AdminTopicsTest {
     @BeforeEach
     void forget() {
         node.backend.calls.clear();
-        node.backend.partitioned = false;
         node.backend.deliveries = Source.empty();
         node.backend.ready = new CompletableFuture<>();
     }
@@ -183,20 +182,6 @@ class AdminTopicsTest {
                         "{\"receipts\":[{\"number\":2,\"ack\":\"ALL\",\"members\":3,\"departed\":[],\"rootChanged\":false}]}",
                         "{\"published\":2}");
         assertThat(node.backend.calls).containsExactly("publish news ALL", "value one", "value two");
-    }
-
-    @ParameterizedTest
-    @CsvSource({"all, 1", "sent, 0"})
-    void aPublisherThatWaitsForAllIsWarnedOfUnreachableMembers(String ack, int warnings) {
-        node.backend.partitioned = true;
-        RecordingListener listener = new RecordingListener();
-        WebSocket socket = socket("/v1/topics/news/publish?ack=" + ack, listener);
-        socket.sendBinary(ByteBuffer.wrap(utf8("one")), true).join();
-        socket.sendText("{\"end\":true}", true).join();
-
-        assertThat(listener.all())
-                .filteredOn(text -> text.startsWith("{\"published\":1,\"warning\":\"some members are unreachable"))
-                .hasSize(warnings);
     }
 
     @Test
