@@ -136,7 +136,9 @@ public final class Doctor {
             findings.addAll(SignatureCheck.run(status, hasOthers));
             durable.addAll(status.durableTopics());
         });
-        findings.addAll(SignatureCheck.deployers(settings));
+        if (hasOthers) {
+            findings.addAll(SignatureCheck.deployers(settings));
+        }
         findings.addAll(SignatureCheck.stores(settings.group().topic().permissions(), durable));
     }
 

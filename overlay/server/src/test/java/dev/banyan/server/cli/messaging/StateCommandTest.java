@@ -224,7 +224,7 @@ class StateCommandTest {
     }
 
     @Test
-    void answerEndsNormallyWhenItsNodeStops() throws IOException {
+    void answerFailsWhenItsNodeStops() throws IOException {
         TestConsole answering = new TestConsole();
         StandaloneNode alone = start("alone", "");
         CompletableFuture<Integer> exitCode = CompletableFuture.supplyAsync(
@@ -233,7 +233,7 @@ class StateCommandTest {
         await().until(() -> answering.err().contains("responding to queries"));
         alone.close();
         await().until(exitCode::isDone);
-        assertThat(exitCode.join()).as(answering.err()).isEqualTo(ExitCode.OK);
+        assertThat(exitCode.join()).as(answering.err()).isEqualTo(ExitCode.FAILED);
     }
 
     @Test
