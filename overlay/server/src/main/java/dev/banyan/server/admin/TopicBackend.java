@@ -98,9 +98,6 @@ public interface TopicBackend {
     /** Deletes a durable name of this node, and returns whether it existed. */
     CompletionStage<Boolean> deleteDurableName(String name);
 
-    /** Whether members are cut off from the tree, so that acknowledgements omit them; fails if the node has stopped. */
-    CompletionStage<Boolean> isPartitioned();
-
     /** Returns the maximum size of a published message. */
     int messageBytesMax();
 }

@@ -170,11 +170,6 @@ final class NodeTopics implements TopicBackend {
     }
 
     @Override
-    public CompletionStage<Boolean> isPartitioned() {
-        return group.isPartitioned();
-    }
-
-    @Override
     public int messageBytesMax() {
         return settings.topic().messageBytesMax();
     }

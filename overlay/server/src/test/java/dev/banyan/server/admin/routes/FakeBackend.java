@@ -90,7 +90,6 @@ import org.apache.pekko.util.ByteString;
 /** A node that answers what it is told to, and remembers what it was asked. */
 final class FakeBackend implements AdminBackend, TransferBackend, TopicBackend {
     static final String ID = "node-1/1700000000000/3";
-    volatile boolean partitioned;
     private volatile long crossSiteLimit;
 
     static final SendReport SENT = new SendReport(
@@ -581,11 +580,6 @@ final class FakeBackend implements AdminBackend, TransferBackend, TopicBackend {
         public Executor callbacks() {
             return Runnable::run;
         }
-    }
-
-    @Override
-    public CompletionStage<Boolean> isPartitioned() {
-        return CompletableFuture.completedFuture(partitioned);
     }
 
     @Override
