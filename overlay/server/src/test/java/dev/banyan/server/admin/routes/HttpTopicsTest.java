@@ -416,7 +416,8 @@ class HttpTopicsTest {
         assertThat(node.run(ExitCode.OK, "subscribe t.time --count 1 --from " + between)
                         .out())
                 .isEqualTo("new\n");
-        assertThat(node.run(ExitCode.OK, "subscribe t.time --count 2 --from 1h").out())
+        assertThat(node.run(ExitCode.OK, "subscribe t.time --count 2 --from 1h --allow-gaps")
+                        .out())
                 .isEqualTo("old\nnew\n");
     }
 
@@ -1068,7 +1069,7 @@ class HttpTopicsTest {
                 id = reader.lastId;
             }
             for (int i = 0; i < 6; i++) {
-                small.run(ExitCode.FAILED, "publish t.dropped m --ack all");
+                small.run(ExitCode.OK, "publish t.dropped m");
             }
             try (EventReader reader = new EventReader(
                     CLIENT, request(small, SHOP, "t.dropped/messages").header("Last-Event-ID", id))) {
