@@ -15,9 +15,6 @@ public final class ImageCatalog {
     /** The number of pushes to keep of a repository and selector until a push names one: nothing expires. */
     public static final int KEEP_ALL = Integer.MAX_VALUE;
 
-    /** Used by the help of the push command. */
-    public static final int KEEP_DEFAULT = 10;
-
     /** The highest number that a push can name. */
     public static final int KEEP_MAX = 1000;
 
