@@ -20,7 +20,8 @@ public final class DirectoryArguments {
     @Option(
             names = "--include",
             paramLabel = "GLOB",
-            description = "Re-include matching files. Has no effect inside an excluded directory. Repeatable.")
+            description =
+                    "Send matching files that would be excluded, such as .git, or refused as secrets, such as .env. Cannot apply inside an excluded directory. Repeatable.")
     private List<String> include = List.of();
 
     @Option(
