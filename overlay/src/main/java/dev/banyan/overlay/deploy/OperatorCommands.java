@@ -18,6 +18,7 @@ import dev.banyan.overlay.deploy.core.Ledger;
 import dev.banyan.overlay.deploy.core.Progress;
 import dev.banyan.overlay.deploy.core.Report;
 import dev.banyan.overlay.deploy.core.Rollback;
+import dev.banyan.overlay.deploy.core.Selectors;
 import dev.banyan.overlay.deploy.core.Sharing;
 import dev.banyan.overlay.deploy.core.Strategy;
 import dev.banyan.overlay.deploy.core.Survey;
@@ -388,7 +389,7 @@ final class OperatorCommands {
         Function<Commands, Generation> command = commands -> {
             requirePermitted(call, commands);
             Generation planned = commands.rollback(call.stamp(options.message()), request);
-            if (request.version().isEmpty() && goesFurtherBack(commands.ledger(), planned)) {
+            if (request.version().isEmpty() && goesFurtherBack(commands.ledger(), planned, request.scope())) {
                 throw new OverlayException(key
                         + " has already been rolled back, so nothing was changed; to go further back, name the version: --version-id "
                         + VersionId.abbreviate(planned.intent().desired().version()));
@@ -429,9 +430,12 @@ final class OperatorCommands {
                 }));
     }
 
-    /** Whether a rollback follows another one, and does not just continue it. */
-    private static boolean goesFurtherBack(Ledger ledger, Generation planned) {
-        return ledger.head().filter(Generation::reverts).isPresent()
+    /** Whether a rollback follows another one that may have had the same members, and does not just continue it. */
+    private static boolean goesFurtherBack(Ledger ledger, Generation planned, Optional<String> scope) {
+        return ledger.generations().stream()
+                        .takeWhile(Generation::reverts)
+                        .anyMatch(earlier ->
+                                !Selectors.contradict(earlier.intent().scope(), scope.orElse("")))
                 && !ledger.with(planned).stable().equals(ledger.stable());
     }
 

@@ -123,7 +123,8 @@ class DeployCommandTest {
         cluster.deploy(cluster.build("api", "1")).succeeds();
         Path second = cluster.build("api", "2");
         cluster.deploy(second, "--batch", "1%").succeeds();
-        cluster.deploy(cluster.build("api", "bad", "hook", "exit 1")).fails("rolled back");
+        cluster.deploy(cluster.build("api", "bad", "hook", "exit 1"), "--batch", "100%")
+                .fails("rolled back");
         cluster.deploy(second, "--batch", "2", "--message", "again\n\nwith <b>ü")
                 .succeeds();
         String secondId = cluster.status("api").at("/generation/version").asText();
