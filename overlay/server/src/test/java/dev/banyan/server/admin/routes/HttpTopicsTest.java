@@ -1067,9 +1067,9 @@ class HttpTopicsTest {
             String id;
             try (EventReader reader = ready(request(small, SHOP, "t.dropped/messages"))) {
                 id = reader.lastId;
-            }
-            for (int i = 0; i < 6; i++) {
-                small.run(ExitCode.OK, "publish t.dropped m");
+                for (int i = 0; i < 6; i++) {
+                    small.run(ExitCode.OK, "publish t.dropped m --ack all");
+                }
             }
             try (EventReader reader = new EventReader(
                     CLIENT, request(small, SHOP, "t.dropped/messages").header("Last-Event-ID", id))) {
