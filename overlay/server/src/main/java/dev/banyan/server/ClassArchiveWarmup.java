@@ -139,9 +139,8 @@ final class ClassArchiveWarmup {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         Console console =
                 new Console(out, OutputStream.nullOutputStream(), Console.Features.of(new Properties(), Map.of()));
-        Main.run(console, "token", "create", "--node", issuer.toString());
-        String joinCommand = out.toString(StandardCharsets.UTF_8).strip();
-        return joinCommand.substring(joinCommand.lastIndexOf(' ') + 1);
+        Main.run(console, "token", "create", "--quiet", "--node", issuer.toString());
+        return out.toString(StandardCharsets.UTF_8).strip();
     }
 
     private static String[] with(String[] words, String... more) {
