@@ -203,7 +203,9 @@ class SignedTopicNodesTest {
             List<String> refusing = listen(rig.at("web"), ListenOptions.latest());
             List<String> accepting = listen(rig.at("build"), ListenOptions.latest());
 
-            Receipt receipt = acknowledged(rig.at(THIEF)).publishAndWait("forged");
+            Receipt receipt = config(rig.at(THIEF))
+                    .blockingPublisher(PublisherOptions.defaults(), AckRequirement.members(1))
+                    .publishAndWait("forged");
 
             assertThat(receipt.members()).isEqualTo(1);
             assertThat(receipt.departed()).containsExactly(new Receipt.Departed("web", Receipt.Cause.DEMOTED));
@@ -226,7 +228,7 @@ class SignedTopicNodesTest {
             var receipt = publisher.publish("forged");
             publisher.close();
 
-            assertThat(Await.result(receipt, SOON).members()).isZero();
+            assertThatThrownBy(() -> Await.result(receipt, SOON)).hasMessageContaining("0 members, but not by web");
             rig.add("store");
             await().until(() ->
                     Await.result(((GroupMember) rig.at(THIEF)).durableTopics().isStored("config.db"), SOON));

@@ -103,7 +103,7 @@ class TopicApplicationNodesTest {
     void drainDeliversTheNodesBacklogAndNothingLater() {
         CompletableFuture<Boolean> gate = new CompletableFuture<>();
         CompletionStage<?> drained = withBacklog("b", "drained", gate).drain();
-        publish("drained", List.of("late"));
+        assertThatThrownBy(() -> publish("drained", List.of("late"))).hasMessageContaining("no subscriber");
 
         gate.complete(true);
 
@@ -125,8 +125,8 @@ class TopicApplicationNodesTest {
 
     @Test
     void aSubscriptionResumesEachPublisherAtItsOwnPosition() {
-        try (BlockingPublisher<String> old = topic("a", "orders").blockingPublisher(ALL);
-                BlockingPublisher<String> next = topic("a", "orders").blockingPublisher(ALL)) {
+        try (BlockingPublisher<String> old = topic("a", "orders").blockingPublisher();
+                BlockingPublisher<String> next = topic("a", "orders").blockingPublisher()) {
             List.of("old 1", "old 2", "old 3").forEach(old::publishAndWait);
             next.publishAndWait("next 1");
             Instant between = Instant.now().truncatedTo(ChronoUnit.MICROS);
@@ -177,7 +177,7 @@ class TopicApplicationNodesTest {
         topic("b", "blocked").onMessage(message -> {});
         await().until(() -> handled.size() == count);
 
-        assertThat(topic("b", "unrelated").publisher(ALL).publish("x")).succeedsWithin(SOON);
+        assertThat(topic("b", "unrelated").publisher().publish("x")).succeedsWithin(SOON);
         gate.complete(true);
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.banyan.overlay.Ack;
+import dev.banyan.overlay.AckRequirement;
 import dev.banyan.overlay.Delivery;
 import dev.banyan.overlay.Publisher;
 import dev.banyan.overlay.PublisherOptions;
@@ -153,7 +154,8 @@ class TopicNodesTest {
                     readers.put(node, subscribe(nodes, party, node, SubscribeOptions.latest()));
                 }
             }
-            Publisher<byte[]> publisher = topic(party, "a").publisher(ALL);
+            Publisher<byte[]> publisher =
+                    topic(party, "a").publisher(PublisherOptions.defaults(), AckRequirement.members(1));
             join(publisher.awaitSubscribers(3, SOON));
             CompletionStage<Done> done = Source.range(1, 20_000)
                     .map(i -> {

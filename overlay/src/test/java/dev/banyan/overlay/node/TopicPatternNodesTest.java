@@ -100,7 +100,7 @@ class TopicPatternNodesTest {
         join(eur.awaitSubscribers(2, SOON));
         assertThat(join(publisher("core", "prices.eur.spot").publish("2")).members())
                 .isEqualTo(1);
-        assertThat(join(publisher("core", "prices").publish("3")).members()).isZero();
+        assertThatThrownBy(() -> join(publisher("core", "prices").publish("3"))).hasMessageContaining("no subscriber");
         assertThat(join(publisher("leaf", "rates.eur").publish("4")).members()).isEqualTo(1);
 
         await().untilAsserted(() -> {
@@ -177,7 +177,8 @@ class TopicPatternNodesTest {
                 .listen(SubscribeOptions.latest(), heard::add)
                 .ready());
 
-        assertThat(join(publisher("core", "plain.a").publish("1")).members()).isZero();
+        assertThatThrownBy(() -> join(publisher("core", "plain.a").publish("1")))
+                .hasMessageContaining("no subscriber");
         Publisher<String> literal = publisher("core", "plain.*");
         join(literal.publish("2"));
 

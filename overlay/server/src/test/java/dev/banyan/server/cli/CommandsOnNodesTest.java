@@ -416,8 +416,8 @@ class CommandsOnNodesTest {
 
         assertThat(reading.orTimeout(SOON.toSeconds(), TimeUnit.SECONDS).join()).isEqualTo(ExitCode.FAILED);
         assertThat(reader.err())
-                .endsWith(
-                        "banyan: the subscription ended because the node is leaving its group; received 1 of 3 messages (--count)\n");
+                .contains(
+                        "banyan: the subscription ended because the node is leaving its group; received 1 of 3 messages (--count)");
     }
 
     @Test
