@@ -50,6 +50,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A revoked node runs unchanged, so it ignores its revocation and keeps dialling. */
 class RevokeTest {
     private static final Duration CUT_OFF = Duration.ofSeconds(5);
+    private static final String ANY_SENDER = "banyan.receive.from=[\"*\"]";
     private static final String CHAIN = "banyan.tree.fan-out=1";
 
     @TempDir
@@ -118,10 +119,10 @@ class RevokeTest {
         cluster.join(token, "source").succeeds();
         cluster.join(token, "leaf").succeeds();
         Group source = isRoot ? null : cluster.member("source", "g", CHAIN, "banyan.tree.root-preference=100");
-        OverlayNode thiefNode = cluster.embed("thief", isRoot ? "banyan.tree.root-preference=100" : CHAIN);
+        OverlayNode thiefNode = cluster.embed("thief", ANY_SENDER, isRoot ? "banyan.tree.root-preference=100" : CHAIN);
         Group thief = join(thiefNode, "g");
         source = isRoot ? cluster.member("source", "g", "banyan.tree.fan-out=0") : source;
-        Group leaf = cluster.member("leaf", "g");
+        Group leaf = cluster.member("leaf", "g", ANY_SENDER);
         await().until(() -> tree(leaf).parent().equals(Optional.of("thief"))
                 && tree(thief).root().equals(Optional.of(isRoot ? "thief" : "source")));
         source.awaitMembers(3, SOON).toCompletableFuture().join();
