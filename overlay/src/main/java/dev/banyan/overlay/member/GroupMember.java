@@ -248,11 +248,6 @@ public final class GroupMember implements Group {
         return features.resolve(recipients);
     }
 
-    /** See {@link Topics#isPartitioned}. */
-    public CompletionStage<Boolean> isPartitioned() {
-        return Callbacks.handOver(features.topics.isPartitioned());
-    }
-
     /** The topics that this node knows, by name. */
     public CompletionStage<List<TopicUse>> topics() {
         return Callbacks.handOver(features.topics.known());
