@@ -273,14 +273,14 @@ class StoredFormatsTest {
     }
 
     private void partialCopy() throws Exception {
-        run(HUB, "send", Files.write(root.resolve("partial"), content("partial", 4 * MIB)));
+        run(HUB, "send --allow-unreachable", Files.write(root.resolve("partial"), content("partial", 4 * MIB)));
         assertResumed("partial");
     }
 
     private void partialPipedCopy() throws Exception {
         Path input = Files.write(root.resolve("piped"), content("piped", 4 * MIB));
-        try (CommandProcess send =
-                CommandProcess.start(CommandProcess.of(words("send - --name piped --node", config(HUB)))
+        try (CommandProcess send = CommandProcess.start(
+                CommandProcess.of(words("send - --allow-unreachable --name piped --node", config(HUB)))
                         .redirectInput(input.toFile()))) {
             assertThat(send.exitCode()).as(send.err()).isZero();
         }
@@ -296,7 +296,7 @@ class StoredFormatsTest {
 
     private void directoryVersions() throws IOException {
         assertVersion(WEB, "site", 3);
-        run(HUB, "rollback site");
+        run(HUB, "rollback site --to", WEB);
         assertVersion(WEB, "site", 2);
         JsonNode first = expected("releases")
                 .path("versions")
@@ -304,14 +304,19 @@ class StoredFormatsTest {
                 .filter(version -> version.path("before").asText().isEmpty())
                 .findFirst()
                 .orElseThrow();
-        run(HUB, "rollback site --version-id", first.path("version").asText());
+        run(
+                HUB,
+                "rollback site --to",
+                WEB,
+                "--version-id",
+                first.path("version").asText());
         assertVersion(WEB, "site", 1);
 
         Path next = Files.createDirectory(root.resolve("site"));
         Files.writeString(next.resolve("version"), "4");
-        run(HUB, "send --keep-versions 5", next);
+        run(HUB, "send --allow-unreachable --keep-versions 5", next);
         assertThat(received(WEB, "site/version")).hasContent("4");
-        run(HUB, "rollback site");
+        run(HUB, "rollback site --to", WEB);
         assertVersion(WEB, "site", 1);
     }
 
@@ -338,7 +343,7 @@ class StoredFormatsTest {
 
     private void sentVersion() throws Exception {
         byte[] shifted = Arrays.copyOfRange(content("file", 2 * MIB), 1, 2 * MIB);
-        run(HUB, "send", Files.write(root.resolve("file"), shifted));
+        run(HUB, "send --allow-unreachable", Files.write(root.resolve("file"), shifted));
         assertThat(received(WEB, "file")).hasBinaryContent(shifted);
         assertThat(transfer(WEB, "file").at("/savings/patchBytes").asLong()).isPositive();
     }
