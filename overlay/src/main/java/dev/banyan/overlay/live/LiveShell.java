@@ -174,11 +174,6 @@ public final class LiveShell implements LiveStreams {
     }
 
     @Override
-    public CompletionStage<Boolean> isPartitioned() {
-        return look(LiveCore::isPartitioned, false);
-    }
-
-    @Override
     public CompletionStage<List<TopicUse>> topics() {
         return look(LiveCore::topics, List.of());
     }

@@ -36,13 +36,6 @@ public interface LiveStreams {
     /** Returns the resource usage of this node's streams; fails if the node has stopped. */
     CompletionStage<LiveUse> use();
 
-    /**
-     * Returns whether this node is cut off from the root of the group's tree, or the root expects a disconnected member
-     * to return. A publisher may then get an acknowledgement for a message that some members have not received. The
-     * returned stage fails if the node has stopped.
-     */
-    CompletionStage<Boolean> isPartitioned();
-
     /** Returns the topics that this node knows, sorted by name; fails if the node has stopped. */
     CompletionStage<List<TopicUse>> topics();
 }

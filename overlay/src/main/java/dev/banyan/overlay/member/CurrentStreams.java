@@ -31,11 +31,6 @@ record CurrentStreams(Supplier<LiveStreams> current) implements LiveStreams {
     }
 
     @Override
-    public CompletionStage<Boolean> isPartitioned() {
-        return current.get().isPartitioned();
-    }
-
-    @Override
     public CompletionStage<List<TopicUse>> topics() {
         return current.get().topics();
     }

@@ -98,11 +98,6 @@ public final class Topics {
                         use.totals().upstreamChanges()));
     }
 
-    /** See {@link LiveStreams#isPartitioned}. */
-    public CompletionStage<Boolean> isPartitioned() {
-        return streams.isPartitioned();
-    }
-
     /** Those that this node knows, by name. */
     public CompletionStage<List<TopicUse>> known() {
         return streams.topics()

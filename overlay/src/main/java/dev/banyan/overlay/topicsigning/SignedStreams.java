@@ -116,11 +116,6 @@ public final class SignedStreams implements LiveStreams {
     }
 
     @Override
-    public CompletionStage<Boolean> isPartitioned() {
-        return streams.isPartitioned();
-    }
-
-    @Override
     public CompletionStage<List<TopicUse>> topics() {
         return streams.topics();
     }

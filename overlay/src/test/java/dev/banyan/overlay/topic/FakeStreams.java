@@ -71,11 +71,6 @@ final class FakeStreams implements LiveStreams {
     boolean partitioned;
 
     @Override
-    public CompletionStage<Boolean> isPartitioned() {
-        return CompletableFuture.completedFuture(false);
-    }
-
-    @Override
     public CompletionStage<List<TopicUse>> topics() {
         return CompletableFuture.completedFuture(List.of());
     }

@@ -57,11 +57,6 @@ class StoreRecorderTest {
         }
 
         @Override
-        public CompletionStage<Boolean> isPartitioned() {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
         public CompletionStage<List<TopicUse>> topics() {
             throw new UnsupportedOperationException();
         }
