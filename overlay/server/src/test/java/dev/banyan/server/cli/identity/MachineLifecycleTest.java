@@ -55,9 +55,9 @@ class MachineLifecycleTest {
         cluster.close();
     }
 
-    private OverlayNode add(String name) throws IOException {
+    private OverlayNode add(String name, String... overrides) throws IOException {
         cluster.joinIn(name, token, "--name", name, "--label", "role=web").succeeds();
-        OverlayNode node = cluster.embed(name);
+        OverlayNode node = cluster.embed(name, overrides);
         assertThat(node.join("main")).succeedsWithin(SOON);
         return node;
     }
@@ -217,11 +217,14 @@ class MachineLifecycleTest {
 
     @Test
     void deploymentsRevocationsAndRunningTransfersOutliveTheirCa() throws IOException {
+        String anySender = "banyan.receive.from=[\"*\"]";
+        cluster.stop("issuer");
+        cluster.start("issuer", "banyan.tree.root-preference=50", anySender);
         OverlayNode web = add("web");
         addDeployer();
         deploy("ci", "1", 1);
         cluster.stop("ci");
-        cluster.join(token, "thief").succeeds();
+        cluster.join(cluster.token(), "thief").succeeds();
         cluster.at("issuer", "revoke", "thief").succeeds();
         byte[] incompressible = new byte[5_000_000];
         new Random(1).nextBytes(incompressible);
@@ -245,7 +248,7 @@ class MachineLifecycleTest {
         cluster.at("issuer", "reload").succeeds();
         renew(web);
         assertThat(root.resolve("issuer/received/data")).doesNotExist();
-        PeerTrust newcomer = add("new").trust().tls().orElseThrow().trust();
+        PeerTrust newcomer = add("new", anySender).trust().tls().orElseThrow().trust();
         transfer.limit(0);
 
         assertThat(newcomer.trusted()).hasSize(1);
