@@ -138,7 +138,7 @@ class SiteNodesTest {
         Path file = nodes.file("selected-" + bytes, bytes);
 
         TransferResult result = party.at("a2")
-                .send(file, SendOptions.defaults().withReceivers(names))
+                .send(file, SendOptions.defaults().withReceivers(names).allowing(SendOptions.Allow.EMPTY))
                 .completion()
                 .toCompletableFuture()
                 .get(SOON.toSeconds(), TimeUnit.SECONDS);
