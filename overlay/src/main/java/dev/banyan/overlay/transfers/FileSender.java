@@ -391,10 +391,10 @@ public final class FileSender implements ReleaseSender {
         }
     }
 
-    /** A key that comes through a pipe or a browser has lost its mode, and must not get the public default. */
-    private FileMetadata withPrivateKeyMode(SourceContent source, FileMetadata traits) {
+    /** A secret that comes through a pipe or a browser has lost its mode, and must not get the public default. */
+    private FileMetadata withSecretMode(SourceContent source, FileMetadata traits) {
         try {
-            return !traits.hasMode() && SecretCheck.isKey(source)
+            return !traits.hasMode() && SecretCheck.isSecret(source)
                     ? new FileMetadata(OWNER_ONLY, traits.modifiedNanos())
                     : traits;
         } catch (StoreException e) {
@@ -414,7 +414,7 @@ public final class FileSender implements ReleaseSender {
         TransferHeader header = header(
                 fileName,
                 source,
-                withPrivateKeyMode(source, traits),
+                withSecretMode(source, traits),
                 new TransferKind.File(stamp),
                 recipients,
                 dryRun(options, Optional.empty()));

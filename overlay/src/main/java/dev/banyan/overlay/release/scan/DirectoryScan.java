@@ -77,7 +77,7 @@ public final class DirectoryScan {
         default void skip(String path) {}
 
         /** Examines a readable regular file that is taken. */
-        default void check(Path file, String path) throws IOException {}
+        default void check(Path file, String path, int mode) throws IOException {}
     }
 
     /**
@@ -163,7 +163,7 @@ public final class DirectoryScan {
                 if (isDirectory) {
                     enter(file, below, rules);
                 } else if (facts.type() == FileStatus.Type.FILE) {
-                    rules.check(file, below);
+                    rules.check(file, below, facts.mode());
                 }
             } else {
                 exclude(rules, path, below);

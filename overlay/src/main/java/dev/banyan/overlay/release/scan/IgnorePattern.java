@@ -10,8 +10,9 @@ import java.util.regex.Pattern;
  * @param isPath whether the form is that of the path
  * @param onlyDirectories whether files never match
  * @param isException whether what matches is taken after all
+ * @param isAnyName whether the last name of the form is only a wildcard
  */
-record IgnorePattern(Pattern form, boolean isPath, boolean onlyDirectories, boolean isException) {
+record IgnorePattern(Pattern form, boolean isPath, boolean onlyDirectories, boolean isException, boolean isAnyName) {
     /** Parses a line; empty if it has no pattern, or one that cannot match. */
     static Optional<IgnorePattern> of(String line) {
         String rest = withoutSpacesAtTheEnd(line);
@@ -27,10 +28,11 @@ record IgnorePattern(Pattern form, boolean isPath, boolean onlyDirectories, bool
         if (rest.isEmpty()) {
             return Optional.empty();
         }
+        boolean isAnyName = rest.matches("(.*/)?\\*+");
         return new Translation(rest)
                 .regex()
                 .map(regex -> new IgnorePattern(
-                        Pattern.compile(regex, Pattern.DOTALL), isPath, onlyDirectories, isException));
+                        Pattern.compile(regex, Pattern.DOTALL), isPath, onlyDirectories, isException, isAnyName));
     }
 
     private static String withoutSpacesAtTheEnd(String line) {

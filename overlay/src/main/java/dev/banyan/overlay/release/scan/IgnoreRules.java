@@ -132,9 +132,9 @@ final class IgnoreRules implements DirectoryScan.Selection {
     }
 
     @Override
-    public void check(Path file, String path) throws IOException {
+    public void check(Path file, String path, int mode) throws IOException {
         if (ordered(path, false).isEmpty()) {
-            checks.secrets().check(file, path);
+            checks.secrets().check(file, path, mode);
             if (isMisnamed(nameOf(path))) {
                 checks.misnamed().add(RawNames.text(path));
             }
@@ -154,21 +154,22 @@ final class IgnoreRules implements DirectoryScan.Selection {
         };
     }
 
-    /** Whether it is taken, if any line matches it. */
+    /** Whether it is taken, if a line decides that. A file's exception for all names, as in an allowlist, leaves it to the defaults. */
     private Optional<Boolean> ordered(String path, boolean isDirectory) {
-        Optional<Boolean> ordered = options.says(path, isDirectory);
-        for (IgnoreRules rules = this; ordered.isEmpty() && rules != null; rules = rules.outer) {
-            ordered = rules.says(path, isDirectory);
+        Optional<IgnorePattern> line = options.match(path, isDirectory);
+        for (IgnoreRules rules = this; line.isEmpty() && rules != null; rules = rules.outer) {
+            line = rules.match(path, isDirectory);
+            if (line.filter(found -> found.isException() && found.isAnyName()).isPresent()) {
+                return Optional.empty();
+            }
         }
-        return ordered;
+        return line.map(IgnorePattern::isException);
     }
 
-    /** Whether it is taken, if a line here matches it. */
-    private Optional<Boolean> says(String path, boolean isDirectory) {
+    private Optional<IgnorePattern> match(String path, boolean isDirectory) {
         String below = directory.isEmpty() ? path : path.substring(directory.length() + 1);
         return patterns.stream()
                 .filter(pattern -> pattern.matches(below, isDirectory))
-                .findFirst()
-                .map(IgnorePattern::isException);
+                .findFirst();
     }
 }

@@ -18,8 +18,8 @@ import java.util.regex.Pattern;
 
 /**
  * Finds the secrets that a directory probably contains by accident: credential files that Git ignores, private keys that
- * their owner has hidden from other users, and Banyan's tokens. Only files with a typical name are examined. One scan;
- * one thread.
+ * their owner has hidden from other users, and Banyan's tokens and backups. Only private files and those with a typical name
+ * are read. One scan; one thread.
  */
 public final class SecretCheck {
     private static final Pattern CREDENTIALS = Pattern.compile("\\.env\\..*|.*\\.(env|key|p12|pfx|jks|keystore)"
@@ -27,13 +27,16 @@ public final class SecretCheck {
     private static final Pattern SAMPLE = Pattern.compile(".*\\b(example|sample|template|dist)\\b.*");
     private static final Pattern KEY_NAME = Pattern.compile(".*\\.(key|pem)|id_(rsa|dsa|ecdsa|ed25519)");
     private static final Pattern KEY = Pattern.compile("-----BEGIN [A-Z ]*PRIVATE KEY-----");
-    private static final Pattern TOKEN_NAME = Pattern.compile("(.*[._-])?token(\\.txt)?");
-    private static final Pattern TOKEN = Pattern.compile("^banyan(-access)?1\\.");
+    private static final Pattern OWN_NAME = Pattern.compile("(.*[._-])?(token(\\.txt)?|backup)");
+    private static final Pattern OWN = Pattern.compile("^banyan-issuer-backup |banyan(-access)?1\\.[\\w-]{40}");
     /** Published packages, whose keys are test data. */
     private static final Pattern DEPENDENCY = Pattern.compile("(^|/)(node_modules|vendor|site-packages)/");
 
     /** Enough for a key that follows its certificate chain. */
     private static final int HEAD_BYTES = 32 * 1024;
+
+    /** For the other files, which may be all of a large directory. */
+    private static final int START_BYTES = 512;
 
     private static final int OTHERS_READ = 04;
 
@@ -50,26 +53,35 @@ public final class SecretCheck {
         this.checkout = LinkCheck.checkout(root);
     }
 
-    /** Whether the content is a short file with a private key in PEM. Blocking. */
-    public static boolean isKey(SourceContent content) throws StoreException {
-        return content.sizeBytes() <= HEAD_BYTES
-                && KEY.matcher(new String(content.readAll(), StandardCharsets.ISO_8859_1))
-                        .find();
+    /** Whether the content is a short file with a private key in PEM, or with one of Banyan's tokens or backups. Blocking. */
+    public static boolean isSecret(SourceContent content) throws StoreException {
+        String text =
+                content.sizeBytes() > HEAD_BYTES ? "" : new String(content.readAll(), StandardCharsets.ISO_8859_1);
+        return KEY.matcher(text).find() || OWN.matcher(text).find();
     }
 
     /** @param path raw path of a regular file below the root, which no pattern includes explicitly */
-    void check(Path file, String path) throws IOException {
+    void check(Path file, String path, int mode) throws IOException {
         String name = path.substring(path.lastIndexOf('/') + 1);
+        boolean isPrivate = mode == FileModes.NONE || (mode & OTHERS_READ) == 0;
         boolean isCredential =
                 CREDENTIALS.matcher(name).matches() && !SAMPLE.matcher(name).matches();
-        boolean mayBeKey = KEY_NAME.matcher(name).matches();
-        if (TOKEN_NAME.matcher(name).matches() && contains(file, TOKEN)) {
-            found.add(RawNames.text(path) + " (a Banyan token)");
-        } else if ((isCredential || mayBeKey) && !DEPENDENCY.matcher(path).find()) {
-            boolean isKey = mayBeKey && contains(file, KEY);
-            if ((isCredential || isKey) && isIgnored(file)) {
+        boolean isKeyName = KEY_NAME.matcher(name).matches();
+        boolean isTypical = isCredential || isKeyName || OWN_NAME.matcher(name).matches();
+        if (!isTypical && !isPrivate) {
+            return;
+        }
+        String head;
+        try (InputStream in = Files.newInputStream(file)) {
+            head = new String(in.readNBytes(isTypical ? HEAD_BYTES : START_BYTES), StandardCharsets.ISO_8859_1);
+        }
+        boolean isKey = isKeyName ? KEY.matcher(head).find() : KEY.matcher(head).lookingAt();
+        if (OWN.matcher(head).find()) {
+            found.add(RawNames.text(path) + " (a Banyan token or backup)");
+        } else if ((isCredential || isKey) && !DEPENDENCY.matcher(path).find()) {
+            if (isIgnored(file)) {
                 found.add(RawNames.text(path) + " (ignored by Git)");
-            } else if (isKey && isPrivate(FileModes.of(file))) {
+            } else if (isKey && isPrivate) {
                 found.add(RawNames.text(path) + " (a private key)");
             }
         }
@@ -81,17 +93,6 @@ public final class SecretCheck {
                 root,
                 "it contains secrets",
                 "omit each with --exclude or in " + IgnoreRules.FILE + ", or send it with --include");
-    }
-
-    private static boolean isPrivate(int mode) {
-        return mode == FileModes.NONE || (mode & OTHERS_READ) == 0;
-    }
-
-    private static boolean contains(Path file, Pattern text) throws IOException {
-        try (InputStream in = Files.newInputStream(file)) {
-            return text.matcher(new String(in.readNBytes(HEAD_BYTES), StandardCharsets.ISO_8859_1))
-                    .find();
-        }
     }
 
     /** The root itself does not count, because Git ignores most build directories. */

@@ -3,6 +3,8 @@ package dev.banyan.overlay.release.scan;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.banyan.overlay.bulk.disk.FileOpener;
+import dev.banyan.overlay.bulk.disk.SourceFile;
 import dev.banyan.overlay.platform.FileModes;
 import dev.banyan.overlay.release.manifest.ManifestReader;
 import java.io.IOException;
@@ -22,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** What the scan takes from a Git checkout, and from the surroundings of a node's state. */
 class SecretCheckTest {
     private static final String KEY = "-----BEGIN PRIVATE KEY-----\n";
+    private static final String TOKEN = "banyan1." + "A".repeat(90);
 
     @TempDir
     private Path temp;
@@ -111,10 +114,58 @@ class SecretCheckTest {
     @Test
     void aHiddenPrivateKeyAndAJoinTokenAreRefused() throws IOException {
         FileModes.set(write("ca/ca.key", KEY), 0600);
-        write("token", "banyan1.abc\n");
+        write("token", TOKEN);
 
         assertThatThrownBy(() -> sent(checkout))
-                .hasMessageContainingAll("ca/ca.key (a private key)", "token (a Banyan token)");
+                .hasMessageContainingAll("ca/ca.key (a private key)", "token (a Banyan token");
+    }
+
+    @Test
+    void aPrivateFileWithASecretIsRefusedUnderAnyName() throws IOException {
+        FileModes.set(write("saved", "banyan-issuer-backup 1 sha256:00\n"), 0600);
+        FileModes.set(write("join.sh", "echo " + TOKEN + " | banyan join -\n"), 0600);
+        FileModes.set(write("ci.json", "{\"token\":\"" + TOKEN.replace("1.", "-access1.") + "\"}"), 0600);
+        FileModes.set(write("deploy_github", KEY), 0600);
+
+        assertThatThrownBy(() -> sent(checkout))
+                .hasMessageContainingAll("saved (", "join.sh (", "ci.json (", "deploy_github (a private key)");
+    }
+
+    @Test
+    void aBackupThatAShellHasWrittenIsRefused() throws IOException {
+        write("issuer.backup", "banyan-issuer-backup 1 sha256:00\n");
+
+        assertThatThrownBy(() -> sent(checkout)).hasMessageContaining("issuer.backup (a Banyan token or backup)");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"banyan-issuer-backup 1, true", "banyan 1, false"})
+    void aPipedBackupIsRecognized(String text, boolean isSecret) throws IOException {
+        SourceFile content = SourceFile.open(write("piped", text), FileOpener.SYSTEM);
+        try {
+            assertThat(SecretCheck.isSecret(content)).isEqualTo(isSecret);
+        } finally {
+            content.close();
+        }
+    }
+
+    @Test
+    void privateFilesThatOnlyMentionSecretsAreSent() throws IOException {
+        FileModes.set(write("README", "Run 'echo banyan1.AbC... | banyan join -'. Keys start with " + KEY), 0600);
+
+        assertThat(sent(checkout)).contains("README");
+    }
+
+    @Test
+    void aWildcardInAnIgnoreFileIsNoConsentToSendSecrets() throws IOException {
+        write(".gitignore", ".env");
+        write("app/.env", "PASSWORD=secret");
+        write("app/.git/config", "");
+        write(".banyanignore", "*\n!*/\n!app/**\n");
+        assertThatThrownBy(() -> sent(checkout)).hasMessageContaining("app/.env (ignored by Git)");
+
+        write(".banyanignore", "*\n!*/\n!app/**\n!.env\n");
+        assertThat(sent(checkout)).containsExactly("app", "app/.env");
     }
 
     @ParameterizedTest
