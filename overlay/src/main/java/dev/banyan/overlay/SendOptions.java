@@ -33,10 +33,12 @@ public record SendOptions(
     public enum Allow {
         /** The file, stream or directory is empty. Otherwise it is refused, and the members keep what they have. */
         EMPTY,
-        /** A member failed in the 24 hours before the send and has not returned. Otherwise it is reported as gone. */
+        /** A member failed in the last 24 hours, or a signal stopped it in the last 15 minutes, and it has not returned. Otherwise it is reported as gone. */
         UNREACHABLE,
         /** A recipient has a hook that this node may not start. Otherwise that hook is reported as failed. */
-        SKIPPED_HOOK
+        SKIPPED_HOOK,
+        /** A directory without recipients goes to all members, although its last release went only to some. Otherwise it is refused. */
+        ALL_MEMBERS
     }
 
     private static final int MODE_MAX = 0777;

@@ -49,12 +49,14 @@ final class DeployedName {
 
     private static final Logger LOG = LoggerFactory.getLogger(DeployedName.class);
 
+    private final ReceivedDirectories directories;
     private final Versions versions;
     private final FileOpener opener;
     private final InstantSource clock;
     private final Pruning pruning;
 
     DeployedName(ReceivedDirectories directories, Path receiveDirectory, String name) {
+        this.directories = directories;
         this.versions = directories.versions(receiveDirectory, name);
         this.opener = versions.opener();
         this.pruning = directories.pruning();
@@ -267,16 +269,9 @@ final class DeployedName {
         return stored(content).files();
     }
 
-    /** Tells the operator that a version's files did not get the owners that it names; empty if they did. */
-    String ownersNote(Content content) {
-        try {
-            return content.withOwners() && !stored(content).metadata().withOwners()
-                    ? "the files belong to the node's user, because --owner needs a node that runs as root with banyan.bulk.receive-owners = on"
-                    : "";
-        } catch (IOException e) {
-            LOG.debug("cannot read the metadata of {}", path(), e);
-            return "";
-        }
+    /** See {@link ReceivedDirectories#ownersRefusal}. */
+    Optional<String> ownersRefusal(Content content) {
+        return directories.ownersRefusal(content.withOwners());
     }
 
     /** Makes a stored version usable without making it current, and returns its directory or file. */

@@ -94,7 +94,7 @@ final class MemberPrograms {
                         Objects.requireNonNull(context.settings().commands().get(program)), Optional.empty());
     }
 
-    /** The reason why the member must not activate a version: it has {@link Follower.Programs#unmet} hooks. Any thread. */
+    /** The reason why the member must not activate a version: it has {@link Follower.Programs#unmet} hooks, or owners that it cannot apply. Any thread. */
     Optional<String> refusal(Content version, boolean isFallback) {
         return Optional.of(programs.unmet(version, isFallback))
                 .filter(unmet -> !unmet.isEmpty())
@@ -102,7 +102,8 @@ final class MemberPrograms {
                         + unmet.stream().map(Application::key).collect(Collectors.joining(", ")) + "), but "
                         + DeploySettings.APPLICATION_HOOKS + " does not match "
                         + versions.path().getFileName()
-                        + " there; add the name and restart the node");
+                        + " there; add the name and restart the node")
+                .or(() -> isFallback ? Optional.empty() : versions.ownersRefusal(version));
     }
 
     /** The warning of the last successful activation; empty if there is none. Any thread. */
@@ -115,7 +116,6 @@ final class MemberPrograms {
                 && !installed.content().application().hooks().isEmpty();
         return Stream.of(
                         versions.hiddenNote(replaced),
-                        versions.ownersNote(installed.content()),
                         isOverridden
                                 ? "the hooks of banyan.receive ran instead of the version's, because "
                                         + DeploySettings.APPLICATION_HOOKS + " does not match the name"

@@ -116,7 +116,8 @@ final class MemberFeatures {
                 host,
                 system);
         this.members = new MemberList(state.tables(), () -> session().known());
-        this.unreachable = new UnreachableMembers(name, members, host.self().isEdge(), services);
+        this.unreachable = new UnreachableMembers(
+                name, members, state.tables(), host.self().isEdge(), services);
         this.labels = new MemberLabels(state.tables());
         labels.write(settings.labels());
         this.addressees = new GroupAddressees(self, labels, members::names, lifecycle::contact);

@@ -98,7 +98,10 @@ final class SessionTransfers {
             }
             // The list lags behind a member that has returned.
             Set<String> live = member.labels.known().keySet();
-            return failed.stream().filter(name -> !live.contains(name)).toList();
+            return failed.stream()
+                    .filter(name ->
+                            !live.contains(name) || !member.members.names().contains(name))
+                    .toList();
         }
     }
 }

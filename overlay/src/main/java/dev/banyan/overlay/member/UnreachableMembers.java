@@ -4,6 +4,7 @@ import dev.banyan.overlay.ClusterView;
 import dev.banyan.overlay.bulk.disk.DiskPool;
 import dev.banyan.overlay.recipients.Recipients;
 import dev.banyan.overlay.security.Revocation;
+import dev.banyan.overlay.state.Tables;
 import dev.banyan.tree.protocol.NodeId;
 import java.time.Duration;
 import java.time.Instant;
@@ -32,10 +33,12 @@ public final class UnreachableMembers {
     private final Optional<LostMembersFile> file;
 
     private final LostMembers lost;
+    private final StoppedMembers stopped;
     /** Limits the queued and running writes to one, which also keeps them in order. */
     private final AtomicBoolean saving = new AtomicBoolean();
 
-    UnreachableMembers(String group, MemberList members, boolean isEdge, NodeServices services) {
+    UnreachableMembers(String group, MemberList members, Tables tables, boolean isEdge, NodeServices services) {
+        this.stopped = new StoppedMembers(tables, members::names, members::lastLabels);
         this.members = members;
         this.isEdge = isEdge;
         this.disk = services.disk();
@@ -53,7 +56,7 @@ public final class UnreachableMembers {
 
     /**
      * The sorted names of the failed members that these recipients would select, by their last labels. Includes those that
-     * failed since the last poll, and omits revoked ones, which will not return.
+     * failed since the last poll and the {@link StoppedMembers}, and omits revoked ones, which will not return.
      */
     List<String> selectedBy(List<String> recipients, Function<String, List<Revocation>> revocations) {
         Stream<LostMember> recent = members.hasVanished()
@@ -61,7 +64,8 @@ public final class UnreachableMembers {
                         .map(node ->
                                 new LostMember(node.name(), Instant.now().toString(), members.lastLabels(node.name())))
                 : Stream.empty();
-        return Stream.concat(lost.all().stream(), recent)
+        return Stream.of(lost.all().stream(), recent, stopped.observe(Instant.now()).stream())
+                .flatMap(Function.identity())
                 .filter(member -> Recipients.maySelect(recipients, member.name(), member.labels()))
                 .filter(member -> !isRevoked(member, revocations.apply(member.name())))
                 .map(LostMember::name)
@@ -82,6 +86,11 @@ public final class UnreachableMembers {
         return lost.all();
     }
 
+    /** Tells the other members that this node is about to stop, and may return soon. Call before it leaves. */
+    public void announceStop() {
+        stopped.announce();
+    }
+
     /** Records failed and returned core nodes. Only for a core node. */
     public void observeCluster(ClusterView cluster) {
         lost.observe(Instant.now(), cluster.members(), members.names());
@@ -90,6 +99,7 @@ public final class UnreachableMembers {
 
     /** Records the failed and returned members that are not in this node's cluster. */
     public void observeTable() {
+        var unused = stopped.observe(Instant.now());
         if (!lost.isEmpty() || members.hasVanished()) {
             lost.observeTable(Instant.now(), outsideCluster(members.vanished()), outsideCluster(members.all()));
         }

@@ -82,7 +82,7 @@ public final class Releases {
         this.storage = storage;
         this.sender = sender;
         this.resolver = resolver;
-        this.retention = new Retention(desk, storage);
+        this.retention = new Retention(desk, storage, name -> outsideLatestRelease(name, self));
         this.stamps =
                 new ReleaseStamps(desk, this::appliedMillis, storage.files().clock());
         this.supply = new VersionSupply(self, desk, storage, sender);
@@ -99,6 +99,13 @@ public final class Releases {
 
     public VersionSupply supply() {
         return supply;
+    }
+
+    private CompletionStage<List<String>> outsideLatestRelease(String name, String self) {
+        return Retention.patiently(timeout -> questions.ask(name, timeout), held -> !held.isEmpty())
+                .thenApply(answers -> survey(answers, name).outsideLatestRelease().stream()
+                        .filter(member -> !member.equals(self))
+                        .toList());
     }
 
     private long appliedMillis(String name) {

@@ -332,6 +332,11 @@ public final class StandaloneNode implements AutoCloseable {
         return ended;
     }
 
+    /** Tells the group that this node may return soon, so that sends keep counting it. Call before {@link #close}. */
+    public void announceStop() {
+        group.unreachable().announceStop();
+    }
+
     /**
      * Stops gracefully: hands over the children, closes the links and leaves the cluster. Blocks; the admin API is
      * served until the end.

@@ -85,8 +85,13 @@ public final class NodeImages implements ImageBackend {
                             ? commands.inheritedSelector(archive.sources(), limit)
                                     .join()
                             : request.selector();
-                    ImageCommands.Options options =
-                            new ImageCommands.Options(selector, request.keep(), request.pin(), request.maxFailures());
+                    ImageCommands.Options options = new ImageCommands.Options(
+                            selector,
+                            request.keep().stream()
+                                    .map(count -> count == ImageRequest.KEEP_ALL ? ImageCatalog.KEEP_ALL : count)
+                                    .findFirst(),
+                            request.pin(),
+                            request.maxFailures());
                     ImageCommands.Result result =
                             commands.push(archive.sources(), options).join();
                     List<String> notes = new ArrayList<>(archive.notes());

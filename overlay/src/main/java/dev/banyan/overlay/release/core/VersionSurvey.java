@@ -1,5 +1,6 @@
 package dev.banyan.overlay.release.core;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -34,6 +35,19 @@ public final class VersionSurvey {
     /** The history of a member, with content IDs wherever the group knows them; empty if it did not answer. */
     public History of(String member) {
         return members.getOrDefault(member, History.EMPTY);
+    }
+
+    /** The members that lack the latest release, if it was addressed only to others; sorted. */
+    public List<String> outsideLatestRelease() {
+        return versions()
+                .max(Comparator.comparing(Version::released))
+                .filter(latest -> latest.released().millis() != 0)
+                .map(Version::id)
+                .filter(id -> versions().noneMatch(version -> version.id().matches(id) && version.forAll()))
+                .map(id -> members().stream()
+                        .filter(member -> of(member).find(id).isEmpty())
+                        .toList())
+                .orElse(List.of());
     }
 
     List<String> members() {

@@ -3,9 +3,7 @@ package dev.banyan.overlay.release.manifest;
 import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.disk.StoreException.Kind;
 import dev.banyan.overlay.platform.FileOwners;
-import dev.banyan.overlay.platform.UnixAttributes;
 import java.io.IOException;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 
 /** Applies the owners and the setuid and setgid bits in a manifest, if they are to be preserved. */
@@ -19,13 +17,9 @@ public final class Owners {
         this.areGiven = areGiven;
     }
 
-    /**
-     * Whether this process is that of root, who alone can.
-     *
-     * @param own something that this process has made
-     */
-    public static boolean canBeGiven(Path own) throws IOException {
-        return UnixAttributes.uid(own, LinkOption.NOFOLLOW_LINKS) == 0;
+    /** Whether this process runs as root, who alone can give files away. */
+    public static boolean canBeGiven() {
+        return "root".equals(System.getProperty("user.name"));
     }
 
     public int modeOf(ManifestEntry entry) {

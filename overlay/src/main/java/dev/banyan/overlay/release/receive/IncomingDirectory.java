@@ -18,7 +18,6 @@ import dev.banyan.overlay.platform.Replacement;
 import dev.banyan.overlay.release.manifest.ManifestEntry;
 import dev.banyan.overlay.release.manifest.ManifestIndex;
 import dev.banyan.overlay.release.manifest.ManifestReader;
-import dev.banyan.overlay.release.manifest.Owners;
 import dev.banyan.overlay.release.store.ContentId;
 import dev.banyan.overlay.release.store.StoredImages;
 import dev.banyan.overlay.release.store.Versions;
@@ -116,7 +115,7 @@ final class IncomingDirectory implements DirectoryCopy {
     /**
      * @param holder for the manifest and the tree
      * @param there chunks that an earlier life says it has written; they are compared one by one, wherever they are
-     * @param ownersAllowed whether files may get the owners of the originals, if this node can give them
+     * @param ownersAllowed whether files may get the owners of the originals
      */
     IncomingDirectory(
             TransferHeader header,
@@ -452,7 +451,7 @@ final class IncomingDirectory implements DirectoryCopy {
             throw new IllegalStateException(header.id() + " is not complete");
         }
         finishing = true;
-        boolean withOwners = release.withOwners() && ownersAllowed && Owners.canBeGiven(holder);
+        boolean withOwners = release.withOwners() && ownersAllowed;
         new DirectoryFinisher(root, known, withOwners, opener)
                 .finish((file, contentAt) ->
                         adopted.getOrDefault(file.path(), !withOwners && cameAtOnce(file, contentAt)));

@@ -15,6 +15,7 @@ import dev.banyan.overlay.platform.Scratch;
 import dev.banyan.overlay.release.core.History;
 import dev.banyan.overlay.release.core.VersionId;
 import dev.banyan.overlay.release.manifest.DirectoryContent;
+import dev.banyan.overlay.release.manifest.Owners;
 import dev.banyan.overlay.release.scan.DirectoryScan;
 import dev.banyan.overlay.release.scan.SentDirectory;
 import dev.banyan.overlay.release.store.Integrity;
@@ -67,7 +68,7 @@ public final class ReceivedDirectories implements DirectoryStore {
             DiskBudget budget,
             Reservations reservations,
             Activation.Listener listener) {
-        this.ownersAllowed = ownersAllowed;
+        this.ownersAllowed = ownersAllowed && Owners.canBeGiven();
         this.opener = opener;
         this.clock = pruning.clock();
         this.budget = budget;
@@ -79,6 +80,14 @@ public final class ReceivedDirectories implements DirectoryStore {
     /** The same directories for one transfer, whose listener is told before the name changes. */
     public ReceivedDirectories reportingTo(Activation.Listener other) {
         return new ReceivedDirectories(ownersAllowed, opener, pruning, budget, reservations, other);
+    }
+
+    /** The reason why this node cannot store a version as it was sent; empty if it can. */
+    public Optional<String> ownersRefusal(boolean withOwners) {
+        return withOwners && !ownersAllowed
+                ? Optional.of(
+                        "--owner needs a node that runs as root with banyan.bulk.receive-owners = on; set that, or omit --owner")
+                : Optional.empty();
     }
 
     /** The node's disk space. */
@@ -380,6 +389,10 @@ public final class ReceivedDirectories implements DirectoryStore {
         public void require(boolean isRepeat) throws IOException {
             if (isRepeat && isDamaged(activations.versions())) {
                 throw activations.repeated();
+            }
+            Optional<String> refusal = ownersRefusal(directory.withOwners() && !isRepeat);
+            if (refusal.isPresent()) {
+                throw new StoreException(Kind.NAME_REFUSED, refusal.get());
             }
         }
 

@@ -10,7 +10,7 @@ import java.util.OptionalInt;
  * @param image the one to push from an archive with several; empty for all
  * @param selector empty for that of the last push
  * @param allMembers whether an empty selector means all members instead
- * @param keep empty for that of the last push
+ * @param keep the number of pushes to keep, or {@link #KEEP_ALL}; empty for that of the last push
  */
 public record ImageRequest(
         List<String> tags,
@@ -20,6 +20,9 @@ public record ImageRequest(
         OptionalInt keep,
         boolean pin,
         int maxFailures) {
+    /** The value of {@code keep} with which no push expires. */
+    public static final int KEEP_ALL = -1;
+
     /** Returns this request for exactly these members; the empty selector means all. */
     public ImageRequest targeting(String members) {
         return new ImageRequest(tags, image, members, members.isEmpty(), keep, pin, maxFailures);

@@ -74,7 +74,9 @@ final class ImageRoutes extends AllDirectives {
     }
 
     static ImageRequest request(QueryParameters given) {
-        Optional<Integer> keep = given.positive("keep");
+        Optional<Integer> keep = given.text("keep").equals(Optional.of(String.valueOf(ImageRequest.KEEP_ALL)))
+                ? Optional.of(ImageRequest.KEEP_ALL)
+                : given.positive("keep");
         if (keep.orElse(1) > ImageCatalog.KEEP_MAX) {
             throw new BadRequestException("the parameter 'keep' must be at most " + ImageCatalog.KEEP_MAX);
         }

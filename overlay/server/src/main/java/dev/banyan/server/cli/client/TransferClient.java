@@ -181,10 +181,11 @@ public final class TransferClient {
      * Starts a rollback.
      *
      * @param version the leading digits of the version ID; empty for the previous version
-     * @param to names and labels of members; empty for all
+     * @param options only the recipients and what is allowed apply
      */
-    public SendReport rollback(String directory, Optional<String> version, List<String> to) {
-        ReleaseRollbackRequest request = new ReleaseRollbackRequest(version, RecipientFields.of(to));
+    public SendReport rollback(String directory, Optional<String> version, SendOptions options) {
+        ReleaseRollbackRequest request =
+                new ReleaseRollbackRequest(version, RecipientFields.of(options.receivers()), AllowField.of(options));
         return connection.post("/v1/releases/" + UrlText.segment(directory) + "/rollback", request, SendReport.class);
     }
 }

@@ -91,9 +91,13 @@ public final class DeployCommand implements Runnable {
         Path path = path(project.flatMap(ProjectFile::path));
         String deployed =
                 name != null ? name : project.map(ProjectFile::name).orElse(String.valueOf(path.getFileName()));
-        // Anything else that is deployed from the repository must not replace the application.
+        // Anything else that is deployed from the repository must not replace the application, even if the checkout has
+        // its name.
         boolean isImplied = name == null
-                && !path.endsWith(deployed)
+                && (!path.endsWith(deployed)
+                        || project.flatMap(ProjectFile::path)
+                                .filter(usual -> usual.startsWith(path))
+                                .isPresent())
                 && project.filter(found ->
                                 found.path().map(usual -> !usual.equals(path)).orElse(environment == null))
                         .isPresent();
@@ -102,6 +106,9 @@ public final class DeployCommand implements Runnable {
                     spec.commandLine(),
                     "the project file describes " + deployed + ", and " + path
                             + " is not its 'path'; add --name to say what it is");
+        }
+        if (name == null && project.isEmpty()) {
+            directories.requireDistinctName(path);
         }
         project.ifPresent(found -> environment = found.applyTo(spec, environment));
         DeployOptions options = arguments.options(spec, directories::options, project);

@@ -78,8 +78,8 @@ final class PushCommand implements Runnable {
             names = "--keep",
             paramLabel = "N",
             description =
-                    "Keep the last N pushes of the repository with this selector, and remove older ones (default: as in the last push; at first, all are kept).")
-    private @Nullable Integer keep;
+                    "Keep the last N pushes of the repository with this selector, and remove older ones; 'all' keeps all (default: as in the last push; at first, all are kept).")
+    private @Nullable String keep;
 
     @Option(names = "--pin", description = "Exempt these tags from --keep, until they are removed.")
     private boolean pin;
@@ -153,10 +153,6 @@ final class PushCommand implements Runnable {
     }
 
     private ImageRequest request() {
-        if (keep != null && (keep < 1 || keep > ImageCatalog.KEEP_MAX)) {
-            throw new ParameterException(
-                    spec.commandLine(), "--keep must be 1 to " + ImageCatalog.KEEP_MAX + ", was " + keep);
-        }
         TargetOptions.requireNoSelector(allMembers, spec);
         if (maxFailures < 0) {
             throw new ParameterException(spec.commandLine(), "--max-failures must be 0 or more, was " + maxFailures);
@@ -171,9 +167,20 @@ final class PushCommand implements Runnable {
                 image,
                 TargetOptions.selector(where, spec).map(Selector::toString).orElse(""),
                 allMembers,
-                keep == null ? OptionalInt.empty() : OptionalInt.of(keep),
+                keep == null ? OptionalInt.empty() : OptionalInt.of(keepCount(keep)),
                 pin,
                 maxFailures);
+    }
+
+    private int keepCount(String text) {
+        if (text.equals("all")) {
+            return ImageRequest.KEEP_ALL;
+        }
+        if (!text.matches("[1-9][0-9]{0,8}") || Integer.parseInt(text) > ImageCatalog.KEEP_MAX) {
+            throw new ParameterException(
+                    spec.commandLine(), "--keep must be 1 to " + ImageCatalog.KEEP_MAX + " or 'all', was " + text);
+        }
+        return Integer.parseInt(text);
     }
 
     /** Returns the last report. */

@@ -53,6 +53,7 @@ final class StandaloneRunner implements NodeRunner {
 
             @Override
             public void close() {
+                node.announceStop();
                 node.close();
             }
         };

@@ -1,7 +1,10 @@
 package dev.banyan.server.cli.options;
 
 import dev.banyan.overlay.DirectoryOptions;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -10,6 +13,8 @@ import picocli.CommandLine.Spec;
 
 /** The options for reading a directory and retaining its versions. */
 public final class DirectoryArguments {
+    private static final Set<String> BUILD_DIRECTORIES = Set.of("dist", "build", "out", "target", "public", "_site");
+
     @Option(
             names = "--exclude",
             paramLabel = "GLOB",
@@ -47,6 +52,18 @@ public final class DirectoryArguments {
     @Spec(Spec.Target.MIXEE)
     @SuppressWarnings("NullAway.Init") // picocli sets it before any method runs
     private CommandSpec spec;
+
+    /** Throws {@link ParameterException} if a directory's own name would not tell its application from others. */
+    public void requireDistinctName(Path path) {
+        String name = String.valueOf(path.getFileName());
+        if (BUILD_DIRECTORIES.contains(name) && Files.isDirectory(path)) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "any project can have a directory " + name
+                            + ", so one could replace another; name the application with --name, or confirm with --name "
+                            + name);
+        }
+    }
 
     /** Whether {@code --owner} is given. */
     public boolean withOwners() {

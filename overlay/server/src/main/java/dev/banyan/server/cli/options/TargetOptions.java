@@ -98,9 +98,11 @@ public final class TargetOptions {
     /**
      * As {@link #others(Console, AdminClient)}, but returns the selection instead of the names, so that the node also counts the
      * matching members that are down.
+     *
+     * @param withSelf whether the request includes the node itself
      */
-    public List<String> selection(Console console, AdminClient client) {
-        var unused = others(console, client);
+    public List<String> selection(Console console, AdminClient client, boolean withSelf) {
+        var unused = choose(to(), console, client, withSelf);
         return where().map(selector -> selector.restrict(to())).orElse(to());
     }
 

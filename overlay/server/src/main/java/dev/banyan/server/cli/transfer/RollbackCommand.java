@@ -1,5 +1,6 @@
 package dev.banyan.server.cli.transfer;
 
+import dev.banyan.overlay.SendOptions;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.JvmSignals;
 import dev.banyan.server.cli.Signals;
@@ -75,6 +76,11 @@ public final class RollbackCommand implements Runnable {
     @SuppressWarnings("NullAway.Init") // picocli sets it before any method runs
     private CommandSpec spec;
 
+    @Option(
+            names = "--allow-unreachable",
+            description = "Do not count the members of a sent directory that were down before the rollback.")
+    private boolean allowUnreachable;
+
     @Option(names = "--json", description = "Print the final state as a JSON object.")
     private boolean json;
 
@@ -109,11 +115,15 @@ public final class RollbackCommand implements Runnable {
                             wait.isNone() ? Optional.of(Duration.ZERO) : client.remaining(waiting.limit()));
             return;
         }
+        SendOptions options = new SendOptions(0, targets.selection(console, client, true));
         new TransferMonitor(console, signals, node, wait, json)
                 .within(waiting.limit())
                 .follow(
                         client,
                         client.transfers()
-                                .rollback(name, Optional.ofNullable(version), targets.members(console, client)));
+                                .rollback(
+                                        name,
+                                        Optional.ofNullable(version),
+                                        allowUnreachable ? options.allowing(SendOptions.Allow.UNREACHABLE) : options));
     }
 }

@@ -4,7 +4,6 @@ import dev.banyan.overlay.DirectoryOptions;
 import dev.banyan.overlay.SendOptions;
 import dev.banyan.overlay.SendOptions.Allow;
 import dev.banyan.overlay.fetch.origin.core.HttpUrl;
-import dev.banyan.server.admin.json.ReleasesReport;
 import dev.banyan.server.admin.json.SendReport;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
@@ -17,14 +16,12 @@ import dev.banyan.server.cli.options.LimitConverter;
 import dev.banyan.server.cli.options.NodeOptions;
 import dev.banyan.server.cli.options.TargetOptions;
 import dev.banyan.server.cli.options.WaitArguments;
-import dev.banyan.server.cli.text.Format;
 import dev.banyan.server.cli.text.ShellWord;
 import dev.banyan.tree.config.BitRate;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumSet;
-import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -122,6 +119,11 @@ public final class SendCommand implements Runnable {
                             + " for a pipe, each member's umask).")
     private @Nullable String mode;
 
+    @Option(
+            names = "--all-members",
+            description = "Send a directory to all members, although its last release went only to some.")
+    private boolean allMembers;
+
     @Option(names = "--allow-empty", description = "Send an empty file, input or directory instead of refusing it.")
     private boolean allowEmpty;
 
@@ -168,9 +170,6 @@ public final class SendCommand implements Runnable {
                 .within(client.remaining(waiting.limit()))
                 .advising("send it again when they return, or add --allow-unreachable to ignore members that are down")
                 .follow(client, begun);
-        if (directories.withOwners() && !wait.isNone()) {
-            requireOwners(client, begun);
-        }
     }
 
     private SendReport begin(AdminClient client) {
@@ -187,8 +186,15 @@ public final class SendCommand implements Runnable {
             throw new ParameterException(
                     spec.commandLine(), "--name must be a file name without a path, was '" + name + "'");
         }
+        if (directories.withOwners() && (piped || Files.isRegularFile(file))) {
+            throw new ParameterException(
+                    spec.commandLine(), "--owner applies only to a directory; send the file in one, or omit --owner");
+        }
         if (!piped) {
             requireNoUrl();
+            if (name == null) {
+                directories.requireDistinctName(file.toAbsolutePath().normalize());
+            }
             if (mode != null) {
                 throw new ParameterException(
                         spec.commandLine(), "--mode applies only to stdin; a file keeps its own mode");
@@ -218,6 +224,10 @@ public final class SendCommand implements Runnable {
 
     private SendOptions options(AdminClient client, OptionalInt streamMode) {
         Set<Allow> allowed = EnumSet.noneOf(Allow.class);
+        TargetOptions.requireNoSelector(allMembers, spec);
+        if (allMembers) {
+            allowed.add(Allow.ALL_MEMBERS);
+        }
         if (allowEmpty) {
             allowed.add(Allow.EMPTY);
         }
@@ -230,22 +240,11 @@ public final class SendCommand implements Runnable {
         DirectoryOptions directory = directories.options();
         return new SendOptions(
                 limit == null ? 0 : limit.bitsPerSecond(),
-                targets.selection(console, client),
+                targets.selection(console, client, false),
                 directory,
                 dryRun,
                 allowed,
                 streamMode);
-    }
-
-    private void requireOwners(AdminClient client, SendReport sent) {
-        List<String> without = client.transfers().releases(Optional.of(sent.fileName())).versions().stream()
-                .filter(version -> version.transfer().equals(sent.id()) && !version.owners())
-                .map(ReleasesReport.Version::member)
-                .toList();
-        if (!without.isEmpty()) {
-            throw new CommandFailedException("owners were not applied on " + Format.names(without)
-                    + ": these nodes must run as root with banyan.bulk.receive-owners = on; otherwise omit --owner");
-        }
     }
 
     private void requireNoUrl() {

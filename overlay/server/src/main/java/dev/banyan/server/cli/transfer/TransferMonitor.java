@@ -276,13 +276,14 @@ public final class TransferMonitor {
                     + (node.isRemote() ? "member list" : "status") + "'");
         }
         int missing = report.members() - report.verified();
+        boolean mayReturn = report.missing().stream().anyMatch(member -> AWAY.contains(member.outcome()));
         if (missing > 0 && report.rollbackVersion() != null) {
             throw new CommandFailedException("the rollback of " + report.fileName() + " is not verified on " + missing
                     + " of " + report.members() + " members; to repeat it, use " + retry(report)
-                    + " with the same members");
+                    + " with the same members"
+                    + (mayReturn ? "; --allow-unreachable ignores those that are down" : ""));
         }
         if (missing > 0) {
-            boolean mayReturn = report.missing().stream().anyMatch(member -> AWAY.contains(member.outcome()));
             throw new CommandFailedException(report.fileName() + " is missing on " + missing + " of " + report.members()
                     + " members"
                     + (mayReturn ? advice : ""));

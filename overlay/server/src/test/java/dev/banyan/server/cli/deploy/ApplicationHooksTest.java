@@ -129,10 +129,11 @@ class ApplicationHooksTest {
     }
 
     @Test
-    void aMemberThatDoesNotApplyOwnersSaysSo() throws IOException {
-        Run run = deploy(cluster.build("app-owner", "1"), "app-owner", "", "--owner")
-                .succeeds();
+    void aMemberThatDoesNotApplyOwnersFailsTheDeployment() throws IOException {
+        Run run = deploy(cluster.build("app-owner", "1"), "app-owner", "", "--owner");
 
+        assertThat(run.exitCode()).isOne();
+        assertThat(cluster.received("web", "app-owner")).doesNotExist();
         assertThat(run.out() + run.err()).contains("banyan.bulk.receive-owners");
     }
 
@@ -326,11 +327,17 @@ class ApplicationHooksTest {
     @Test
     void aChangedFileThatASharedPathHidesIsNamedWithoutItsContent() throws IOException {
         Run first = cluster.deploy(
-                cluster.build("h", "1", ".env", "old-secret", "conf/same", "template"), "--shared", ".env,conf");
+                cluster.build("h", "1", ".env", "old-secret", "conf/same", "template"),
+                "--shared",
+                ".env,conf",
+                "--include",
+                ".env");
         Files.writeString(cluster.received("web", "h.shared/conf/same"), "filled in");
 
         Run second = cluster.deploy(
-                cluster.build("h", "2", ".env", "new-secret", "conf/same", "template", "conf/added", "x"));
+                cluster.build("h", "2", ".env", "new-secret", "conf/same", "template", "conf/added", "x"),
+                "--include",
+                ".env");
 
         assertThat(first.succeeds().err()).doesNotContain("no effect");
         assertThat(second.succeeds().err())

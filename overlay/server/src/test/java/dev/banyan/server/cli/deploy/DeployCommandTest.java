@@ -342,11 +342,13 @@ class DeployCommandTest {
         cluster.run(
                         "send",
                         cluster.build("planted.shared", "1", ".env", "foreign").toString(),
+                        "--include",
+                        ".env",
                         "--to",
                         "web-2")
                 .succeeds();
 
-        cluster.deploy(cluster.build("planted", "1", ".env", "signed"), "--shared", ".env")
+        cluster.deploy(cluster.build("planted", "1", ".env", "signed"), "--shared", ".env", "--include", ".env")
                 .fails("it is a directory that was sent");
 
         assertThat(cluster.received("web-2", "planted")).doesNotExist();

@@ -160,6 +160,12 @@ public final class TokenCluster implements AutoCloseable {
                 .join();
     }
 
+    /** Stops a standalone node as a signal does. */
+    public void terminate(String name) {
+        ((StandaloneNode) running.get(name)).announceStop();
+        stop(name);
+    }
+
     public void stop(String name) {
         try {
             running.remove(name).close();

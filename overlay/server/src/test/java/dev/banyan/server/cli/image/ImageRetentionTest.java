@@ -69,6 +69,9 @@ class ImageRetentionTest {
             assertThat(push(nodes, "ci-11", "--keep", "10")).contains("expired shop:1.0", "expired shop:ci-1");
             assertThat(push(nodes, "ci-12")).contains("expired shop:ci-2");
             assertThat(pull("1.0")).isEqualTo(404);
+
+            assertThat(push(nodes, "ci-13", "--keep", "all")).doesNotContain("expired");
+            assertThat(push(nodes, "ci-14")).doesNotContain("expired");
         }
     }
 }

@@ -191,8 +191,24 @@ class SafeSendTest {
     }
 
     @Test
+    void theWrongDirectoryOfAProjectReplacesNothing() throws IOException {
+        Path dist = write("blog/dist/version", "v1").getParent();
+        run("send", dist).fails("--name dist");
+        run("deploy", dist).fails("--name dist");
+
+        Path project = write("blog/banyan-deploy.conf", "name = blog, path = dist");
+        run("deploy", dist.getParent(), "--project", project).fails("is not its 'path'");
+        assertThat(onWeb("blog")).doesNotExist();
+    }
+
+    @Test
     void ownersThatAreNotAppliedFailTheCommand() throws IOException {
-        run("send", write("owned/a", "a").getParent(), "--owner").fails("owners were not applied on web");
+        Run run = run("send", write("owned/a", "a").getParent(), "--owner");
+
+        run.fails("missing on");
+        assertThat(run.out()).contains("banyan.bulk.receive-owners");
+        assertThat(onWeb("owned")).doesNotExist();
+        run("send", write("one", "a"), "--owner").fails("only to a directory");
     }
 
     @Test
@@ -214,6 +230,56 @@ class SafeSendTest {
 
         run("revoke", "down").succeeds();
         run("send", file).succeeds();
+    }
+
+    @Test
+    void aSelectedMemberThatRebootsFailsSendsAndRollbacksUntilItReturns() throws IOException {
+        cluster.join(cluster.token(), "reboots").succeeds();
+        cluster.start("reboots", "banyan.labels.role=web", "banyan.labels.host=reboots");
+        awaitLabel("host=reboots");
+        Path site = write("site/version", "v1").getParent();
+        run("send", site, "--where", "role=web").succeeds();
+        write("site/version", "v2");
+        run("send", site, "--where", "role=web").succeeds();
+        cluster.terminate("reboots");
+        await().atMost(SOON)
+                .until(() -> run("member", "list", "--where", "host=reboots").exitCode() != 0);
+        Path file = write("renewed.pem", "new certificate");
+
+        run("send", file, "--where", "role=web").fails("missing on 1 of 2");
+        Run partial = run("rollback", "site", "--where", "role=web");
+        partial.fails("--allow-unreachable");
+        String version = partial.err().replaceAll("(?s).*--version-id (\\w+).*", "$1");
+        run("rollback", "site", "--where", "role=web", "--version-id", version, "--allow-unreachable")
+                .succeeds();
+        assertThat(onWeb("site/version")).hasContent("v1");
+
+        cluster.start("reboots", "banyan.labels.role=web", "banyan.labels.host=reboots");
+        awaitLabel("host=reboots");
+        run("send", file, "--where", "role=web").succeeds();
+        cluster.stop("reboots");
+        await().atMost(SOON).until(() -> !run("member", "list").out().contains("reboots"));
+        run("send", file).succeeds();
+    }
+
+    @Test
+    void aReleaseForSomeMembersDoesNotReachAllBecauseTheSelectorIsOmitted() throws IOException {
+        cluster.join(cluster.token(), "live").succeeds();
+        cluster.start("live", "banyan.labels.role=live");
+        try {
+            awaitLabel("role=live");
+            Path trial = write("trial/version", "v1").getParent();
+            run("send", trial, "--to", "web").succeeds();
+
+            run("send", trial).fails("--all-members");
+            assertThat(cluster.directory("live").resolve("received/trial")).doesNotExist();
+            run("send", trial, "--all-members").succeeds();
+            run("send", trial, "--to", "web").succeeds();
+            run("send", trial).succeeds();
+        } finally {
+            cluster.stop("live");
+            await().atMost(SOON).until(() -> !run("member", "list").out().contains("role=live"));
+        }
     }
 
     @Test
