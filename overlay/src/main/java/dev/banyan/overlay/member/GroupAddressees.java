@@ -7,16 +7,27 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * Resolves the recipients of queries and messages. Any thread.
  *
  * @param self the name of this member
  * @param members the names of all known members
+ * @param lost selects among the members that have failed
  */
 record GroupAddressees(
-        String self, MemberLabels labels, Supplier<Collection<String>> members, Supplier<Contact> contacts)
+        String self,
+        MemberLabels labels,
+        Supplier<Collection<String>> members,
+        Supplier<Contact> contacts,
+        UnaryOperator<List<String>> lost)
         implements RecipientResolver {
+    GroupAddressees(
+            String self, MemberLabels labels, Supplier<Collection<String>> members, Supplier<Contact> contacts) {
+        this(self, labels, members, contacts, recipients -> List.of());
+    }
+
     @Override
     public List<String> named(List<String> namesAndLabels) {
         if (namesAndLabels.isEmpty()) {
@@ -30,6 +41,17 @@ record GroupAddressees(
             }
         }
         return labels.named(namesAndLabels);
+    }
+
+    @Override
+    public List<String> failed(List<String> namesAndLabels) {
+        List<String> failed = lost.apply(namesAndLabels);
+        if (failed.isEmpty()) {
+            return failed;
+        }
+        // The list lags behind a member that has returned.
+        Set<String> live = labels.known().keySet();
+        return failed.stream().filter(name -> !live.contains(name)).toList();
     }
 
     @Override

@@ -12,6 +12,11 @@ public interface RecipientResolver {
      */
     List<String> named(List<String> namesAndLabels);
 
+    /** The members that have failed in the last 24 hours, and that these would select by their last labels. */
+    default List<String> failed(List<String> namesAndLabels) {
+        return List.of();
+    }
+
     /** Whether this member has that name or label now. */
     boolean isThisMember(String nameOrLabel);
 
