@@ -3,8 +3,10 @@
 import japicmp.model.AbstractModifier
 import japicmp.model.JApiClassType
 
-// The archives have the form COMMIT/DIRECTORY/NAME.jar, and .ci/former-build writes the manual to COMMIT/manual.txt.
-def manual = new File(oldArchives.first().file.get().parentFile.parentFile, 'manual.txt').getText('UTF-8')
+// The plugin passes no project properties to the script. .ci/former-build writes the manual to COMMIT/manual.txt.
+def pom = new File(System.getProperty('maven.multiModuleProjectDirectory'), 'pom.xml').getText('UTF-8')
+def commit = (pom =~ /<baseline.commit>(\w+)</)[0][1]
+def manual = new File(System.getProperty('banyan.former'), "$commit/manual.txt").getText('UTF-8')
 def words = manual.findAll(/\w+/).toSet()
 def withdraw = { element -> element.compatibilityChanges.clear() }
 

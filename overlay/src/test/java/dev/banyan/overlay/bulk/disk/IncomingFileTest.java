@@ -251,7 +251,7 @@ class IncomingFileTest {
     void nobodyElseCanReadAFileBeforeItIsComplete() throws IOException {
         Assumptions.assumeTrue(Files.getFileStore(directory).supportsFileAttributeView("posix"));
         Path ordinary = Files.createFile(directory.resolve("ordinary"));
-        for (FileMetadata metadata : List.of(new FileMetadata(0640, 0), FileMetadata.UNKNOWN)) {
+        for (FileMetadata metadata : List.of(FileMetadata.UNKNOWN, new FileMetadata(0640, 0))) {
             IncomingFile store = open("a", 3);
             write(store, 0, "new");
             assertThat(mode(directory.resolve(".a.t1.part"))).isEqualTo("rw-------");
