@@ -67,7 +67,7 @@ public final class Retention {
     }
 
     /**
-     * Checks a release, and returns the {@linkplain #of number of versions to retain}. Blocking.
+     * Checks a release, and returns the number of previous versions to retain. Blocking.
      *
      * @param recipients names of members; empty for all
      * @throws OverlayException if omitted recipients would take the directory to further members
@@ -92,7 +92,7 @@ public final class Retention {
      *
      * @param recipients names of members; empty for all
      */
-    public CompletableFuture<Integer> of(String name, List<String> recipients, DirectoryOptions options) {
+    private CompletableFuture<Integer> of(String name, List<String> recipients, DirectoryOptions options) {
         if (options.keepVersions() != DirectoryOptions.KEEP_VERSIONS_INHERITED) {
             return CompletableFuture.completedFuture(options.keepVersions());
         }

@@ -177,11 +177,10 @@ public final class FileSender implements ReleaseSender {
         RecipientSet recipients = recipients(fileName, options);
         OutgoingTransfer transfer;
         if (directory.isPresent()) {
-            CompletableFuture<Integer> kept = retention.of(fileName, recipients.members(), options.directory());
             long stamp = options.rehearsal() ? 0 : stamps.next(fileName, recipients.members());
+            int kept = retention.check(fileName, recipients.members(), options);
             DirectoryHeader read = directory.get();
-            DirectoryHeader header =
-                    DirectoryHeader.of(read.version(), read.manifestBytes(), kept.join(), read.withOwners());
+            DirectoryHeader header = DirectoryHeader.of(read.version(), read.manifestBytes(), kept, read.withOwners());
             transfer = beginDirectory(fileName, content, new TransferKind.Release(header, stamp), recipients, options);
         } else {
             long stamp = options.rehearsal() ? 0 : fileStamp();
@@ -211,7 +210,6 @@ public final class FileSender implements ReleaseSender {
 
     private Transfer sendDirectory(Path directory, String name, RecipientSet recipients, SendOptions options)
             throws StoreException {
-        CompletableFuture<Integer> kept = retention.of(name, recipients.members(), options.directory());
         // Before the scan, so that a large release does not overtake one that begins while it is read.
         long stamp = options.rehearsal() ? 0 : stamps.next(name, recipients.members());
         DirectoryOptions how = options.directory();
@@ -221,7 +219,7 @@ public final class FileSender implements ReleaseSender {
                 how.reincluded(),
                 how.executable(),
                 how.withOwners(),
-                kept.join(),
+                retention.check(name, recipients.members(), options),
                 spool.file(name));
         OutgoingTransfer transfer = beginDirectory(
                 name, sent.content(), new TransferKind.Release(sent.header(), stamp), recipients, options);

@@ -11,8 +11,10 @@ import java.util.regex.Pattern;
  * @param onlyDirectories whether files never match
  * @param isException whether what matches is taken after all
  * @param isAnyName whether the last name of the form is only a wildcard
+ * @param suffix the literal end of every match, which rules out most paths faster than the form
  */
-record IgnorePattern(Pattern form, boolean isPath, boolean onlyDirectories, boolean isException, boolean isAnyName) {
+record IgnorePattern(
+        Pattern form, boolean isPath, boolean onlyDirectories, boolean isException, boolean isAnyName, String suffix) {
     /** Parses a line; empty if it has no pattern, or one that cannot match. */
     static Optional<IgnorePattern> of(String line) {
         String rest = withoutSpacesAtTheEnd(line);
@@ -29,10 +31,16 @@ record IgnorePattern(Pattern form, boolean isPath, boolean onlyDirectories, bool
             return Optional.empty();
         }
         boolean isAnyName = rest.matches("(.*/)?\\*+");
+        String suffix = rest.replaceFirst("(?s).*[*?\\]\\\\/]", "");
         return new Translation(rest)
                 .regex()
                 .map(regex -> new IgnorePattern(
-                        Pattern.compile(regex, Pattern.DOTALL), isPath, onlyDirectories, isException, isAnyName));
+                        Pattern.compile(regex, Pattern.DOTALL),
+                        isPath,
+                        onlyDirectories,
+                        isException,
+                        isAnyName,
+                        suffix));
     }
 
     private static String withoutSpacesAtTheEnd(String line) {
@@ -54,6 +62,7 @@ record IgnorePattern(Pattern form, boolean isPath, boolean onlyDirectories, bool
     /** @param path below the directory of the file */
     boolean matches(String path, boolean isDirectory) {
         return (isDirectory || !onlyDirectories)
+                && path.endsWith(suffix)
                 && form.matcher(isPath ? path : path.substring(path.lastIndexOf('/') + 1))
                         .matches();
     }

@@ -14,16 +14,21 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.StringJoiner;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the secrets that a directory probably contains by accident: credential files that Git ignores, private keys that
- * their owner has hidden from other users, and Banyan's tokens and backups. Only private files and those with a typical name
+ * Finds the secrets that a directory probably contains by accident: credential files that Git ignores or that only a directory
+ * above protects, private keys that their owner has hidden from other users, and Banyan's tokens and backups. Only private files and those with a typical name
  * are read. One scan; one thread.
  */
 public final class SecretCheck {
     private static final Pattern CREDENTIALS = Pattern.compile("\\.env\\..*|.*\\.(env|key|p12|pfx|jks|keystore)"
             + "|\\.(envrc|netrc|npmrc|pypirc|pgpass|git-credentials)|id_(rsa|dsa|ecdsa|ed25519)");
+    /** Usually public, or protected by a password. */
+    private static final Pattern KEY_STORE = Pattern.compile(".*\\.(key|p12|pfx|jks|keystore)");
+
     private static final Pattern SAMPLE = Pattern.compile(".*\\b(example|sample|template|dist)\\b.*");
     private static final Pattern KEY_NAME = Pattern.compile(".*\\.(key|pem)|id_(rsa|dsa|ecdsa|ed25519)");
     private static final Pattern KEY = Pattern.compile("-----BEGIN [A-Z ]*PRIVATE KEY-----");
@@ -39,6 +44,7 @@ public final class SecretCheck {
     private static final int START_BYTES = 512;
 
     private static final int OTHERS_READ = 04;
+    private static final int OTHERS_SEARCH = 01;
 
     private final Path root;
     private final Path checkout;
@@ -46,6 +52,7 @@ public final class SecretCheck {
     private final Map<Path, List<IgnorePattern>> gitPatterns = new HashMap<>();
 
     private final Examples found = new Examples();
+    private @Nullable String gitIndex;
 
     /** @param root real path of the directory that is sent */
     SecretCheck(Path root) {
@@ -83,6 +90,11 @@ public final class SecretCheck {
                 found.add(RawNames.text(path) + " (ignored by Git)");
             } else if (isKey && isPrivate) {
                 found.add(RawNames.text(path) + " (a private key)");
+            } else if (!isPrivate
+                    && (isKey || !KEY_STORE.matcher(name).matches())
+                    && isHiddenFromAbove(file)
+                    && !isTracked(file)) {
+                found.add(RawNames.text(path) + " (private here, but all users of the members could read it)");
             }
         }
     }
@@ -93,6 +105,30 @@ public final class SecretCheck {
                 root,
                 "it contains secrets",
                 "omit each with --exclude or in " + IgnoreRules.FILE + ", or send it with --include");
+    }
+
+    /** Whether only a directory above the root hides the file from other users. The modes of those directories are not sent. */
+    private boolean isHiddenFromAbove(Path file) throws IOException {
+        for (Path above = file.getParent(); above != null; above = above.getParent()) {
+            if ((FileModes.of(above) & OTHERS_SEARCH) == 0) {
+                return !above.startsWith(root);
+            }
+        }
+        return false;
+    }
+
+    /**
+     * A file in the repository is shared on purpose. Git's index has each path between its length and a NUL, except in the optional version 4,
+     * where a tracked file may be missed and is then refused.
+     */
+    private boolean isTracked(Path file) throws IOException {
+        if (gitIndex == null) {
+            Path index = checkout.resolve(".git/index");
+            gitIndex = Files.isRegularFile(index) ? Files.readString(index, StandardCharsets.ISO_8859_1) : "";
+        }
+        StringJoiner path = new StringJoiner("/");
+        checkout.relativize(file).forEach(part -> path.add(RawNames.of(part)));
+        return gitIndex.contains((char) (path.length() & 0xff) + path.toString() + (char) 0);
     }
 
     /** The root itself does not count, because Git ignores most build directories. */

@@ -45,6 +45,11 @@ class SecretCheckTest {
         return file;
     }
 
+    /** Writes the end of an entry of Git's index. */
+    private void track(String path) throws IOException {
+        write(".git/index", (char) path.length() + path + (char) 0);
+    }
+
     private FileChannel manifest() throws IOException {
         return FileChannel.open(
                 Files.createTempFile(temp, "manifest", ""), StandardOpenOption.READ, StandardOpenOption.WRITE);
@@ -82,6 +87,7 @@ class SecretCheckTest {
     void aSecretThatGitIgnoresIsRefusedUntilItIsIncludedOrExcluded(String ignoreFile, String pattern, String secret)
             throws IOException {
         write(secret, KEY);
+        track(secret);
         assertThat(sent(checkout)).as("not ignored").contains(secret);
         write(ignoreFile, pattern);
 
@@ -95,10 +101,24 @@ class SecretCheckTest {
     void anIgnoredBuildDirectoryIsSentUnlessAPatternNamesItsSecret() throws IOException {
         write(".gitignore", "dist\n");
         write("dist/.env", "PORT=80");
+        track("dist/.env");
         assertThat(sent(checkout.resolve("dist"))).containsExactly(".env");
 
         write(".gitignore", "dist\n.env\n");
         assertThatThrownBy(() -> sent(checkout.resolve("dist"))).hasMessageContaining(".env (ignored by Git)");
+    }
+
+    @Test
+    void anUntrackedSecretThatOnlyADirectoryAboveProtectsIsRefused() throws IOException {
+        FileModes.set(temp, 0700);
+        Path secret = write(".env", "DB_PASSWORD=secret");
+        FileModes.set(checkout, 0755);
+        track("api/.env");
+
+        assertThatThrownBy(() -> sent(checkout)).hasMessageContainingAll(".env (private here", "--include");
+        assertThat(sent(checkout, ".env")).contains(".env");
+        FileModes.set(secret, 0600);
+        assertThat(sent(checkout)).as("the copy is private too").contains(".env");
     }
 
     @Test

@@ -150,19 +150,17 @@ class VersionsTest {
         Files.setAttribute(file, "unix:mode", 04755);
 
         Passage.of(app, "with", 0, true).completeWithOwners(in);
-        Passage.of(app, "refused", 0, true).complete(in);
+        assertThatThrownBy(() -> Passage.of(app, "refused", 0, true).complete(in))
+                .hasMessageContaining("banyan.bulk.receive-owners");
         Passage.of(app, "without", 0, false).completeWithOwners(in);
 
         assertThat(Files.readAttributes(in.resolve("with").resolve("program"), "unix:uid,gid"))
                 .containsEntry("uid", 4711)
                 .containsEntry("gid", 4712);
         assertThat(FileStatus.of(in.resolve("with").resolve("program")).mode()).isEqualTo(04755);
-        for (String name : List.of("refused", "without")) {
-            assertThat(Files.getAttribute(in.resolve(name).resolve("program"), "unix:uid"))
-                    .isEqualTo(0);
-            assertThat(FileStatus.of(in.resolve(name).resolve("program")).mode())
-                    .isEqualTo(0755);
-        }
+        assertThat(Files.getAttribute(in.resolve("without/program"), "unix:uid"))
+                .isEqualTo(0);
+        assertThat(FileStatus.of(in.resolve("without/program")).mode()).isEqualTo(0755);
     }
 
     @Test

@@ -38,7 +38,7 @@ public final class DirectoryArguments {
 
     @Option(
             names = "--owner",
-            description = "Preserve a directory's owners, groups, and setuid and setgid bits. Applied only by"
+            description = "Preserve a directory's owners, groups, and setuid and setgid bits. Requires"
                     + " recipients that run as root with banyan.bulk.receive-owners = on.")
     private boolean withOwners;
 

@@ -42,7 +42,7 @@ import picocli.CommandLine.Spec;
         description = {
             "Send a file or a directory to the group.",
             "Sends FILE to all other members and waits until they have verified it and run their hooks. A member that"
-                    + " has failed in the last 24 hours and is still down fails the command. Members that join"
+                    + " has failed in the last 24 hours, or is rebooting, fails the command. Members that join"
                     + " within banyan.bulk.keep (10 minutes by default) also receive the file.",
             "The node reads FILE itself, so it must be readable by the node's user and must not change"
                     + " during the transfer; with BANYAN_TOKEN or 'banyan login', FILE is uploaded first. Interrupting this command does not stop the transfer; 'banyan"
