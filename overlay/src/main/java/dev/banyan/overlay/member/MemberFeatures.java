@@ -120,7 +120,12 @@ final class MemberFeatures {
                 name, members, state.tables(), host.self().isEdge(), services);
         this.labels = new MemberLabels(state.tables());
         labels.write(settings.labels());
-        this.addressees = new GroupAddressees(self, labels, members::names, lifecycle::contact);
+        this.addressees = new GroupAddressees(
+                self,
+                labels,
+                members::names,
+                lifecycle::contact,
+                recipients -> unreachable.selectedBy(recipients, host.links()::revocationsOf));
         this.roundTrips = new RoundTrips(state.questions(), this::context);
         this.surveys = new Surveys(state.questions(), members, this::session);
         this.sites = new MemberSites(state.tables(), settings.siteLabel());
@@ -243,5 +248,9 @@ final class MemberFeatures {
 
     List<String> resolve(List<String> recipients) {
         return addressees.named(recipients);
+    }
+
+    List<String> failed(List<String> recipients) {
+        return addressees.failed(recipients);
     }
 }

@@ -11,7 +11,6 @@ import dev.banyan.overlay.transfers.FileSender;
 import dev.banyan.overlay.transfers.GroupTransfers;
 import dev.banyan.overlay.transfers.TransferWiring;
 import java.util.List;
-import java.util.Set;
 
 /** The transfers of one session, and the features that build on them, each of which starts on its own first use. Any thread. */
 final class SessionTransfers {
@@ -92,16 +91,7 @@ final class SessionTransfers {
 
         @Override
         public List<String> unreachable(List<String> recipients) {
-            List<String> failed = member.unreachable.selectedBy(recipients, host.links()::revocationsOf);
-            if (failed.isEmpty()) {
-                return failed;
-            }
-            // The list lags behind a member that has returned.
-            Set<String> live = member.labels.known().keySet();
-            return failed.stream()
-                    .filter(name ->
-                            !live.contains(name) || !member.members.names().contains(name))
-                    .toList();
+            return member.failed(recipients);
         }
     }
 }
