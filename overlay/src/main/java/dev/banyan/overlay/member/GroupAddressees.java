@@ -51,7 +51,10 @@ record GroupAddressees(
         }
         // The list lags behind a member that has returned.
         Set<String> live = labels.known().keySet();
-        return failed.stream().filter(name -> !live.contains(name)).toList();
+        Collection<String> present = members.get();
+        return failed.stream()
+                .filter(name -> !live.contains(name) || !present.contains(name))
+                .toList();
     }
 
     @Override
