@@ -68,6 +68,9 @@ public final class PublishCommand implements Runnable {
     @Option(names = "--file", paramLabel = "FILE", description = "Publish the content of this file as one message.")
     private @Nullable Path file;
 
+    @Option(names = "--allow-empty", description = "Publish an empty MESSAGE or file instead of refusing it.")
+    private boolean allowEmpty;
+
     @Option(
             names = "--ack",
             paramLabel = "LEVEL",
@@ -125,6 +128,9 @@ public final class PublishCommand implements Runnable {
         if (path != null && !Files.isReadable(path)) {
             throw new CommandFailedException("cannot read " + path + " (--file): not found or not readable");
         }
+        if ("".equals(message)) {
+            requireEmptyAllowed();
+        }
         Map<String, String> parameters = parameters();
         AdminClient client = node.client();
         // Prints the current matches. The node gets the selector itself, so that it follows later label changes.
@@ -176,13 +182,27 @@ public final class PublishCommand implements Runnable {
                 : to -> to.accept(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    private static MessageSocket.Messages fileContent(Path path) {
-        return to -> {
-            if (Files.size(path) > MessageSocket.MESSAGE_BYTES_MAX) {
-                throw new IOException(path + " exceeds the maximum size of a message; use 'banyan send'");
+    /** Reads at once, because the size of a pipe says nothing. */
+    private MessageSocket.Messages fileContent(Path path) {
+        try (InputStream in = Files.newInputStream(path)) {
+            byte[] content = in.readNBytes(MessageSocket.MESSAGE_BYTES_MAX + 1);
+            if (content.length > MessageSocket.MESSAGE_BYTES_MAX) {
+                throw new CommandFailedException(path + " exceeds the maximum size of a message; use 'banyan send'");
             }
-            to.accept(Files.readAllBytes(path));
-        };
+            if (content.length == 0) {
+                requireEmptyAllowed();
+            }
+            return to -> to.accept(content);
+        } catch (IOException e) {
+            throw new CommandFailedException("cannot read " + path + " (--file): " + e.getMessage(), e);
+        }
+    }
+
+    private void requireEmptyAllowed() {
+        if (!allowEmpty) {
+            throw new CommandFailedException(
+                    "the message is empty, as after an unset variable or a failed command; to publish it anyway, pass --allow-empty");
+        }
     }
 
     private void show(PublishReport.OfMessage acknowledgement) {

@@ -134,16 +134,20 @@ public final class StateCommand {
                             paramLabel = "FILE",
                             description = "Read the value from this UTF-8 file; '-' is stdin.")
                     @Nullable
-                    Path file) {
-        if (file != null && value == null) {
-            node.client().state().put(table, read(file));
-        } else if (file == null && value != null) {
-            node.client().state().put(table, value);
-            if (value.equals("-")) {
-                console.note("banyan: stored the text '-'; to read the value from stdin, use --file - instead");
-            }
-        } else {
+                    Path file,
+            @Option(names = "--allow-empty", description = "Store an empty value instead of refusing it.")
+                    boolean allowEmpty) {
+        if ((file == null) == (value == null)) {
             throw new CommandFailedException("give either VALUE or --file", ExitCode.USAGE);
+        }
+        String text = file == null ? String.valueOf(value) : read(file);
+        if (text.isEmpty() && !allowEmpty) {
+            throw new CommandFailedException(
+                    "the value is empty, as after an unset variable or a failed command; to store it anyway, pass --allow-empty");
+        }
+        node.client().state().put(table, text);
+        if ("-".equals(value)) {
+            console.note("banyan: stored the text '-'; to read the value from stdin, use --file - instead");
         }
     }
 

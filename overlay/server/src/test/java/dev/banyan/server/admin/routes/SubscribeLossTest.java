@@ -16,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
@@ -107,6 +108,21 @@ class SubscribeLossTest {
         assertThat(publishExit).isEqualTo(ExitCode.OK);
         assertThat(exit).succeedsWithin(WAIT).isEqualTo(ExitCode.FAILED);
         assertThat(err.toString(StandardCharsets.UTF_8)).contains("are missing (SLOW)");
+    }
+
+    @Test
+    void anEmptyMessageOrValueNeedsAnOption(@TempDir Path directory) throws IOException {
+        String file = " --file " + Files.createFile(directory.resolve("empty"));
+        node.run(ExitCode.OK, "state put config v1");
+        List<String> commands =
+                List.of("publish orders ", "publish orders" + file, "state put config ", "state put config" + file);
+
+        commands.forEach(
+                command -> assertThat(node.run(ExitCode.FAILED, command).err()).contains("--allow-empty"));
+
+        assertThat(node.run(ExitCode.OK, "state get config a").out()).isEqualTo("v1\n");
+        commands.forEach(command -> node.run(ExitCode.OK, command + " --allow-empty"));
+        assertThat(node.run(ExitCode.OK, "state get config a").out()).isEqualTo("\n");
     }
 
     @Test
