@@ -74,7 +74,7 @@ final class IdempotencyKeys<R> {
     static RefusedException reused() {
         return new RefusedException(
                 StatusCodes.UNPROCESSABLE_CONTENT,
-                "this Idempotency-Key was used with another topic, parameter, message or header; use a new key for each request");
+                "this Idempotency-Key was used with another topic, parameter, message or header; repeat the first request unchanged, or use a new key for a new message");
     }
 
     /** Keeps the keys of different tokens apart. */

@@ -34,7 +34,7 @@ import org.apache.pekko.stream.javadsl.Source;
  * journalled, so that after a restart the journal has the receipt, or a replay shows what was published.
  */
 final class KeyedPublication {
-    /** Its value is a hash of the key and the request, a dot, and the index of the message in its request. */
+    /** Its value is a hash of the key and the content, a dot, and the index of the message in its request. */
     static final String HEADER = DurableTopics.KEY_HEADER;
 
     private static final int HASH_BYTES = 16;
@@ -42,8 +42,15 @@ final class KeyedPublication {
     /** Allows for a step of the clock. Shorter than the window, so that an earlier use of the key is not found. */
     private static final Duration CLOCK_MARGIN = Duration.ofMinutes(1);
 
-    /** @param key the key with its token's namespace */
-    record Request(String key, String fingerprint, PublishTarget target, List<PostedMessage> messages) {}
+    /**
+     * A keyed request.
+     *
+     * @param key the key with its token's namespace
+     * @param fingerprint a digest of the whole request
+     * @param content a digest of the messages and their recipients, so that a retry with a longer timeout is no new request
+     */
+    record Request(
+            String key, String fingerprint, String content, PublishTarget target, List<PostedMessage> messages) {}
 
     /** The response to the first request with a key, as given to that request or to a repetition. */
     record Result(HttpResponse response, Instant began, boolean isRepeated) {
@@ -59,7 +66,7 @@ final class KeyedPublication {
     private final PublishTarget target;
     private final String hash;
 
-    /** Covers the request too, because clients of other nodes may use the same key for other messages. */
+    /** Covers the content too, because clients of other nodes may use the same key for other messages. */
     private final String storedKey;
 
     private final Function<List<PostedMessage>, CompletionStage<HttpResponse>> publish;
@@ -83,7 +90,7 @@ final class KeyedPublication {
         this.target = request.target();
         this.publish = publish;
         this.hash = hash(request.key());
-        this.storedKey = hash(request.key() + "\n" + request.fingerprint());
+        this.storedKey = hash(request.key() + "\n" + request.content());
     }
 
     private static String hash(String text) {

@@ -110,13 +110,11 @@ final class PublishRoutes extends AllDirectives {
             throw new BadRequestException(
                     "an Idempotency-Key must have 1 to " + KEY_LENGTH_MAX + " characters, was " + key.length());
         }
-        MessageDigest digest = Sha256.create();
-        digest.update(Responses.bytes(List.<Object>of(
-                target.toString(), batch, PostedMessage.headersOf(request).toString())));
-        body.getByteBuffers().forEach(digest::update);
-        String fingerprint = Base64.getEncoder().encodeToString(digest.digest());
-        KeyedPublication.Request keyed =
-                new KeyedPublication.Request(IdempotencyKeys.qualified(access, key), fingerprint, target, messages);
+        String headers = PostedMessage.headersOf(request).toString();
+        String fingerprint = digest(List.of(target.toString(), batch, headers), body);
+        String content = digest(List.of(target.options().receivers(), batch, headers), body);
+        KeyedPublication.Request keyed = new KeyedPublication.Request(
+                IdempotencyKeys.qualified(access, key), fingerprint, content, target, messages);
         KeyedPublication publication = new KeyedPublication(system, backend, gateway.journal, keyed, publish);
         Instant began = Instant.now();
         return gateway.keys
@@ -129,6 +127,13 @@ final class PublishRoutes extends AllDirectives {
                                 .thenApply(response -> new KeyedPublication.Result(response, began, false)),
                         KeyedPublication.Result::repeated)
                 .thenCompose(publication::reconsider);
+    }
+
+    private static String digest(List<Object> fields, ByteString body) {
+        MessageDigest digest = Sha256.create();
+        digest.update(Responses.bytes(fields));
+        body.getByteBuffers().forEach(digest::update);
+        return Base64.getEncoder().encodeToString(digest.digest());
     }
 
     /** The node's own header counts towards the size of a message. */

@@ -260,7 +260,7 @@ class HttpTopicsTest {
 
             assertSameMessages(
                     post(200, keyed(store, "d.k/messages", "plain"), "m"),
-                    post(200, keyed(edge, "d.k/messages", "plain"), "m"));
+                    post(200, keyed(edge, "d.k/messages?timeout=1m", "plain"), "m"));
 
             // Clients of different nodes may number their requests alike.
             post(200, keyed(edge, path, "1"), "mine");
