@@ -21,6 +21,14 @@ public sealed interface Delivery<T> {
         return this instanceof Gap<T> && publisher().equals(PublisherId.NONE);
     }
 
+    /**
+     * Returns whether this is a {@linkplain #marksInterruption notice of interruption} that cannot concern a message with a stored acknowledgement. Only durable
+     * names get one, after a time in which no store was recording.
+     */
+    default boolean sparesStoredMessages() {
+        return this instanceof Gap<T> gap && marksInterruption() && gap.from() == 0;
+    }
+
     /** Returns whether this is the notice that all stored messages have been delivered. It is a {@link PublisherEnded} of {@link PublisherId#NONE}. */
     default boolean marksEndOfReplay() {
         return this instanceof PublisherEnded<T> && publisher().equals(PublisherId.NONE);

@@ -47,6 +47,11 @@ public interface SubscriberListener {
      */
     default void interrupted() {}
 
+    /** Like {@link #interrupted}, but only messages that no store has acknowledged can be missing. */
+    default void storesInterrupted() {
+        interrupted();
+    }
+
     /**
      * Whether the listener rejects all messages of a stream. If so, acknowledgements to the publisher must not count
      * this member as a recipient.

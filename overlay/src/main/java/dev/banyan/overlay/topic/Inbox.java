@@ -124,7 +124,12 @@ final class Inbox implements SubscriberListener {
 
     @Override
     public void interrupted() {
-        tell(Reception::interrupted);
+        tell(reception -> reception.interrupted(false));
+    }
+
+    @Override
+    public void storesInterrupted() {
+        tell(reception -> reception.interrupted(true));
     }
 
     @Override

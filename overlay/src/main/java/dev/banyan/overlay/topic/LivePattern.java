@@ -59,9 +59,7 @@ final class LivePattern<T> implements TopicPattern<T> {
 
     @Override
     public Subscription onMessage(BiConsumer<? super String, ? super Delivery.Message<T>> onMessage) {
-        return onMessage(SubscribeOptions.latest(), onMessage, (topic, gap) -> {
-            throw new MissedMessagesException(topic, gap);
-        });
+        return onMessage(SubscribeOptions.latest(), onMessage, MissedMessagesException::check);
     }
 
     @Override

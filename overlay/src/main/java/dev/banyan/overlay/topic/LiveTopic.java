@@ -109,9 +109,8 @@ final class LiveTopic<T> implements Topic<T> {
 
     @Override
     public Subscription onMessage(ListenOptions options, Consumer<? super Delivery.Message<T>> onMessage) {
-        return ListenerSubscription.start(wiring, codec, options, dispatch(onMessage, gap -> {
-            throw new MissedMessagesException(name(), gap);
-        }));
+        return ListenerSubscription.start(
+                wiring, codec, options, dispatch(onMessage, gap -> MissedMessagesException.check(name(), gap)));
     }
 
     @Override

@@ -2,14 +2,27 @@ package dev.banyan.overlay.topic;
 
 import dev.banyan.overlay.Delivery;
 import dev.banyan.overlay.OverlayException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** A gap in a subscription that has no gap listener. */
 final class MissedMessagesException extends OverlayException {
+    private static final Logger LOG = LoggerFactory.getLogger(MissedMessagesException.class);
     private static final long serialVersionUID = 1;
 
     private final boolean isPermanent;
 
-    MissedMessagesException(String topic, Delivery.Gap<?> gap) {
+    /** Fails a subscription at a gap, unless only messages can be missing whose publishers did not rely on a store. */
+    static void check(String topic, Delivery.Gap<?> gap) {
+        if (!gap.sparesStoredMessages()) {
+            throw new MissedMessagesException(topic, gap);
+        }
+        LOG.warn(
+                "no store recorded topic {} for a time; messages without a stored acknowledgement may be missing",
+                topic);
+    }
+
+    private MissedMessagesException(String topic, Delivery.Gap<?> gap) {
         super("a subscription to topic " + topic
                 + (gap.marksInterruption()
                         ? " was interrupted, and may have missed messages"

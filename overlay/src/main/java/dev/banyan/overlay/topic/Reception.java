@@ -332,9 +332,11 @@ final class Reception<T> {
         }
     }
 
-    void interrupted() {
+    /** See {@link Delivery#sparesStoredMessages}. */
+    void interrupted(boolean sparesStored) {
         topic = "";
-        told.add(new Delivery.Gap<>(PublisherId.NONE, 1, 0, Delivery.Gap.Reason.RELEASED));
+        long from = sparesStored ? 0 : 1;
+        told.add(new Delivery.Gap<>(PublisherId.NONE, from, from - 1, Delivery.Gap.Reason.RELEASED));
     }
 
     void replayEnded() {

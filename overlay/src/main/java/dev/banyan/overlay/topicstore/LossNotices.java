@@ -20,11 +20,20 @@ final class LossNotices {
     }
 
     void send() {
+        send(false);
+    }
+
+    /** @param sparesStored whether the stores have listed every message that they have acknowledged */
+    private void send(boolean sparesStored) {
         deferred = false;
         unacknowledged++;
         position.owesNotice = true;
         position.dirty = true;
-        output.listener.interrupted();
+        if (sparesStored) {
+            output.listener.storesInterrupted();
+        } else {
+            output.listener.interrupted();
+        }
     }
 
     void acknowledged() {
@@ -54,14 +63,14 @@ final class LossNotices {
      */
     void passEnded(boolean complete, boolean allListed, boolean replaying, List<KnownStore> unlisted) {
         if (complete || allListed) {
-            reportLostStores(replaying);
+            reportLostStores(replaying, complete);
         }
         if (deferred) {
             boolean unrecoverable = unlisted.isEmpty()
                     ? !isCovered()
                     : !replaying && !unlisted.stream().allMatch(context::isAwaited);
             if (!isFullyStored() || unrecoverable) {
-                send();
+                send(isFullyStored() && unlisted.isEmpty());
             } else if (unlisted.isEmpty()) {
                 deferred = false;
             }
@@ -85,12 +94,12 @@ final class LossNotices {
     }
 
     /** A store that is gone is a loss, unless another one has stored the same topics all along. */
-    private void reportLostStores(boolean replaying) {
+    private void reportLostStores(boolean replaying, boolean complete) {
         List<KnownStore> stores = context.catalog.of(position.key);
         // After its replay, a subscription without a name reports each lapse of live delivery itself.
         boolean lost = position.forgetStoresExcept(stores) && !isCovered() && (replaying || !output.acknowledges);
         if (lost || (!absenceChecked && wentUnrecorded(stores))) {
-            send();
+            send(!lost && complete);
         }
         absenceChecked = true;
     }

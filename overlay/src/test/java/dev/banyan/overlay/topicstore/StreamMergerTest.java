@@ -253,7 +253,7 @@ class StreamMergerTest {
         merger.interrupted();
         pass(A_PASS);
 
-        assertThat(heard).containsExactly("replayed", "interrupted");
+        assertThat(heard).containsExactly("replayed", "stores interrupted");
     }
 
     @Test
@@ -271,7 +271,7 @@ class StreamMergerTest {
         merger.noticeAcknowledged();
         subscribe(ALL.withDurableName("n"));
 
-        assertThat(heard).containsExactly("interrupted", "replayed", "replayed");
+        assertThat(heard).containsExactly("stores interrupted", "replayed", "replayed");
     }
 
     @Test
@@ -543,6 +543,11 @@ class StreamMergerTest {
         @Override
         public void interrupted() {
             heard.add("interrupted");
+        }
+
+        @Override
+        public void storesInterrupted() {
+            heard.add("stores interrupted");
         }
 
         @Override

@@ -225,8 +225,7 @@ class StoredFormatsTest {
         assertThat(run(HUB, "subscribe orders.eu --from earliest --count 3").lines())
                 .containsExactlyInAnyOrder("first", "second", "third");
         run(HUB, "publish orders.eu --ack stored fourth");
-        // The store has been down since it was recorded, which the name gets as an interruption.
-        assertThat(run(HUB, "subscribe orders.eu --durable billing --from earliest --count 3 --allow-gaps")
+        assertThat(run(HUB, "subscribe orders.eu --durable billing --from earliest --count 3")
                         .lines())
                 .containsExactlyInAnyOrder("second", "third", "fourth");
     }

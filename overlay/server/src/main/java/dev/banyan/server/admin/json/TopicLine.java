@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  *     for an error, REFUSED if a repetition would fail too, or REPLACED if another client has taken the durable name
  * @param topic set in a subscription to a pattern
  * @param ack in a durable subscription, the value that acknowledges this line and all earlier ones
+ * @param sparesStored true for an interruption that cannot concern a message with a stored acknowledgement
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record TopicLine(
@@ -40,7 +41,8 @@ public record TopicLine(
         @Nullable String cause,
         @Nullable String error,
         @Nullable String topic,
-        @Nullable String ack) {
+        @Nullable String ack,
+        @Nullable Boolean sparesStored) {
     public static final String READY = "ready";
     public static final String MESSAGE = "message";
     public static final String GAP = "gap";
@@ -53,7 +55,7 @@ public record TopicLine(
     public static final String REPLACED = "REPLACED";
 
     public static TopicLine ready() {
-        return new TopicLine(READY, null, null, null, null, null, null, null, null, null, null, null, null);
+        return new TopicLine(READY, null, null, null, null, null, null, null, null, null, null, null, null, null);
     }
 
     public static TopicLine error(String message) {
@@ -61,26 +63,58 @@ public record TopicLine(
     }
 
     public static TopicLine error(String message, @Nullable String cause) {
-        return new TopicLine(ERROR, null, null, null, null, null, null, null, null, cause, message, null, null);
+        return new TopicLine(ERROR, null, null, null, null, null, null, null, null, cause, message, null, null, null);
     }
 
     /** The notice is a gap, so that it reaches every client that handles gaps. */
     public static TopicLine interrupted() {
-        return new TopicLine(GAP, "", null, null, null, null, null, 1L, 0L, INTERRUPTED, null, null, null);
+        return interrupted(false);
+    }
+
+    private static TopicLine interrupted(boolean sparesStored) {
+        return new TopicLine(
+                GAP,
+                "",
+                null,
+                null,
+                null,
+                null,
+                null,
+                1L,
+                0L,
+                INTERRUPTED,
+                null,
+                null,
+                null,
+                sparesStored ? true : null);
     }
 
     /** Returns a copy that a durable subscriber can acknowledge. */
     public TopicLine withAck(String position) {
         return new TopicLine(
-                type, publisher, number, publishedAt, value, base64, headers, from, to, cause, error, topic, position);
+                type,
+                publisher,
+                number,
+                publishedAt,
+                value,
+                base64,
+                headers,
+                from,
+                to,
+                cause,
+                error,
+                topic,
+                position,
+                sparesStored);
     }
 
     public static TopicLine of(Delivery<byte[]> delivery, @Nullable String topic) {
         if (delivery.marksInterruption()) {
-            return interrupted();
+            return interrupted(delivery.sparesStoredMessages());
         }
         if (delivery.marksEndOfReplay()) {
-            return new TopicLine(REPLAYED, null, null, null, null, null, null, null, null, null, null, null, null);
+            return new TopicLine(
+                    REPLAYED, null, null, null, null, null, null, null, null, null, null, null, null, null);
         }
         String who = delivery.publisher().toString();
         if (delivery instanceof Delivery.Message<byte[]> message) {
@@ -98,14 +132,16 @@ public record TopicLine(
                     null,
                     null,
                     topic,
+                    null,
                     null);
         }
         if (delivery instanceof Delivery.Gap<byte[]> gap) {
             String why = gap.reason().name();
-            return new TopicLine(GAP, who, null, null, null, null, null, gap.from(), gap.to(), why, null, topic, null);
+            return new TopicLine(
+                    GAP, who, null, null, null, null, null, gap.from(), gap.to(), why, null, topic, null, null);
         }
         String why = ((Delivery.PublisherEnded<byte[]>) delivery).cause().name();
-        return new TopicLine(ENDED, who, null, null, null, null, null, null, null, why, null, topic, null);
+        return new TopicLine(ENDED, who, null, null, null, null, null, null, null, why, null, topic, null, null);
     }
 
     private static Map<String, String> texts(Headers headers) {

@@ -419,7 +419,10 @@ public final class SubscribeCommand implements Runnable {
     }
 
     private boolean tolerates(TopicLine gap) {
-        return allowGaps || slow == Slow.demote || (usesEventIds() && TopicLine.INTERRUPTED.equals(gap.cause()));
+        return allowGaps
+                || Boolean.TRUE.equals(gap.sparesStored())
+                || slow == Slow.demote
+                || (usesEventIds() && TopicLine.INTERRUPTED.equals(gap.cause()));
     }
 
     private void execute(MessageProgram command, PositionSaver saver, TopicLine message) {
@@ -496,6 +499,9 @@ public final class SubscribeCommand implements Runnable {
             console.note("banyan: subscribed to " + topic);
         } else if (TopicLine.REPLAYED.equals(event.type())) {
             console.note("banyan: end of the stored messages");
+        } else if (Boolean.TRUE.equals(event.sparesStored())) {
+            console.note(
+                    "banyan: no store recorded the topic for a time; messages without a stored acknowledgement may be missing");
         } else if (TopicLine.INTERRUPTED.equals(event.cause())) {
             console.note("banyan: the subscription was interrupted; messages may be missing");
         } else if (TopicLine.GAP.equals(event.type())) {

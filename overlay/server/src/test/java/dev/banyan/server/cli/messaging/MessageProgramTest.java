@@ -15,7 +15,7 @@ class MessageProgramTest {
     @ValueSource(strings = {"a&b", "a|b", "a>b", "a\"b", "%a%", "a)b"})
     void aTopicThatCmdWouldParseIsRejectedOnlyThere(String topic) {
         TopicLine message =
-                new TopicLine("message", "a", 1L, null, "", null, null, null, null, null, null, topic, null);
+                new TopicLine("message", "a", 1L, null, "", null, null, null, null, null, null, topic, null, null);
 
         assertThatThrownBy(() -> new MessageProgram("exit 0", CommandShell.CMD).run(message, ">"))
                 .isInstanceOf(MessageProgram.Failure.class)
