@@ -154,8 +154,8 @@ final class LiveRootDuty {
     }
 
     /**
-     * Applies the low watermark that a parent has sent. If the sender is no longer the current parent, only the offset
-     * is used and the subscriber count is ignored. The offset remains valid because watermarks never decrease.
+     * Applies the low watermark that a parent has sent. The offset of a former parent remains valid because watermarks
+     * never decrease. Its subscriber count is used only with a new offset, whose acknowledgements must report that count.
      */
     void adoptFloor(Channel channel) {
         Floor told = channel.floorTold;
@@ -163,11 +163,13 @@ final class LiveRootDuty {
             return;
         }
         StreamState stream = channel.stream;
+        if (channel.link == state.parent || told.offset() > stream.toldFloor) {
+            stream.members = told.members();
+        }
         stream.toldFloor = Math.max(stream.toldFloor, told.offset());
         stream.floor = Math.max(stream.floor, told.offset());
         if (channel.link == state.parent) {
             stream.frozen = told.frozen();
-            stream.members = told.members();
         }
         receipts.floorChanged(stream);
         announcer.floorChanged(stream);

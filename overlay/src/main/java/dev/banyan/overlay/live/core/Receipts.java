@@ -34,10 +34,23 @@ final class Receipts {
         @Nullable
         FirstTerm firstTerm;
 
+        /**
+         * Whether a subscriber may have been lost since the receipt was requested: the count fell or was unknown, or a
+         * member was already disconnected.
+         */
+        boolean mayLackSubscriber;
+
         Waiting(long number, long end, boolean rootKnown) {
             this.number = number;
             this.end = end;
             this.sameRoot = rootKnown;
+        }
+
+        /** Departures do not say who subscribed. A member that has gone without lowering the count did not. */
+        List<Departed> departedSubscribers() {
+            return departed.stream()
+                    .filter(gone -> gone.cause() != Departed.Cause.GONE || mayLackSubscriber || !sameRoot)
+                    .toList();
         }
     }
 
@@ -92,6 +105,7 @@ final class Receipts {
             if (named != null && end <= named.end()) {
                 receipt.departed.addAll(named.members());
             }
+            receipt.mayLackSubscriber = stream.frozen;
             line.add(receipt);
             floorChanged(stream);
         }
@@ -101,12 +115,20 @@ final class Receipts {
         for (Departed member : members) {
             if (member.stream().isEmpty()) {
                 waiting.values().forEach(line -> name(member, line));
+                waiting.keySet().stream().filter(id -> audiencesTold.getOrDefault(id, 0) == 0).forEach(this::mayLackSubscriber);
                 continue;
             }
             StreamState stream = state.streams.get(member.stream().get());
             if (stream != null && stream.local) {
                 demoted(member, stream);
             }
+        }
+    }
+
+    private void mayLackSubscriber(StreamId id) {
+        Deque<Waiting> line = waiting.get(id);
+        if (line != null) {
+            line.forEach(receipt -> receipt.mayLackSubscriber = true);
         }
     }
 
@@ -154,6 +176,9 @@ final class Receipts {
         if (!stream.local) {
             return;
         }
+        if (stream.members < audiencesTold.getOrDefault(stream.id, 0)) {
+            mayLackSubscriber(stream.id);
+        }
         Deque<Waiting> line = waiting.get(stream.id);
         while (line != null && !line.isEmpty() && line.peek().end <= stream.toldFloor) {
             Waiting done = line.remove();
@@ -161,7 +186,7 @@ final class Receipts {
                     stream.id,
                     done.number,
                     stream.members,
-                    List.copyOf(done.departed),
+                    done.departedSubscribers(),
                     done.sameRoot,
                     state.isPartitioned()));
         }

@@ -164,6 +164,42 @@ class OmittedMemberTest extends OneNode {
         assertThat(namedInTheNextReceipt()).containsExactly(slow(FAR, OWN));
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aMemberThatLeavesIsNamedOnlyIfItSubscribed(boolean hasSubscribed) {
+        int leaving = 5;
+        core.rootChanged(++now, true);
+        core.publisherOpened(++now, OWN);
+        subscribes(LINK, PEER, TOPIC);
+        opensAChild(leaving, OTHER);
+        reports(leaving, under(ME, OTHER, 1));
+        reports(leaving, new SubscriberCount(hasSubscribed ? TOPIC : "unrelated", 1, false));
+        waits(5);
+
+        publishesAwaited(10);
+        effects.addAll(core.linkClosed(++now, leaving, true));
+        waits(1);
+        reportsExtent(LINK, end.offset(), 0);
+        waits(1);
+
+        assertThat(only(LiveEffect.ReceiptReady.class, effects))
+                .singleElement()
+                .satisfies(receipt -> assertThat(receipt.departed()).hasSize(hasSubscribed ? 1 : 0));
+    }
+
+    @Test
+    void aWatermarkFromAFormerParentBringsItsSubscriberCount() {
+        core.linkOpened(++now, PARENT_LINK, ROOT, LinkRole.PARENT);
+        core.publisherOpened(++now, OWN);
+        says(PARENT_LINK, new LiveFrame.StreamAnnounced(1, OWN, StreamPosition.START, StreamPosition.START, 0, 0, false));
+        publishesAwaited(10);
+        core.linkOpened(++now, LINK, PEER, LinkRole.PARENT);
+
+        effects.addAll(says(PARENT_LINK, new LiveFrame.Floors(new RootTerm(ROOT, 1), List.of(new Floor(1, end.offset(), false, 2)))));
+
+        assertThat(only(LiveEffect.ReceiptReady.class, effects)).extracting(LiveEffect.ReceiptReady::members).containsExactly(2);
+    }
+
     @Test
     void thousandsOfReceiptsCauseNoFurtherDemotionsOrBroadcasts() {
         core.rootChanged(++now, true);
