@@ -23,11 +23,6 @@ record GroupAddressees(
         Supplier<Contact> contacts,
         UnaryOperator<List<String>> lost)
         implements RecipientResolver {
-    GroupAddressees(
-            String self, MemberLabels labels, Supplier<Collection<String>> members, Supplier<Contact> contacts) {
-        this(self, labels, members, contacts, recipients -> List.of());
-    }
-
     @Override
     public List<String> named(List<String> namesAndLabels) {
         if (namesAndLabels.isEmpty()) {

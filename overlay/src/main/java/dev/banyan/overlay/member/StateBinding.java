@@ -108,6 +108,11 @@ final class StateBinding implements QueryService.Group {
     }
 
     @Override
+    public List<String> unreachable(List<String> namesAndLabels) {
+        return member.failed(namesAndLabels);
+    }
+
+    @Override
     public Executor callbacks() {
         return Callbacks.POOL;
     }

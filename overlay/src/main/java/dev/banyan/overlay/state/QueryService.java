@@ -33,6 +33,7 @@ import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -67,6 +68,11 @@ public final class QueryService {
          * @throws OverlayException if one of them stands for no member
          */
         List<String> named(List<String> namesAndLabels);
+
+        /** The members that have failed in the last 24 hours, and that these would select; all of them for an empty list. */
+        default List<String> unreachable(List<String> namesAndLabels) {
+            return List.of();
+        }
 
         /** Completes what applications wait for. */
         Executor callbacks();
@@ -213,6 +219,8 @@ public final class QueryService {
         }
         List<String> names = group.named(to);
         Collection<String> expected = names.isEmpty() ? group.members() : names;
+        // Features that use reserved queries have their own rules for members that are down.
+        List<String> failed = topic.startsWith(RESERVED) ? List.of() : group.unreachable(to);
         Map<String, StateMessage.Answer> came = new ConcurrentHashMap<>();
         CompletableFuture<?>[] parts = split(names).stream()
                 .map(part -> send(
@@ -222,12 +230,17 @@ public final class QueryService {
                 .toArray(CompletableFuture<?>[]::new);
         // Never on the event loop, because the application's callback may block.
         return CompletableFuture.allOf(parts)
-                .thenApplyAsync(over -> gathered(expected, new TreeMap<>(came)), group.callbacks());
+                .thenApplyAsync(over -> gathered(expected, failed, new TreeMap<>(came)), group.callbacks());
     }
 
-    private static Gathered gathered(Collection<String> expected, Map<String, StateMessage.Answer> came) {
+    private static Gathered gathered(
+            Collection<String> expected, List<String> failed, Map<String, StateMessage.Answer> came) {
         return new Gathered(
-                came, expected.stream().filter(name -> !came.containsKey(name)).toList());
+                came,
+                Stream.concat(expected.stream(), failed.stream())
+                        .distinct()
+                        .filter(name -> !came.containsKey(name))
+                        .toList());
     }
 
     /** Splits recipients into lists that fit into a message. An empty list, which means all members, stays one list. */

@@ -64,7 +64,7 @@ final class DeliveryCheck {
             return CompletableFuture.completedStage(verdict(report, report.members(), report.departed(), List.of()));
         }
         List<String> selected = recipients.members();
-        List<String> named = recipients.names();
+        List<String> named = recipients.required();
         List<Departed> departed = report.departed().stream()
                 .filter(gone -> selected.contains(gone.member().name())
                         || named.contains(gone.member().name())

@@ -5,6 +5,7 @@ import dev.banyan.overlay.Selector;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 /**
  * The entries of the {@link RecipientHeader} of one publisher's messages. Names and labels travel as given. A selector is resolved to names here,
@@ -17,7 +18,7 @@ final class PublisherRecipients {
     /** Neither a name nor a label. An empty list would address everybody. */
     private static final List<String> NOBODY = List.of("=");
 
-    private record Resolved(List<String> names, long atNanos) {}
+    private record Resolved(List<String> names, List<String> failed, long atNanos) {}
 
     private final List<String> receivers;
     private final boolean hasSelector;
@@ -31,7 +32,7 @@ final class PublisherRecipients {
         this.hasSelector = Selector.in(receivers).isPresent();
         this.addressees = addressees;
         this.nanoClock = nanoClock;
-        this.resolved = new Resolved(addressees.named(receivers), nanoClock.getAsLong());
+        this.resolved = new Resolved(addressees.named(receivers), failed(), nanoClock.getAsLong());
     }
 
     /** The entries for a message that is published now; empty for all members. */
@@ -52,8 +53,17 @@ final class PublisherRecipients {
         return names().size() < receivers.size();
     }
 
-    /** The recipients that are listed by name and need match no selector, also if they are no longer members. */
-    List<String> names() {
+    /** The recipients that count although they may no longer be members: the listed names, and the selected members that have failed. */
+    List<String> required() {
+        return Stream.concat(names().stream(), resolved.failed().stream()).toList();
+    }
+
+    private List<String> failed() {
+        return followsLabels() ? addressees.failed(receivers) : List.of();
+    }
+
+    /** The recipients that are listed by name and need match no selector. */
+    private List<String> names() {
         return hasSelector
                 ? List.of()
                 : receivers.stream().filter(entry -> !entry.contains("=")).toList();
@@ -63,7 +73,7 @@ final class PublisherRecipients {
     List<String> members() {
         long nowNanos = nanoClock.getAsLong();
         if (nowNanos - resolved.atNanos() >= REFRESH_NANOS) {
-            resolved = new Resolved(resolve(), nowNanos);
+            resolved = new Resolved(resolve(), failed(), nowNanos);
         }
         return resolved.names();
     }

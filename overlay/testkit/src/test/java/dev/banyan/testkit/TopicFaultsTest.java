@@ -2,13 +2,17 @@ package dev.banyan.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.banyan.overlay.Ack;
 import dev.banyan.overlay.AckRequirement;
 import dev.banyan.overlay.Await;
 import dev.banyan.overlay.BlockingPublisher;
 import dev.banyan.overlay.ListenOptions;
+import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.PublisherOptions;
+import dev.banyan.overlay.Questions;
+import dev.banyan.overlay.Selector;
 import dev.banyan.overlay.Subscription;
 import dev.banyan.overlay.Topic;
 import dev.banyan.overlay.TopicCodec;
@@ -109,6 +113,39 @@ class TopicFaultsTest {
                 }
                 assertThat(toB.publishAndWait("m").members()).isOne();
             }
+        }
+    }
+
+    @Test
+    void aSelectedMemberThatHasCrashedIsMissingFromQueriesAndAcknowledgements() {
+        try (BanyanCluster cluster = BanyanCluster.of("a")
+                .withEdgeNodes("b", "c")
+                .withSettings(
+                        (name, settings) -> name.equals("a") ? settings : settings.with("banyan.labels.role", "web"))
+                .start()) {
+            subscribe(cluster, "b");
+            Selector web = Selector.parse("role=web");
+            Questions<String, String> restart =
+                    cluster.group("a").questions("restart", TopicCodec.text(), TopicCodec.text());
+            await().atMost(WAIT)
+                    .ignoreException(OverlayException.class)
+                    .until(() -> Await.result(restart.ask("", WAIT, web), WAIT)
+                                    .without()
+                                    .size()
+                            == 2);
+
+            cluster.kill("c");
+            cluster.awaitConvergence();
+
+            assertThat(Await.result(restart.ask("", Duration.ofSeconds(5), web), WAIT)
+                            .silent())
+                    .containsExactly("c");
+            assertThat(Await.result(restart.ask("", WAIT, List.of("b")), WAIT).silent())
+                    .isEmpty();
+            assertThatThrownBy(() -> topic(cluster, "a")
+                            .blockingPublisher(ALL.withSelector(web))
+                            .publishAndWait("m"))
+                    .hasMessageContaining("no subscriber on c");
         }
     }
 
