@@ -108,7 +108,7 @@ class OutboundTransferSimulationTest {
             assertThat(outcome().unverified())
                     .as(members.rerun())
                     .allMatch(entry -> entry.state() instanceof MemberState.Failed failed
-                            && failed.reason().endsWith("so that data can be relayed"))
+                            && failed.reason().contains("open the link ports"))
                     .map(entry -> SimNames.index(entry.node()))
                     .containsExactlyInAnyOrderElementsOf(expected);
         }
