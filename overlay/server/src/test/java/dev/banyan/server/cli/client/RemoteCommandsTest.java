@@ -460,7 +460,8 @@ class RemoteCommandsTest {
                 List.of(),
                 "");
         SendUploadRequest send = SendUploadRequest.of(
-                connection.postDeferred("/v1/uploads", empty, UploadState.class).id(), SendOptions.defaults());
+                connection.postDeferred("/v1/uploads", empty, UploadState.class).id(),
+                SendOptions.defaults().allowing(SendOptions.Allow.EMPTY));
 
         String first = connection
                 .readDeferred(connection.post("/v1/send", send, "key"), SendReport.class)
