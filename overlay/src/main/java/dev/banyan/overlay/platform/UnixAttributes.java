@@ -38,8 +38,8 @@ public final class UnixAttributes {
     }
 
     /** The number of hard links, or 1. */
-    public static int linkCount(Path path) throws IOException {
-        return exist(path) ? (int) Files.getAttribute(path, "unix:nlink", LinkOption.NOFOLLOW_LINKS) : 1;
+    public static int linkCount(Path path, LinkOption... options) throws IOException {
+        return exist(path) ? (int) Files.getAttribute(path, "unix:nlink", options) : 1;
     }
 
     /** A value that is equal for the absolute paths of one file system: the device number, or else the drive. */

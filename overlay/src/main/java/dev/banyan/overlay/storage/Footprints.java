@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
@@ -107,7 +108,7 @@ final class Footprints {
 
     private static int linkCount(Path file) {
         try {
-            return UnixAttributes.linkCount(file);
+            return UnixAttributes.linkCount(file, LinkOption.NOFOLLOW_LINKS);
         } catch (IOException e) {
             return 1;
         }

@@ -221,6 +221,7 @@ class PackageDirectionTest {
                         "tree.config"),
                 Part.of(
                         "overlay.signing",
+                        "overlay.hook",
                         "overlay.bulk",
                         "overlay.bulk.disk",
                         "overlay.bulk.transfer",
@@ -445,6 +446,7 @@ class PackageDirectionTest {
                         "tree.config"),
                 Part.of(
                         "overlay.topic",
+                        "overlay.state",
                         "overlay.topicsigning",
                         "overlay.security",
                         "overlay",

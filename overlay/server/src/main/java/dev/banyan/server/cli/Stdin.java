@@ -1,6 +1,7 @@
 package dev.banyan.server.cli;
 
 import dev.banyan.overlay.platform.FileModes;
+import dev.banyan.overlay.platform.UnixAttributes;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -22,8 +23,7 @@ public final class Stdin extends FilterInputStream {
     static OptionalInt modeOf(Path descriptor) {
         try {
             // Shells pass a here-document as a private file that they have unlinked.
-            return Files.isRegularFile(descriptor)
-                            && !Files.getAttribute(descriptor, "unix:nlink").equals(0)
+            return Files.isRegularFile(descriptor) && UnixAttributes.linkCount(descriptor) > 0
                     ? OptionalInt.of(FileModes.of(descriptor))
                     : OptionalInt.empty();
         } catch (IOException | UnsupportedOperationException e) {

@@ -75,6 +75,11 @@ public sealed interface TransferKind {
         return false;
     }
 
+    /** Whether recipients switch to an earlier version, and receive no new content. */
+    default boolean isRollback() {
+        return false;
+    }
+
     /**
      * Returns the time for which the finished transfer remains available to members that join or request it later,
      * given the setting {@code banyan.bulk.keep}.
@@ -288,6 +293,11 @@ public sealed interface TransferKind {
         /** Returns the header's kind, which must be {@code Rollback}. */
         public static Rollback of(TransferHeader header) {
             return (Rollback) header.kind();
+        }
+
+        @Override
+        public boolean isRollback() {
+            return true;
         }
 
         @Override

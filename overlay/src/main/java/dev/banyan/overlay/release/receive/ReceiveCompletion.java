@@ -5,7 +5,6 @@ import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.transfer.HookRun;
 import dev.banyan.overlay.bulk.transfer.MemberState;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
-import dev.banyan.overlay.bulk.transfer.TransferKind;
 import dev.banyan.overlay.hook.Hooks;
 import dev.banyan.overlay.release.core.VersionId;
 import java.nio.file.Path;
@@ -184,7 +183,7 @@ public final class ReceiveCompletion implements Activation.Listener {
      */
     private Optional<HookRun> skippedHook() {
         Activation about = activation;
-        boolean isSkipped = header.kind() instanceof TransferKind.Rollback
+        boolean isSkipped = header.kind().isRollback()
                 ? about != null && about.senders().stream().anyMatch(hooks::areStartedBy)
                 : (about != null || delivery != null) && hooks.areSkippedBy(header);
         return isSkipped ? Optional.of(HookRun.skipped(header.source().name())) : Optional.empty();
