@@ -114,7 +114,7 @@ class ClusterGuidesTest {
         machine.write(
                 "more.conf",
                 "banyan { name = %s, link.host = \"%s\" }\n".formatted(name, machine.address)
-                        + GuideText.block("certificates", "banyan.security")
+                        + GuideText.block("certificates", "banyan.security").replace("[node-1]", "[first]")
                         + settings);
         machine.run("mv /share/tls /etc/banyan && chown -R banyan: /etc/banyan/tls"
                 + " && cat more.conf >>/etc/banyan/node.conf && " + START);

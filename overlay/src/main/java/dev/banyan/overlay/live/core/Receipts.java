@@ -115,7 +115,9 @@ final class Receipts {
         for (Departed member : members) {
             if (member.stream().isEmpty()) {
                 waiting.values().forEach(line -> name(member, line));
-                waiting.keySet().stream().filter(id -> audiencesTold.getOrDefault(id, 0) == 0).forEach(this::mayLackSubscriber);
+                waiting.keySet().stream()
+                        .filter(id -> audiencesTold.getOrDefault(id, 0) == 0)
+                        .forEach(this::mayLackSubscriber);
                 continue;
             }
             StreamState stream = state.streams.get(member.stream().get());

@@ -191,13 +191,19 @@ class OmittedMemberTest extends OneNode {
     void aWatermarkFromAFormerParentBringsItsSubscriberCount() {
         core.linkOpened(++now, PARENT_LINK, ROOT, LinkRole.PARENT);
         core.publisherOpened(++now, OWN);
-        says(PARENT_LINK, new LiveFrame.StreamAnnounced(1, OWN, StreamPosition.START, StreamPosition.START, 0, 0, false));
+        says(
+                PARENT_LINK,
+                new LiveFrame.StreamAnnounced(1, OWN, StreamPosition.START, StreamPosition.START, 0, 0, false));
         publishesAwaited(10);
         core.linkOpened(++now, LINK, PEER, LinkRole.PARENT);
 
-        effects.addAll(says(PARENT_LINK, new LiveFrame.Floors(new RootTerm(ROOT, 1), List.of(new Floor(1, end.offset(), false, 2)))));
+        effects.addAll(says(
+                PARENT_LINK,
+                new LiveFrame.Floors(new RootTerm(ROOT, 1), List.of(new Floor(1, end.offset(), false, 2)))));
 
-        assertThat(only(LiveEffect.ReceiptReady.class, effects)).extracting(LiveEffect.ReceiptReady::members).containsExactly(2);
+        assertThat(only(LiveEffect.ReceiptReady.class, effects))
+                .extracting(LiveEffect.ReceiptReady::members)
+                .containsExactly(2);
     }
 
     @Test
