@@ -69,8 +69,11 @@ class TaskGuidesTest {
     private static void setUpWebServer(Machine web) throws IOException {
         configure(web, GuideText.block("image-push", "banyan.mirror.port"));
         configure(web, GuideText.block("deploy", "banyan.receive"));
+        configure(web, "banyan.receive.hook-from = [build-1]\n");
         configure(web, GuideText.block("durable-topics", "banyan.topic.durable"));
-        web.write("/usr/local/bin/restart-shop", "#!/bin/sh\ncat " + RECEIVED + "shop/VERSION >>/tmp/restarts\n");
+        web.write(
+                "/usr/local/bin/restart-shop",
+                "#!/bin/sh\n[ \"$BANYAN_NAME\" != shop ] || cat " + RECEIVED + "shop/VERSION >>/tmp/restarts\n");
         web.run("chmod +x /usr/local/bin/restart-shop && ln -s " + RECEIVED + "shop/health && busybox httpd -p 8080");
     }
 
@@ -138,7 +141,8 @@ class TaskGuidesTest {
         String checksum = "cksum <release.iso";
         try (Walkthrough page = Walkthrough.of("send-files")) {
             String first = randomFile(file);
-            assertThat(page.run(build, "banyan send")).contains("release.iso: 3 of 3 verified in");
+            assertThat(page.run(build, "banyan send"))
+                    .contains("release.iso: 3 of 3 verified, hook succeeded on 2 of 2");
             assertThat(received(recipients, checksum)).containsOnly(first);
 
             String second = randomFile(file);
@@ -197,6 +201,7 @@ class TaskGuidesTest {
 
             page.run(build, "image remove");
             web1.awaitSuccess("! docker pull localhost:5000/shop:1.2");
+            page.run(build, "--pin");
             web1.run("docker image prune -af && docker pull localhost:5000/shop:stable");
             assertThat(web1.run(inspect + "shop:stable")).isEqualTo(id);
         }
@@ -265,7 +270,7 @@ class TaskGuidesTest {
             assertThat(page.run(db, "--from earliest").lines()).contains("order 17");
             assertThat(page.run(db, "--durable").lines().filter(line -> line.startsWith("order ")))
                     .containsExactly("order 17", "order 18");
-            assertThat(page.run(db, "topic purge")).contains("purged orders.eu on", "web-1", "web-2");
+            assertThat(page.run(build, "topic purge")).contains("purged orders.eu on", "web-1", "web-2");
             assertThat(page.run(db, "subscriber remove")).contains("web-1", "web-2", "billing");
             assertThat(db.run("banyan topic list")).doesNotContain("billing");
         }
@@ -284,7 +289,7 @@ class TaskGuidesTest {
                     .doesNotContain("db-1");
 
             page.start(web1, "banyan answer");
-            db.awaitSuccess("banyan ask free");
+            build.awaitSuccess("banyan ask free");
             assertThat(page.run(build, "banyan ask"))
                     .containsPattern("web-1.*\\d+% /")
                     .contains("no response from");
