@@ -55,8 +55,10 @@ public final class ChaosBench {
      * @throws BenchException if the run cannot be set up; violations are in the report
      */
     public Outcome run(String commandLine) {
-        Build tested = build(places.build());
-        Build first = places.upgradeFrom().isPresent() ? build(places.upgradeFrom()) : tested;
+        // A mirror cannot learn the user of a client in another network namespace. 0.3.0 serves everyone, and lacks the
+        // setting.
+        Build tested = build(places.build(), List.of("--set", "banyan.mirror.users=[\"*\"]"));
+        Build first = places.upgradeFrom().isPresent() ? build(places.upgradeFrom(), List.of()) : tested;
         try (Facilities facilities = new Facilities(options.nodes() + 1, options.faults());
                 RunDirectory directory =
                         new RunDirectory(places.directory(), "chaos", places.keep(), facilities.namespaces());
@@ -113,11 +115,11 @@ public final class ChaosBench {
         }
     }
 
-    private static Build build(Optional<Path> directory) {
+    private static Build build(Optional<Path> directory, List<String> nodeOptions) {
         try {
             Installation installation =
                     directory.isPresent() ? Installation.in(directory.get()) : Installation.present();
-            return new Build(installation.banyan()).prepared();
+            return new Build(installation.banyan(), nodeOptions).prepared();
         } catch (IOException e) {
             throw new BenchException("cannot run the launcher: " + e, e);
         }

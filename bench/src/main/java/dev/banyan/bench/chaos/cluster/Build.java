@@ -1,6 +1,7 @@
 package dev.banyan.bench.chaos.cluster;
 
 import dev.banyan.bench.live.Shell;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
@@ -9,8 +10,9 @@ import java.util.stream.Stream;
  * A build of Banyan, of version 0.3.0 or later.
  *
  * @param launcher the command that runs it
+ * @param nodeOptions further options of its {@code node} command
  */
-public record Build(List<String> launcher) {
+public record Build(List<String> launcher, List<String> nodeOptions) {
     /** The first use of a build can create its class archive. */
     private static final Duration FIRST_USE_TIMEOUT = Duration.ofMinutes(15);
 
@@ -22,6 +24,12 @@ public record Build(List<String> launcher) {
     public Build prepared() {
         Shell.run(FIRST_USE_TIMEOUT, command(List.of("--help")).toArray(String[]::new));
         return this;
+    }
+
+    /** Returns the command line that starts a node. */
+    List<String> node(Path config) {
+        return command(Stream.concat(Stream.of("node", "--config", config.toString()), nodeOptions.stream())
+                .toList());
     }
 
     /** Returns the command line of one of its commands. */

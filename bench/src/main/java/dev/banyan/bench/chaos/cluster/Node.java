@@ -134,8 +134,7 @@ public final class Node {
             }
             kill(Cause.UNEXPECTED);
         }
-        ProcessBuilder builder = Commands.builder(
-                host.run(build.command(List.of("node", "--config", config().toString()))), environment.scratch());
+        ProcessBuilder builder = Commands.builder(host.run(build.node(config())), environment.scratch());
         try {
             builder.environment().putAll(clockVariables());
             ChildProcess started = ChildProcess.start(name, builder, log());
