@@ -25,6 +25,7 @@ final class ProgressPublisher {
     private final boolean feedsSink;
 
     private long readableBytes;
+    private volatile TransferSnapshot published;
 
     /** @param knownBytes the size of the content, as far as it is known */
     ProgressPublisher(
@@ -38,6 +39,7 @@ final class ProgressPublisher {
         this.verified = parts.file().verified(parts.pages()::digestOf);
         this.snapshots = new Alarm(wiring.loop(), wiring.nanoClock(), this::tick);
         this.feedsSink = !parts.file().isOriginal() && wiring.listener().sink() != ContentSink.NONE;
+        this.published = snapshot();
     }
 
     /** Notifies the sink if the stored prefix of the content has grown. */
@@ -66,7 +68,21 @@ final class ProgressPublisher {
 
     /** Publishes a snapshot now. */
     void publish() {
-        wiring.listener().snapshot(snapshot());
+        published = snapshot();
+        wiring.listener().snapshot(published);
+    }
+
+    /** Returns the last published snapshot with the current byte counts. Any thread. */
+    TransferSnapshot recount() {
+        TransferSnapshot last = published;
+        return meter.snapshot(
+                wiring.nanoClock().getAsLong(),
+                last.state(),
+                last.fileBytes(),
+                last.growing(),
+                last.stats(),
+                last.links(),
+                last.hotBytes());
     }
 
     TransferSnapshot snapshot() {

@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Collects the statistics of one transfer on one node. Used on the transfer's event loop only. */
+/** Collects the statistics of one transfer on one node. Updated on the transfer's event loop; the source also takes snapshots on other threads. */
 final class TransferMeter {
     private static final double RATE_SPAN_SECONDS = 1.0;
 
@@ -40,7 +40,7 @@ final class TransferMeter {
      * Counts valid chunks that were recovered from local data ({@link ChunkSource}) instead of being received from a
      * peer.
      */
-    void resumed(long bytes, int chunks) {
+    synchronized void resumed(long bytes, int chunks) {
         savings.found(bytes);
         resumedBytes += bytes;
         resumedChunks += chunks;
@@ -51,12 +51,12 @@ final class TransferMeter {
      * Counts chunks that did not arrive on the transfer's links, such as those of a small file that was sent inside the
      * transfer's announcement.
      */
-    void came(long bytes, int chunks) {
+    synchronized void came(long bytes, int chunks) {
         verifiedBytes += bytes;
         verifiedChunks += chunks;
     }
 
-    void verified(long nowNanos, int bytes) {
+    synchronized void verified(long nowNanos, int bytes) {
         if (verifiedChunks > resumedChunks) {
             longestGapNanos = Math.max(longestGapNanos, nowNanos - lastVerifiedNanos);
         }
@@ -65,7 +65,7 @@ final class TransferMeter {
         verifiedBytes += bytes;
     }
 
-    void sent(BulkLinkPort port, int bytes, int wireBytes) {
+    synchronized void sent(BulkLinkPort port, int bytes, int wireBytes) {
         sentBytes += bytes;
         sentBytesPerPeer.merge(port.peer(), (long) bytes, Long::sum);
         crossSiteSentBytes += port.isRemote() ? wireBytes : 0;
@@ -74,22 +74,22 @@ final class TransferMeter {
                         port.peer(), new TransferSnapshot.Exported(wireBytes, site), TransferSnapshot.Exported::plus));
     }
 
-    void received(BulkLinkPort port, int wireBytes) {
+    synchronized void received(BulkLinkPort port, int wireBytes) {
         Inflow inflow = inflows.computeIfAbsent(port.peer(), peer -> new Inflow());
         inflow.bytes += wireBytes;
         inflow.crossSite |= port.isRemote();
         crossSiteReceivedBytes += port.isRemote() ? wireBytes : 0;
     }
 
-    long peakSentBytesPerSecond() {
+    synchronized long peakSentBytesPerSecond() {
         return (long) sentRate.peakPerSecond;
     }
 
-    void malformed() {
+    synchronized void malformed() {
         malformedFrames++;
     }
 
-    TransferSnapshot snapshot(
+    synchronized TransferSnapshot snapshot(
             long nowNanos,
             MemberState state,
             long fileBytes,

@@ -365,6 +365,11 @@ public final class TransferRunner {
         driver.execute(() -> sampler.sample(service).thenAccept(done));
     }
 
+    /** Returns the last reported statistics of a source, updated with every chunk that a peer can have received. */
+    public TransferSnapshot recount() {
+        return progress.recount();
+    }
+
     /** Closes the open links to a peer. */
     public void closeLinks(NodeId peer, String reason) {
         driver.execute(() -> links.closeTo(peer, reason));

@@ -49,6 +49,8 @@ final class PatchMaker {
 
         /** Completes when this node has the whole new version. */
         final CompletableFuture<Void> complete = new CompletableFuture<>();
+        /** Completes when a member has chosen a patch. */
+        final CompletableFuture<Void> chosen = new CompletableFuture<>();
         /** The keys of the patches that members have chosen. */
         private final Set<String> wanted = new HashSet<>();
 
@@ -164,6 +166,7 @@ final class PatchMaker {
                 || !(job.header.isOpen() || job.header.recipients().include(member))) {
             return;
         }
+        job.chosen.complete(null);
         String key = job.offer.choices().get(index).key();
         if (!job.wanted.add(key) || offered.containsKey(key)) {
             return;

@@ -1,20 +1,25 @@
 package dev.banyan.overlay.patch;
 
+import dev.banyan.overlay.TransferProgress;
 import dev.banyan.overlay.bulk.PatchMode;
 import dev.banyan.overlay.bulk.disk.SourceContent;
 import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
+import dev.banyan.overlay.group.GroupContext;
 import dev.banyan.overlay.group.GroupHost;
+import dev.banyan.overlay.transfers.OutgoingTransfer;
 import dev.banyan.overlay.transfers.PatchHandler;
 import dev.banyan.overlay.transfers.TransferWiring;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -26,12 +31,14 @@ final class PatchOffers implements PatchHandler.Offers {
 
     private final PatchResources resources;
     private final TransferWiring transfers;
+    private final Supplier<? extends Map<String, String>> sites;
     private final Bases stored;
     private final PatchMaker maker;
 
     PatchOffers(Patches.Wiring wiring, Bases stored, PatchMaker maker) {
         this.resources = wiring.resources();
         this.transfers = wiring.transfers();
+        this.sites = wiring.sites();
         this.stored = stored;
         this.maker = maker;
     }
@@ -50,16 +57,46 @@ final class PatchOffers implements PatchHandler.Offers {
     }
 
     @Override
-    public void sending(TransferHeader header, SourceContent content, long limitBitsPerSecond) {
+    public void sending(OutgoingTransfer transfer, SourceContent content, long limitBitsPerSecond) {
+        TransferHeader header = transfer.header();
         String name = header.fileName();
         fingerprint(header, content).ifPresent(target -> {
             List<Base> bases = new ArrayList<>(stored.sent(name));
             // Another node may have sent the last version.
             List<Base> received = received(name, target);
             bases.addAll(Math.min(bases.size(), Offer.BASES_MAX - 1), received);
-            offer(new Subject(header, name, target, Optional.of(content)), bases.stream(), limitBitsPerSecond);
-            resources.sent.ifPresent(versions -> versions.retain(name, target, content));
+            transfer.onRetention(() -> resources.sent.ifPresent(versions -> versions.retain(name, target, content)));
+            offer(new Subject(header, name, target, Optional.of(content)), bases.stream(), limitBitsPerSecond)
+                    .ifPresent(job -> { var unused = job.chosen.thenRun(transfer::retain); });
+            retainIfSlow(transfer, describeSelf(limitBitsPerSecond));
         });
+    }
+
+    /** The copy cannot wait for the end of the transfer, because the application may then overwrite the file. */
+    private void retainIfSlow(OutgoingTransfer transfer, PatchPolicy.Source self) {
+        TransferHeader header = transfer.header();
+        Duration delay = PatchPolicy.retentionDelay(self, header.fileBytes());
+        GroupContext group = transfers.group();
+        group.later(() -> {
+            if (delay.isZero() || crossesSites(header)) {
+                transfer.retain();
+            } else {
+                group.later(delay, () -> {
+                    TransferProgress progress = transfer.progressNow();
+                    if (!progress.done() && progress.verified() + progress.failed() < Math.max(1, progress.members())) {
+                        transfer.retain();
+                    }
+                });
+            }
+        });
+    }
+
+    private boolean crossesSites(TransferHeader header) {
+        Map<String, String> siteOf = sites.get();
+        String own = siteOf.getOrDefault(header.source().name(), "");
+        return siteOf.entrySet().stream()
+                .anyMatch(member ->
+                        !member.getValue().equals(own) && header.recipients().include(member.getKey()));
     }
 
     private List<Base> received(String name, String target) {
@@ -110,13 +147,13 @@ final class PatchOffers implements PatchHandler.Offers {
     /** The new version, with the fields of its {@link Offer}. */
     private record Subject(TransferHeader header, String name, String target, Optional<SourceContent> content) {}
 
-    private void offer(Subject subject, Stream<Base> candidates, long limitBitsPerSecond) {
+    private Optional<PatchMaker.Job> offer(Subject subject, Stream<Base> candidates, long limitBitsPerSecond) {
         Map<String, Base> distinct = new LinkedHashMap<>();
         candidates.forEach(base -> distinct.putIfAbsent(base.id(), base));
         List<Base> bases = distinct.values().stream().limit(Offer.BASES_MAX).toList();
         // The members may yet name bases of a download, which this node can obtain from them.
         if (bases.isEmpty() && !subject.header().isOpen()) {
-            return;
+            return Optional.empty();
         }
         TransferHeader header = subject.header();
         Offer offer = new Offer(
@@ -130,6 +167,7 @@ final class PatchOffers implements PatchHandler.Offers {
             job.complete.complete(null);
         }
         maker.begin(job);
+        return Optional.of(job);
     }
 
     private PatchPolicy.Source describeSelf(long transferLimit) {

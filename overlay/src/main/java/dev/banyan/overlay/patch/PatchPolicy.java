@@ -1,11 +1,12 @@
 package dev.banyan.overlay.patch;
 
 import dev.banyan.overlay.bulk.PatchMode;
+import dev.banyan.overlay.bulk.transfer.AccessRate;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Decides for a member whether a patch is worth its CPU time. No clock, no IO; not thread-safe. */
+/** Decides whether a patch is worth its CPU time. No clock, no IO; not thread-safe. */
 final class PatchPolicy {
     static final String DISABLED = "banyan.bulk.patch is never";
 
@@ -21,7 +22,12 @@ final class PatchPolicy {
      * @param onLoopback whether it is reachable only from its own machine
      * @param limitBitsPerSecond the lowest limit on its sending; 0 if there is none
      */
-    record Source(boolean always, boolean onLoopback, long limitBitsPerSecond) {}
+    record Source(boolean always, boolean onLoopback, long limitBitsPerSecond) {
+        /** Whether members use its patches, however fast their links are. */
+        boolean ignoresRates() {
+            return always || isSlow(limitBitsPerSecond);
+        }
+    }
 
     private final PatchMode mode;
     private OptionalLong lastFastNanos = OptionalLong.empty();
@@ -46,17 +52,24 @@ final class PatchPolicy {
         if (mode == PatchMode.NEVER) {
             return Optional.of(DISABLED);
         }
-        if (mode == PatchMode.ALWAYS
-                || source.always()
-                || crossesSites
-                || isSlow(source.limitBitsPerSecond())
-                || isSlow(downLimit)) {
+        if (mode == PatchMode.ALWAYS || source.ignoresRates() || crossesSites || isSlow(downLimit)) {
             return Optional.empty();
         }
         boolean isFast = lastFastNanos.isPresent() && nowNanos - lastFastNanos.getAsLong() < RATE_VALID_NANOS;
         return isFast || source.onLoopback()
                 ? Optional.of("the link is faster than a patch (banyan.bulk.patch = auto)")
                 : Optional.empty();
+    }
+
+    /**
+     * Returns how long a transfer must have run before its content is worth retaining as a base. That is the time of a patch, which could not shorten a
+     * quicker transfer. It is zero for content that is too small to show the members that their links are fast.
+     */
+    static Duration retentionDelay(Source source, long bytes) {
+        long patchNanos = (long) (bytes * 8e9 / FAST_BITS_PER_SECOND);
+        return source.ignoresRates() || patchNanos < AccessRate.WINDOW_NANOS
+                ? Duration.ZERO
+                : Duration.ofNanos(patchNanos);
     }
 
     private static boolean isSlow(long limit) {

@@ -187,6 +187,8 @@ public final class FileSender implements ReleaseSender {
             transfer = beginFile(fileName, content, content.metadata(), stamp, recipients, options);
         }
         transfer.note(notes);
+        // It shortens the next upload on any network, and no application can overwrite it.
+        var unused = transfer.completion().thenRun(transfer::retain);
         return transfer;
     }
 
@@ -441,7 +443,7 @@ public final class FileSender implements ReleaseSender {
     private OutgoingTransfer begin(TransferHeader header, SourceContent source, SendOptions options) {
         Optional<InlineContent> content = options.rehearsal() ? Optional.empty() : inline(source);
         OutgoingTransfer transfer = new OutgoingTransfer(header, wiring);
-        patches.sending(header, source, options.limitBitsPerSecond());
+        patches.sending(transfer, source, options.limitBitsPerSecond());
         return begin(new GroupTransfers.Sending(source, transfer), content, options);
     }
 

@@ -388,11 +388,24 @@ public final class GroupTransfers implements TransferFeature, Announcer {
     }
 
     private void resultsChanged(TransferId id, Optional<TransferOutcome> outcome) {
+        Run run = running.get(id);
+        if (run != null && outcome.isPresent()) {
+            // Results can overtake the periodic snapshot, and they make the figures final.
+            record(id, run.runner().recount());
+        }
         Sending send = sending.get(id);
         if (send == null) {
             outcome.ifPresent(known -> history.results(id, known));
         } else {
             outcome.ifPresent(known -> resultsChanged(send.transfer(), known));
+        }
+    }
+
+    private void record(TransferId id, TransferSnapshot snapshot) {
+        history.snapshot(id, snapshot);
+        Sending send = sending.get(id);
+        if (send != null) {
+            send.transfer().sent(snapshot.sentBytes());
         }
     }
 
@@ -567,13 +580,7 @@ public final class GroupTransfers implements TransferFeature, Announcer {
 
         @Override
         public void snapshot(TransferSnapshot snapshot) {
-            group.later(() -> {
-                history.snapshot(id, snapshot);
-                Sending send = sending.get(id);
-                if (send != null) {
-                    send.transfer().sent(snapshot.sentBytes());
-                }
-            });
+            group.later(() -> record(id, snapshot));
         }
 
         @Override

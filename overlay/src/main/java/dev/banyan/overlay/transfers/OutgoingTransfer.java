@@ -44,6 +44,7 @@ public final class OutgoingTransfer implements Transfer {
     private final long startedNanos;
     private final CompletableFuture<TransferResult> result = new CompletableFuture<>();
     private final CompletionStage<TransferResult> completion = Callbacks.handOver(result);
+    private final CompletableFuture<Void> retention = new CompletableFuture<>();
     private volatile TransferProgress progress;
     private volatile long bytesSent;
     private volatile @Nullable TransferOutcome latest;
@@ -79,7 +80,17 @@ public final class OutgoingTransfer implements Transfer {
         return membersAhead;
     }
 
-    TransferHeader header() {
+    /** Sets the action that starts to copy the content, as a base for later versions. It must not block. */
+    public void onRetention(Runnable action) {
+        var unused = retention.thenRun(action);
+    }
+
+    /** Runs the action of {@link #onRetention}, at most once. Any thread. */
+    public void retain() {
+        retention.complete(null);
+    }
+
+    public TransferHeader header() {
         return header;
     }
 
@@ -193,7 +204,7 @@ public final class OutgoingTransfer implements Transfer {
     }
 
     void sent(long bytes) {
-        bytesSent = bytes;
+        bytesSent = Math.max(bytesSent, bytes);
         TransferProgress p = progress;
         progress = new TransferProgress(
                 fileBytes.getAsLong(),
@@ -201,7 +212,7 @@ public final class OutgoingTransfer implements Transfer {
                 p.verified(),
                 p.failed(),
                 p.verifiedBytes(),
-                bytes,
+                bytesSent,
                 p.done(),
                 p.hooks());
     }

@@ -34,8 +34,8 @@ public interface PatchHandler {
             return Optional.empty();
         }
 
-        /** Offers patches for a file or a release, and retains it as a base. The content stays open until its transfer ends. */
-        default void sending(TransferHeader header, SourceContent content, long limitBitsPerSecond) {}
+        /** Offers patches for a file or a release, and retains it as a base if that can pay. The content stays open until its transfer ends. */
+        default void sending(OutgoingTransfer transfer, SourceContent content, long limitBitsPerSecond) {}
 
         /** Offers patches for one of the stored versions of the directory {@code name}. */
         default void supplying(TransferHeader header, SourceContent content, Path name) {}

@@ -227,7 +227,12 @@ public final class TransferHistory {
     }
 
     synchronized void snapshot(TransferId id, TransferSnapshot snapshot) {
-        change(id, entry -> entry.with(snapshot));
+        // A periodic snapshot may arrive after a later recount.
+        change(
+                id,
+                entry -> snapshot.sentBytes() < entry.counter(TransferSnapshot::sentBytes)
+                        ? entry
+                        : entry.with(snapshot));
         relayed.replace(id, Optional.of(snapshot));
         traces.advanced(id, snapshot);
     }

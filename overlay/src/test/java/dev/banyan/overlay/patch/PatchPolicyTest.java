@@ -32,6 +32,15 @@ class PatchPolicyTest {
     }
 
     @Test
+    void largeContentIsRetainedOnceItsTransferHasTakenAsLongAsAPatch() {
+        assertThat(PatchPolicy.retentionDelay(REMOTE, 2_000_000_000)).hasSeconds(40);
+        assertThat(PatchPolicy.retentionDelay(REMOTE, 49_000_000)).isZero();
+        assertThat(PatchPolicy.retentionDelay(INSISTING, 2_000_000_000)).isZero();
+        assertThat(PatchPolicy.retentionDelay(new PatchPolicy.Source(false, false, 20_000_000), 2_000_000_000))
+                .isZero();
+    }
+
+    @Test
     void alwaysAtEitherEndYieldsOnlyToNever() {
         assertThat(auto.objection(0, INSISTING, false, 0)).isEmpty();
         assertThat(new PatchPolicy(PatchMode.ALWAYS).objection(0, LOCAL, false, 0))

@@ -195,13 +195,14 @@ final class SubmittedTransfers {
 
     private SendReport report(Sent entry) {
         Transfer transfer = entry.transfer();
-        TransferProgress p = transfer.progressNow();
         CompletableFuture<TransferResult> completion = transfer.completion().toCompletableFuture();
         String error = null;
         List<SendReport.Missing> missing = List.of();
         List<SendReport.HookFailure> failures = List.of();
         SendReport.DryRun dryRun = null;
         boolean done = completion.isDone();
+        // Read second, so that a finished transfer has its final figures.
+        TransferProgress p = transfer.progressNow();
         if (done) {
             try {
                 missing = missing(completion.join());
