@@ -45,7 +45,7 @@ public final class ImageCommands {
     /**
      * A tag to push.
      *
-     * @param layout an OCI layout with only this image
+     * @param layout an OCI layout with only this image. Its blobs have been verified, and are never written again
      */
     public record Source(String repository, String tag, String digest, Path layout) {}
 
@@ -102,7 +102,7 @@ public final class ImageCommands {
         return copies.apply(image);
     }
 
-    /** Copies the layouts into this node's versions, and records their tags. The members download them afterwards. */
+    /** Stores the layouts as versions on this node, and records their tags. The members download them afterwards. */
     public CompletableFuture<Result> push(List<Source> sources, Options options) {
         return upToDate(options.selector()).thenCompose(replies -> {
             requireTargets(replies, options);
@@ -264,7 +264,7 @@ public final class ImageCommands {
                 List.of(),
                 context.host().temporaryFile(name))) {
             return source.store(
-                    context.storage().directories(),
+                    context.storage().directories().linkingFrom(image.layout()),
                     context.directory().orElseThrow(),
                     name,
                     context.host().self());

@@ -3,37 +3,28 @@ package dev.banyan.server.admin;
 import dev.banyan.server.admin.json.ImageLine;
 import dev.banyan.server.admin.json.ImageRequest;
 import dev.banyan.server.admin.json.PushReport;
+import java.io.InputStream;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /** The pushed images of a node's group. Thread-safe. A refused request fails with an {@code OverlayException}. */
 public interface ImageBackend {
-    /** An archive that arrives in parts. Its methods block. */
-    interface Upload {
-        /** Stores the next part. */
-        void append(byte[] part);
-
-        /** Verifies the images and records their tags. */
-        PushReport finish();
-
-        /** Deletes the temporary files. Idempotent. */
-        void close();
-    }
-
-    /** Prepares a push. */
-    default Upload upload(ImageRequest request) {
-        return upload(request, Long.MAX_VALUE, "", repository -> {});
-    }
-
     /**
-     * Prepares a push whose repositories must be permitted.
+     * Unpacks an archive while it arrives, verifies its images and records their tags. Blocks, and closes the stream.
      *
      * @param unpackedBytesMax the limit of the archive's uncompressed size
+     * @param addresses of the remote port, which are removed from the images' names
      * @param limit the selector of the client, within which an omitted one is inherited; empty for all members
      * @param permit receives each repository before anything is recorded, and throws to refuse the push
      */
-    Upload upload(ImageRequest request, long unpackedBytesMax, String limit, Consumer<String> permit);
+    PushReport push(
+            InputStream archive,
+            long unpackedBytesMax,
+            List<String> addresses,
+            ImageRequest request,
+            String limit,
+            Consumer<String> permit);
 
     /** By repository, the newest first. */
     List<ImageLine> list();

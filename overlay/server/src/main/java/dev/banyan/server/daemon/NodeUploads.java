@@ -71,8 +71,7 @@ record NodeUploads(
     }
 
     @Override
-    public PushReport push(
-            InputStream archive, long bytes, ImageRequest request, String limit, Consumer<String> authorise) {
-        return images.push(archive, bytes, limits.bytesMax(), addresses, request, limit, authorise);
+    public PushReport push(InputStream archive, ImageRequest request, String limit, Consumer<String> authorise) {
+        return images.push(archive, limits.bytesMax(), addresses, request, limit, authorise);
     }
 }

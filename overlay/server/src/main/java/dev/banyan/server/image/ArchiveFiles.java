@@ -6,6 +6,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.banyan.overlay.digest.Sha256;
 import dev.banyan.overlay.platform.Scratch;
+import dev.banyan.overlay.storage.Claim;
+import dev.banyan.server.upload.UploadLimits;
 import java.io.BufferedInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -36,6 +38,7 @@ final class ArchiveFiles {
     private static final int NAME_CHARS_MAX = 300;
     private static final int LINKS_MAX = 8;
     private static final int BUFFER_BYTES = 64 * 1024;
+    private static final int WRITE_BYTES = 256 * 1024;
 
     /** The tar library reads long names and extended headers into memory, and recurses for each. */
     private static final int HEADER_BYTES_MAX = 64 * 1024;
@@ -69,8 +72,11 @@ final class ArchiveFiles {
     private final Map<String, Stored> files = new HashMap<>();
     private final Map<String, String> links = new HashMap<>();
     private final long bytesMax;
+    private final Claim room;
+    private final byte[] buffer = new byte[WRITE_BYTES];
 
-    private ArchiveFiles(Path directory, long bytesMax) {
+    private ArchiveFiles(Path directory, long bytesMax, Claim room) {
+        this.room = room;
         this.directory = directory;
         this.bytesMax = bytesMax;
     }
@@ -79,9 +85,10 @@ final class ArchiveFiles {
      * Reads an archive, which may be gzipped, into an empty directory.
      *
      * @param bytesMax the limit of its uncompressed size
+     * @param room is charged for the files as they are written
      */
-    static ArchiveFiles read(InputStream archive, Path directory, long bytesMax) throws IOException {
-        ArchiveFiles files = new ArchiveFiles(directory, bytesMax);
+    static ArchiveFiles read(InputStream archive, Path directory, long bytesMax, Claim room) throws IOException {
+        ArchiveFiles files = new ArchiveFiles(directory, bytesMax, room);
         try (LimitedInput in = files.uncompressed(archive)) {
             files.readEntries(in);
             // The checksum of gzip is at the very end.
@@ -103,7 +110,7 @@ final class ArchiveFiles {
         return new LimitedInput(
                 compression.isEmpty() ? in : new GZIPInputStream(in, BUFFER_BYTES),
                 bytesMax,
-                "it unpacks to more than the " + bytesMax + " bytes for which the node's state directory has room");
+                "it unpacks to more than " + bytesMax + " bytes (" + UploadLimits.SETTING + ")");
     }
 
     /** The program that has compressed a stream, which must support marks; empty if there is none. */
@@ -184,7 +191,11 @@ final class ArchiveFiles {
         Path path = Scratch.createFile(directory, "blob", "");
         MessageDigest digest = Sha256.create();
         try (OutputStream out = new DigestOutputStream(Files.newOutputStream(path), digest)) {
-            long bytes = content.transferTo(out);
+            long bytes = 0;
+            for (int count; (count = content.readNBytes(buffer, 0, buffer.length)) > 0; bytes += count) {
+                room.write(count);
+                out.write(buffer, 0, count);
+            }
             return new Stored(Sha256.text(digest.digest()), bytes, path);
         }
     }

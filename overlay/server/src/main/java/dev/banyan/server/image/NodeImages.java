@@ -1,12 +1,14 @@
 package dev.banyan.server.image;
 
 import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.bulk.disk.RecursiveDelete;
 import dev.banyan.overlay.deploy.DeploymentService;
 import dev.banyan.overlay.deploy.ImageCommands;
 import dev.banyan.overlay.deploy.ImageState;
 import dev.banyan.overlay.deploy.core.AuxiliaryImages;
 import dev.banyan.overlay.deploy.core.ImageCatalog;
 import dev.banyan.overlay.deploy.core.PushedImage;
+import dev.banyan.overlay.storage.Claim;
 import dev.banyan.overlay.storage.DiskBudget;
 import dev.banyan.overlay.text.UnreachableNote;
 import dev.banyan.server.admin.ImageBackend;
@@ -15,7 +17,9 @@ import dev.banyan.server.admin.json.ImageLine;
 import dev.banyan.server.admin.json.ImageRequest;
 import dev.banyan.server.admin.json.PushReport;
 import dev.banyan.server.mirror.pushed.PushedName;
+import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -27,9 +31,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Executes the admin API's requests about pushed images. Thread-safe. */
 public final class NodeImages implements ImageBackend {
+
+    private static final Logger LOG = LoggerFactory.getLogger(NodeImages.class);
+    private static final int MESSAGE_CHARS_MAX = 1000;
 
     private final ImageCommands commands;
     private final Supplier<List<String>> unreachable;
@@ -47,64 +56,67 @@ public final class NodeImages implements ImageBackend {
         this.unreachable = unreachable;
         this.commands = commands;
         this.uploads = stateDirectory.resolve("image-uploads");
-        ImageUpload.delete(uploads);
+        delete(uploads);
         // Also if the remote port has been disabled since.
-        ImageUpload.delete(stateDirectory.resolve(DeploymentService.REGISTRY_UPLOADS));
+        delete(stateDirectory.resolve(DeploymentService.REGISTRY_UPLOADS));
     }
 
     @Override
-    public Upload upload(ImageRequest request, long unpackedBytesMax, String limit, Consumer<String> permit) {
-        return newUpload(request, unpackedBytesMax, limit, permit);
-    }
-
-    /**
-     * Pushes a remote client's archive that is already on this node. Blocks.
-     *
-     * @param unpackedBytesMax the limit of its uncompressed size
-     * @param addresses of the remote port, which are removed from the images' names
-     * @param limit the selector of the client, within which an omitted one is inherited; empty for all members
-     * @param permit as in {@link #upload(ImageRequest, long, String, Consumer)}
-     */
     public PushReport push(
             InputStream archive,
-            long bytes,
             long unpackedBytesMax,
             List<String> addresses,
             ImageRequest request,
             String limit,
             Consumer<String> permit) {
-        return newUpload(request, unpackedBytesMax, limit, permit).finish(archive, bytes, addresses);
+        Path directory = uploads.resolve(UUID.randomUUID().toString());
+        try (archive;
+                Claim room = budget.claim(directory, "the upload")) {
+            ArchiveFiles files = ArchiveFiles.read(archive, Files.createDirectories(directory), unpackedBytesMax, room);
+            ImageArchive images = ImageArchive.of(files, directory, request.image(), request.tags(), addresses);
+            room.require(0);
+            return record(images, request, limit, permit);
+        } catch (IOException e) {
+            // It may quote the archive.
+            String cause = String.valueOf(e.getMessage()).replaceAll("\\p{Cc}", " ");
+            throw new OverlayException(cause.substring(0, Math.min(cause.length(), MESSAGE_CHARS_MAX)), e);
+        } finally {
+            delete(directory);
+        }
     }
 
-    private ImageUpload newUpload(ImageRequest request, long unpackedBytesMax, String limit, Consumer<String> permit) {
-        return new ImageUpload(
-                uploads.resolve(UUID.randomUUID().toString()), request, unpackedBytesMax, budget, archive -> {
-                    archive.sources().forEach(source -> permit.accept(source.repository()));
-                    boolean omitsSelector = request.selector().isEmpty() && !request.allMembers();
-                    String selector = omitsSelector
-                            ? commands.inheritedSelector(archive.sources(), limit)
-                                    .join()
-                            : request.selector();
-                    ImageCommands.Options options = new ImageCommands.Options(
-                            selector,
-                            request.keep().stream()
-                                    .map(count -> count == ImageRequest.KEEP_ALL ? ImageCatalog.KEEP_ALL : count)
-                                    .findFirst(),
-                            request.pin(),
-                            request.maxFailures());
-                    ImageCommands.Result result =
-                            commands.push(archive.sources(), options).join();
-                    List<String> notes = new ArrayList<>(archive.notes());
-                    if (omitsSelector && !selector.equals(limit)) {
-                        notes.add("using the selector of the last push: --where " + selector);
-                    }
-                    result.previous()
-                            .forEach(previous -> result.added().stream()
-                                    .filter(image -> image.overrides(previous))
-                                    .forEach(image -> comparison(previous, image, result.repeated())
-                                            .ifPresent(notes::add)));
-                    return new PushReport(lines(result.added()), lines(result.expired()), notes, List.of(), null);
-                });
+    private static void delete(Path directory) {
+        try {
+            RecursiveDelete.delete(directory);
+        } catch (IOException e) {
+            LOG.warn("cannot delete {}: {}; delete it manually", directory, e.toString());
+        }
+    }
+
+    private PushReport record(ImageArchive archive, ImageRequest request, String limit, Consumer<String> permit) {
+        archive.sources().forEach(source -> permit.accept(source.repository()));
+        boolean omitsSelector = request.selector().isEmpty() && !request.allMembers();
+        String selector = omitsSelector
+                ? commands.inheritedSelector(archive.sources(), limit).join()
+                : request.selector();
+        ImageCommands.Options options = new ImageCommands.Options(
+                selector,
+                request.keep().stream()
+                        .map(count -> count == ImageRequest.KEEP_ALL ? ImageCatalog.KEEP_ALL : count)
+                        .findFirst(),
+                request.pin(),
+                request.maxFailures());
+        ImageCommands.Result result = commands.push(archive.sources(), options).join();
+        List<String> notes = new ArrayList<>(archive.notes());
+        if (omitsSelector && !selector.equals(limit)) {
+            notes.add("using the selector of the last push: --where " + selector);
+        }
+        result.previous()
+                .forEach(previous -> result.added().stream()
+                        .filter(image -> image.overrides(previous))
+                        .forEach(image ->
+                                comparison(previous, image, result.repeated()).ifPresent(notes::add)));
+        return new PushReport(lines(result.added()), lines(result.expired()), notes, List.of(), null);
     }
 
     /** Returns a note if a push widens its tag to all members, or repeats an earlier push. */

@@ -53,8 +53,7 @@ public final class UploadCommands {
          * @param limit the grant's selector
          * @param authorise is given every repository before anything is recorded, and throws to refuse it
          */
-        PushReport push(
-                InputStream archive, long bytes, ImageRequest request, String limit, Consumer<String> authorise);
+        PushReport push(InputStream archive, ImageRequest request, String limit, Consumer<String> authorise);
     }
 
     private final UploadStore store;
@@ -231,7 +230,6 @@ public final class UploadCommands {
                         true,
                         content -> CompletableFuture.completedFuture(node.push(
                                 new ContentStream(content),
-                                content.sizeBytes(),
                                 request,
                                 caller.grant().permissions().selector(),
                                 authorise))));

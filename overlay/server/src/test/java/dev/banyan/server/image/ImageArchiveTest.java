@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.banyan.overlay.bulk.disk.RecursiveDelete;
 import dev.banyan.overlay.digest.Sha256;
+import dev.banyan.overlay.storage.DiskBudget;
 import dev.banyan.tree.Cases;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -35,7 +36,11 @@ class ImageArchiveTest {
         Path work = root.resolve("work");
         RecursiveDelete.delete(work);
         return ImageArchive.of(
-                ArchiveFiles.read(new ByteArrayInputStream(tar), Files.createDirectory(work), BYTES_MAX),
+                ArchiveFiles.read(
+                        new ByteArrayInputStream(tar),
+                        Files.createDirectory(work),
+                        BYTES_MAX,
+                        DiskBudget.plain().claim(work, "the upload")),
                 work,
                 only,
                 List.of(tags),

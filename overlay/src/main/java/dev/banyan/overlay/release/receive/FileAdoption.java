@@ -36,8 +36,9 @@ import org.slf4j.LoggerFactory;
  * are cloned or copied, because applications modify them, and are only candidates. Blocking; one thread.
  *
  * @param versions those of the directory's name
+ * @param verifiedLayout see {@link ReceivedDirectories#linkingFrom}
  */
-record FileAdoption(TransferHeader header, Versions versions, ContentIndex stored) {
+record FileAdoption(TransferHeader header, Versions versions, ContentIndex stored, Optional<Path> verifiedLayout) {
     private static final Logger LOG = LoggerFactory.getLogger(FileAdoption.class);
 
     /** A shorter file has few whole chunks, and is not worth a clone. */
@@ -163,7 +164,8 @@ record FileAdoption(TransferHeader header, Versions versions, ContentIndex store
                 .filter(digest -> entry.mode() == BLOB_MODE && entry.sizeBytes() > 0)
                 .flatMap(digest -> stored.withDigest(digest, entry.sizeBytes()).stream()
                         .filter(file -> ContentIndex.hasDigest(file, digest))
-                        .findFirst());
+                        .findFirst()
+                        .or(() -> verifiedLayout.map(layout -> layout.resolve(entry.path()))));
     }
 
     private static Optional<Path> likeliest(ManifestEntry entry, List<Path> candidates) {

@@ -55,10 +55,11 @@ public final class ReceivedDirectories implements DirectoryStore {
     private final DiskBudget budget;
     private final Reservations reservations;
     private final Activation.Listener listener;
+    private final Optional<Path> verifiedLayout;
 
     /** @param ownersAllowed whether the operator lets senders say whom files belong to */
     public ReceivedDirectories(boolean ownersAllowed, FileOpener opener, Pruning pruning, DiskBudget budget) {
-        this(ownersAllowed, opener, pruning, budget, new Reservations(), activation -> {});
+        this(ownersAllowed, opener, pruning, budget, new Reservations(), activation -> {}, Optional.empty());
     }
 
     private ReceivedDirectories(
@@ -67,7 +68,8 @@ public final class ReceivedDirectories implements DirectoryStore {
             Pruning pruning,
             DiskBudget budget,
             Reservations reservations,
-            Activation.Listener listener) {
+            Activation.Listener listener,
+            Optional<Path> verifiedLayout) {
         this.ownersAllowed = ownersAllowed && Owners.canBeGiven();
         this.opener = opener;
         this.clock = pruning.clock();
@@ -75,11 +77,21 @@ public final class ReceivedDirectories implements DirectoryStore {
         this.pruning = pruning;
         this.reservations = reservations;
         this.listener = listener;
+        this.verifiedLayout = verifiedLayout;
     }
 
     /** The same directories for one transfer, whose listener is told before the name changes. */
     public ReceivedDirectories reportingTo(Activation.Listener other) {
-        return new ReceivedDirectories(ownersAllowed, opener, pruning, budget, reservations, other);
+        return new ReceivedDirectories(ownersAllowed, opener, pruning, budget, reservations, other, verifiedLayout);
+    }
+
+    /**
+     * The same directories for storing an image from an OCI layout on this node. Its blobs are hard-linked without being
+     * read, so they must match their digests, and must never be written again.
+     */
+    public ReceivedDirectories linkingFrom(Path layout) {
+        return new ReceivedDirectories(
+                ownersAllowed, opener, pruning, budget, reservations, listener, Optional.of(layout));
     }
 
     /** The reason why this node cannot store a version as it was sent; empty if it can. */
@@ -354,7 +366,7 @@ public final class ReceivedDirectories implements DirectoryStore {
                         ownersAllowed,
                         landing,
                         opener,
-                        new FileAdoption(header, activations.versions(), budget.index())),
+                        new FileAdoption(header, activations.versions(), budget.index(), verifiedLayout)),
                 (holder, index, withOwners, content) -> {
                     VersionMetadata metadata = VersionMetadata.of(header, content, index.entries(), withOwners);
                     StoredVersion version = commit.apply(holder, metadata);

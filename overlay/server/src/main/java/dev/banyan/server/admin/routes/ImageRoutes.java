@@ -3,6 +3,7 @@ package dev.banyan.server.admin.routes;
 import dev.banyan.overlay.DeployOptions;
 import dev.banyan.overlay.Selector;
 import dev.banyan.overlay.deploy.core.ImageCatalog;
+import dev.banyan.overlay.listener.ListenerThreads;
 import dev.banyan.server.admin.AdminBackend;
 import dev.banyan.server.admin.ImageBackend;
 import dev.banyan.server.admin.json.ImageRequest;
@@ -12,24 +13,28 @@ import dev.banyan.server.admin.request.BadRequestException;
 import dev.banyan.server.admin.request.RemoveImageRequest;
 import dev.banyan.server.admin.request.RequestReader;
 import dev.banyan.server.admin.request.RequestValues;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.http.javadsl.model.ws.Message;
 import org.apache.pekko.http.javadsl.model.ws.TextMessage;
 import org.apache.pekko.http.javadsl.server.AllDirectives;
 import org.apache.pekko.http.javadsl.server.Route;
+import org.apache.pekko.japi.pf.PFBuilder;
 import org.apache.pekko.stream.javadsl.Flow;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.stream.javadsl.StreamConverters;
 import org.apache.pekko.util.ByteString;
 
 /** Handles the requests about pushed images. Archives arrive over a WebSocket, as in {@link SendRoutes}. */
@@ -37,40 +42,56 @@ final class ImageRoutes extends AllDirectives {
     static final List<String> PARAMETERS =
             List.of("tags", "image", RequestValues.WHERE, "allMembers", "keep", "pin", "maxFailures");
 
-    private final Executor blocking;
+    private static final Duration PAUSE_MAX = Duration.ofDays(1);
+
+    private final ActorSystem<?> system;
     private final AdminBackend backend;
     private final DeferredResponses deferred;
     private final OpenStreams streams;
 
     ImageRoutes(ActorSystem<?> system, AdminBackend backend, DeferredResponses deferred, OpenStreams streams) {
-        this.blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
+        this.system = system;
         this.backend = backend;
         this.deferred = deferred;
         this.streams = streams;
     }
 
     Route push(Map<String, List<String>> parameters) {
-        return push(backend.images().upload(request(new QueryParameters(parameters))), UnaryOperator.identity());
+        ImageRequest request = request(new QueryParameters(parameters));
+        return push(
+                archive -> backend.images().push(archive, Long.MAX_VALUE, List.of(), request, "", repository -> {}),
+                UnaryOperator.identity());
     }
 
-    /** @param wrapper applied to the flow from the parts of the archive to the result */
-    Route push(ImageBackend.Upload upload, UnaryOperator<Flow<ByteString, PushReport, NotUsed>> wrapper) {
-        Flow<ByteString, PushReport, NotUsed> pushing = Flow.<ByteString>create()
-                .foldAsync(
-                        upload,
-                        (same, part) -> CompletableFuture.runAsync(() -> same.append(part.toArray()), blocking)
-                                .thenApply(done -> same))
-                .mapAsync(1, complete -> CompletableFuture.supplyAsync(complete::finish, blocking));
+    /**
+     * @param push blocks while it reads the archive
+     * @param wrapper applied to the flow from the parts of the archive to the result
+     */
+    Route push(Function<InputStream, PushReport> push, UnaryOperator<Flow<ByteString, PushReport, NotUsed>> wrapper) {
+        Flow<ByteString, PushReport, NotUsed> pushing =
+                Flow.<ByteString>create().prefixAndTail(0).mapAsync(1, parts -> pushed(parts.second(), push));
         Flow<Message, Message, NotUsed> flow = streams.wholeMessages(SendRoutes::checked)
                 .via(wrapper.apply(pushing))
                 .<Object>map(report -> Map.of("pushed", report))
                 .recover(OpenStreams.<Object>failed(UploadReport::error))
                 .<Message>map(report -> TextMessage.create(new String(Responses.bytes(report), StandardCharsets.UTF_8)))
-                .watchTermination((value, ended) -> {
-                    ended.whenCompleteAsync((done, failure) -> upload.close(), blocking);
-                    return streams.counted(value, ended);
-                });
+                .watchTermination(streams::counted);
         return streams.ifBelowLimit(() -> handleWebSocketMessages(flow));
+    }
+
+    /** A pipe may pause for hours, so each push has its own thread. The limit on streams bounds them. */
+    private CompletionStage<PushReport> pushed(
+            Source<ByteString, NotUsed> parts, Function<InputStream, PushReport> push) {
+        CompletableFuture<PushReport> result = new CompletableFuture<>();
+        InputStream archive = parts.mapError(new PFBuilder<Throwable, Throwable>()
+                        .matchAny(failure -> {
+                            // The reader would report this as a damaged archive.
+                            result.completeExceptionally(failure);
+                            return failure;
+                        })
+                        .build())
+                .runWith(StreamConverters.asInputStream(PAUSE_MAX), system);
+        return result.completeAsync(() -> push.apply(archive), ListenerThreads.POOL);
     }
 
     static ImageRequest request(QueryParameters given) {

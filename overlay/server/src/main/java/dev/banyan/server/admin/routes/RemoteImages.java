@@ -73,10 +73,12 @@ final class RemoteImages extends AllDirectives {
                 .map(Selector::toString)
                 .orElse("");
         return local.push(
-                backend.images()
-                        .upload(
-                                given.selector().isEmpty() && !given.allMembers() ? given : given.targeting(selector),
+                archive -> backend.images()
+                        .push(
+                                archive,
                                 uploadBytesMax,
+                                List.of(),
+                                given.selector().isEmpty() && !given.allMembers() ? given : given.targeting(selector),
                                 request.caller().grant().permissions().selector(),
                                 repository -> request.require(Verb.PUSH, repository)),
                 upload -> RemoteWork.supervised(request, uploadBytesMax, upload));
