@@ -36,7 +36,8 @@ install_build_tools() {
 install_test_tools() {
     install_programs docker-registry skopeo ctr:containerd runc tinyproxy:tinyproxy-bin getfattr:attr getfacl:acl getcap:libcap2-bin \
         nginx:nginx-light curl openssl chromium chromedriver:chromium-driver ip:iproute2 iptables strace promtool:prometheus aria2c:aria2 debootstrap \
-        nft:nftables mkfs.ext4:e2fsprogs xfs_io:xfsprogs faketime rsync python3 pip3:python3-pip npm node:nodejs /usr/share/nodejs/eventsource:node-eventsource
+        nft:nftables mkfs.ext4:e2fsprogs xfs_io:xfsprogs faketime rsync python3 pip3:python3-pip npm node:nodejs /usr/share/nodejs/eventsource:node-eventsource \
+        /var/lib/dpkg/info/python3-libtorrent.list:python3-libtorrent
     # Debian does not package the API server for the test of the Helm chart.
     if ! command -v kube-apiserver >/dev/null; then
         if ! command -v micromamba >/dev/null; then

@@ -13,7 +13,9 @@ import dev.banyan.tree.config.BitRate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.nio.file.Path;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -25,10 +27,12 @@ import picocli.CommandLine.Option;
         description = {
             "Measure file distribution over rate-limited links.",
             "Sends a file from one host to many and compares the time with the theoretical lower bound. The"
-                    + " other systems are a chain of pipes (chain), one copy per recipient (star), BitTorrent if aria2"
-                    + " is installed (aria2) and, on request, a chain that also hashes the data (hashing-chain)"
+                    + " other systems are a chain of pipes (chain), one copy per recipient (star), the BitTorrent"
+                    + " clients that are installed (aria2, libtorrent) and, on request, a chain that also hashes the data (hashing-chain)"
                     + " and Banyan with edge nodes as recipients, without TLS (edge) or with it (edge-tls).",
-            "Banyan is measured first with new nodes for each run (fresh), and then after warm-up transfers (warm).",
+            "Banyan is measured first with new nodes for each run (fresh), and then after warm-up transfers (warm). These"
+                    + " nodes are embedded. To measure new standalone nodes with TLS and default settings, as 'banyan init' and"
+                    + " 'banyan join' set them up, select this build (installed) or another (baseline).",
             "The hosts are network namespaces that the command creates and removes. It requires root, ip and tc."
         },
         footer = {
@@ -42,6 +46,8 @@ import picocli.CommandLine.Option;
 final class DistributeBenchCommand extends BenchmarkCommand<DistributeOptions, DistributeReport> {
     /** For the processes of a contestant. */
     private static final double START_SECONDS = 10;
+    /** For each standalone node. */
+    private static final double INSTALL_SECONDS = 5;
     /** The time that a turn takes beyond the bytes. */
     private static final double TURN_SECONDS = 0.5;
 
@@ -123,8 +129,14 @@ final class DistributeBenchCommand extends BenchmarkCommand<DistributeOptions, D
             names = "--contestants",
             paramLabel = "NAME",
             split = ",",
-            description = "Systems to measure, in this order (default: banyan,chain,star and, if installed, aria2).")
+            description = "Systems to measure, in this order (default: banyan,chain,star and, if present, aria2,libtorrent).")
     private List<String> contestants = List.of();
+
+    @Option(
+            names = "--baseline",
+            paramLabel = "DIR",
+            description = "Checkout or unpacked archive for the contestant baseline, 0.3.0 or later.")
+    private @Nullable Path baseline;
 
     DistributeBenchCommand(Console console) {
         super(console);
@@ -144,7 +156,8 @@ final class DistributeBenchCommand extends BenchmarkCommand<DistributeOptions, D
                 sizeBytes,
                 runs,
                 warmUpsMax,
-                sites);
+                sites,
+                Optional.ofNullable(baseline));
     }
 
     @Override
@@ -153,6 +166,10 @@ final class DistributeBenchCommand extends BenchmarkCommand<DistributeOptions, D
         for (Contestant contestant : options.contestants()) {
             double turn =
                     options.boundSeconds() * (contestant == Contestant.STAR ? options.members() : 1) + TURN_SECONDS;
+            if (contestant.isStandalone()) {
+                all += (INSTALL_SECONDS * (options.members() + 1) + turn) * options.runs();
+                continue;
+            }
             int warmUps =
                     Math.min(contestant.isBanyan() ? USUAL_WARM_UPS : USUAL_WARM_UPS_OF_OTHERS, options.warmUpsMax());
             all += START_SECONDS + turn * (warmUps + options.runs());

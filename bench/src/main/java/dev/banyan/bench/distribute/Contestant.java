@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Who distributes the file. */
 public enum Contestant {
@@ -13,6 +14,10 @@ public enum Contestant {
     EDGE("edge"),
     /** The same with TLS and signed transfers, which is the recommended set-up. */
     EDGE_TLS("edge-tls"),
+    /** Standalone nodes from {@code init} and {@code join}, with TLS and default settings. They are new in each run. */
+    INSTALLED("installed"),
+    /** The same with another build. */
+    BASELINE("baseline"),
     /** Each receives from the one before and writes to its disk and to the next: pipes. */
     CHAIN("chain"),
     /** The same, but each also digests what it receives, as whoever checks a copy must. */
@@ -20,7 +25,9 @@ public enum Contestant {
     /** The source sends to all at once. */
     STAR("star"),
     /** BitTorrent peers, which exchange pieces as each sees fit. */
-    ARIA2("aria2");
+    ARIA2("aria2"),
+    /** The same with libtorrent. */
+    LIBTORRENT("libtorrent");
 
     private final String label;
 
@@ -31,13 +38,16 @@ public enum Contestant {
     /** Those that take part unless others are asked for: what this machine has. */
     public static List<Contestant> usual() {
         List<Contestant> usual = new ArrayList<>(List.of(BANYAN, CHAIN, STAR));
-        if (SwarmPart.isInstalled()) {
-            usual.add(ARIA2);
-        }
+        Stream.of(ARIA2, LIBTORRENT).filter(SwarmPart::isInstalled).forEach(usual::add);
         return usual;
     }
 
-    /** Whether its processes are Banyan nodes. */
+    /** Whether its processes are {@code banyan node} commands. */
+    public boolean isStandalone() {
+        return this == INSTALLED || this == BASELINE;
+    }
+
+    /** Whether its processes embed Banyan nodes. */
     public boolean isBanyan() {
         return this == BANYAN || this == EDGE || this == EDGE_TLS;
     }

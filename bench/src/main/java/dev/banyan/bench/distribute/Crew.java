@@ -39,7 +39,8 @@ abstract class Crew {
     static Crew of(Contestant contestant, int members, BenchHosts network, PartFleet fleet) {
         Crew crew = switch (contestant) {
             case BANYAN, EDGE, EDGE_TLS -> new GroupCrew(contestant, GroupCrew.Shape.BEST, network, fleet);
-            case ARIA2 -> new SwarmCrew(network, fleet);
+            case INSTALLED, BASELINE -> throw new IllegalArgumentException(contestant + " needs an installation");
+            case ARIA2, LIBTORRENT -> new SwarmCrew(contestant, network, fleet);
             case CHAIN, HASHING_CHAIN, STAR -> new PipeCrew(contestant, network, fleet);
         };
         return crew.started(members);
@@ -83,7 +84,7 @@ abstract class Crew {
         }
     }
 
-    final Path directory(int host) {
+    Path directory(int host) {
         return copies.resolve(Integer.toString(host));
     }
 

@@ -7,6 +7,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import dev.banyan.bench.live.node.Installation;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -18,11 +20,16 @@ public final class DistributeBench {
 
     private final DistributeOptions options;
     private final Watcher watcher;
+    private final Map<Contestant, Installation> installations = new EnumMap<>(Contestant.class);
 
     /** @param watcher told of the progress, on the thread of {@link #run} */
     public DistributeBench(DistributeOptions options, Watcher watcher) {
         this.options = options;
         this.watcher = watcher;
+        options.baseline().ifPresent(directory -> installations.put(Contestant.BASELINE, NetworksBench.prepared(directory)));
+        if (options.contestants().contains(Contestant.INSTALLED)) {
+            installations.put(Contestant.INSTALLED, NetworksBench.present());
+        }
     }
 
     /**
@@ -45,7 +52,7 @@ public final class DistributeBench {
             for (Contestant contestant : options.contestants()) {
                 Crew crew = crew(contestant, hosts, fleet);
                 List<DistributeTurn> fresh = new ArrayList<>();
-                for (int run = 0; contestant.isBanyan() && run < options.runs(); run++) {
+                for (int run = 0; (contestant.isBanyan() || contestant.isStandalone()) && run < options.runs(); run++) {
                     if (run > 0) {
                         crew.end();
                         crew = crew(contestant, hosts, fleet);
@@ -53,10 +60,10 @@ public final class DistributeBench {
                     watcher.doing(done(contestant), total(), contestant.label() + ", fresh nodes " + (run + 1));
                     fresh.add(crew.turn(file, options.sizeBytes()));
                 }
-                freshTurns.put(contestant, fresh);
+                freshTurns.put(contestant, contestant.isStandalone() ? List.of() : fresh);
                 turns.put(
                         contestant,
-                        contestant.isBanyan() && options.warmUpsMax() == 0 ? fresh : turns(contestant, crew, file));
+                        contestant.isStandalone() || (contestant.isBanyan() && options.warmUpsMax() == 0) ? fresh : turns(contestant, crew, file));
                 if (crew instanceof GroupCrew group && contestant.runsWithKills() && options.killed() > 0) {
                     killTurns.put(contestant, killTurns(group, turns.get(contestant), file));
                 }
@@ -69,7 +76,10 @@ public final class DistributeBench {
     private Crew crew(Contestant contestant, BenchHosts network, PartFleet fleet) {
         watcher.doing(
                 done(contestant), total(), contestant.label() + ": starting " + (options.members() + 1) + " processes");
-        return Crew.of(contestant, options.members(), network, fleet);
+        Installation installation = installations.get(contestant);
+        return installation == null
+                ? Crew.of(contestant, options.members(), network, fleet)
+                : new InstalledCrew(contestant, installation, network, fleet).started(options.members());
     }
 
     private int done(Contestant contestant) {

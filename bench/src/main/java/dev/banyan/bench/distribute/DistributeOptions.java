@@ -3,7 +3,9 @@ package dev.banyan.bench.distribute;
 import dev.banyan.bench.live.Bounds;
 import dev.banyan.tree.config.BitRate;
 import java.time.Duration;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
@@ -19,6 +21,7 @@ import java.util.stream.IntStream;
  * @param runs measured of each contestant; 1 to 100
  * @param warmUpsMax most unmeasured transfers before the warm runs; 0 to 100. With 0, Banyan is measured only with fresh nodes
  * @param sites 1 for none; otherwise the hosts are spread over so many sites, and the rate and the delay apply to the link of each site
+ * @param baseline the directory of the build that {@link Contestant#BASELINE} runs
  */
 public record DistributeOptions(
         List<Contestant> contestants,
@@ -30,7 +33,8 @@ public record DistributeOptions(
         long sizeBytes,
         int runs,
         int warmUpsMax,
-        int sites) {
+        int sites,
+        Optional<Path> baseline) {
     static final int MEMBERS_MAX = 64;
     private static final int QUARTER = 4;
     static final int RUNS_MAX = 100;
@@ -50,10 +54,17 @@ public record DistributeOptions(
         if (sites > 1 && slowQuarter) {
             throw new IllegalArgumentException("--sites and --slow-quarter cannot be combined; omit one of them");
         }
-        if (contestants.contains(Contestant.ARIA2) && !SwarmPart.isInstalled()) {
+        if (contestants.contains(Contestant.ARIA2) && !SwarmPart.isInstalled(Contestant.ARIA2)) {
             throw new IllegalArgumentException(
                     "--contestants includes aria2, but aria2c is not on the PATH; install it (Debian,"
                             + " Ubuntu: apt-get install aria2) or omit it");
+        }
+        if (contestants.contains(Contestant.LIBTORRENT) && !SwarmPart.isInstalled(Contestant.LIBTORRENT)) {
+            throw new IllegalArgumentException("--contestants includes libtorrent, but /usr/bin/python3 cannot import it; install it (Debian,"
+                    + " Ubuntu: apt-get install python3-libtorrent) or omit it");
+        }
+        if (contestants.contains(Contestant.BASELINE) != baseline.isPresent()) {
+            throw new IllegalArgumentException("--baseline and the contestant 'baseline' require each other");
         }
         if (killed > 0 && contestants.stream().noneMatch(Contestant::runsWithKills)) {
             throw new IllegalArgumentException("--kill requires banyan or edge in --contestants");

@@ -47,19 +47,23 @@ public final class NetworksBench {
     public NetworksBench(NetworksOptions options, Watcher watcher) {
         this.options = options;
         this.watcher = watcher;
-        if (options.tools().contains(Tool.ARIA2) && !SwarmPart.isInstalled()) {
+        if (options.tools().contains(Tool.ARIA2) && !SwarmPart.isInstalled(Contestant.ARIA2)) {
             throw new BenchException("aria2c is not installed; install it, or remove aria2 from --contestants");
         }
-        try {
-            build = options.build().isPresent() ? prepared(options.build().get()) : Installation.present();
-        } catch (IOException e) {
-            throw new BenchException("cannot run Banyan: " + e, e);
-        }
+        build = options.build().map(NetworksBench::prepared).orElseGet(NetworksBench::present);
         baseline = options.baseline().map(NetworksBench::prepared).orElse(build);
     }
 
+    static Installation present() {
+        try {
+            return Installation.present();
+        } catch (IOException e) {
+            throw new BenchException("cannot run Banyan: " + e, e);
+        }
+    }
+
     /** The first use of an installation can build it, or create its class archive. */
-    private static Installation prepared(Path directory) {
+    static Installation prepared(Path directory) {
         Installation installation = Installation.in(directory);
         Shell.run(FIRST_USE_TIMEOUT, installation.banyan("version").toArray(String[]::new));
         return installation;

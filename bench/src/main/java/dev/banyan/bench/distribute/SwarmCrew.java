@@ -13,8 +13,8 @@ import java.util.concurrent.CompletableFuture;
 
 /** BitTorrent peers. */
 final class SwarmCrew extends Crew {
-    SwarmCrew(BenchHosts network, PartFleet fleet) {
-        super(Contestant.ARIA2, network, fleet);
+    SwarmCrew(Contestant client, BenchHosts network, PartFleet fleet) {
+        super(client, network, fleet);
     }
 
     @Override
@@ -25,7 +25,7 @@ final class SwarmCrew extends Crew {
     /** All are told at once what to ask for, when the source offers it. */
     @Override
     long send(Path file) {
-        ObjectNode offer = Wire.object().put("path", file.toString()).put("address", network.address(0));
+        ObjectNode offer = Wire.object().put("client", contestant.label()).put("path", file.toString()).put("address", network.address(0));
         String torrent = source().await("seed", offer, PATIENCE)
                 .details()
                 .path("torrent")
@@ -33,12 +33,12 @@ final class SwarmCrew extends Crew {
         long begin = System.nanoTime();
         List<CompletableFuture<Reading>> asked = new ArrayList<>();
         for (int i = 1; i < hosts.size(); i++) {
-            ObjectNode wish = Wire.object()
+            ObjectNode wish = Wire.object().put("client", contestant.label())
                     .put("torrent", torrent)
                     .put("directory", directory(i).toString());
             asked.add(hosts.get(i).ask("fetch", wish));
         }
-        asked.forEach(answer -> PartProcess.join(answer, Contestant.ARIA2.label() + ": fetch", PATIENCE));
+        asked.forEach(answer -> PartProcess.join(answer, contestant.label() + ": fetch", PATIENCE));
         return begin;
     }
 

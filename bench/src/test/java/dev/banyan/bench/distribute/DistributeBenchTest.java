@@ -8,9 +8,12 @@ import dev.banyan.bench.live.Watcher;
 import dev.banyan.tree.config.BitRate;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** With hosts that are network namespaces; skipped where this user or this system cannot make them. */
 class DistributeBenchTest {
@@ -46,7 +49,7 @@ class DistributeBenchTest {
                 BYTES,
                 1,
                 0,
-                1);
+                1, Optional.empty());
         DistributeReport report = new DistributeBench(options, SILENT).run();
         assertThat(report.own()).isNull();
         DistributeReport.Figures star = report.peers().get("star");
@@ -63,25 +66,26 @@ class DistributeBenchTest {
                 .doesNotContain("banyan-bench-" + ProcessHandle.current().pid());
     }
 
-    @Test
+    @ParameterizedTest
+    @EnumSource(names = {"ARIA2", "LIBTORRENT", "INSTALLED"})
     @Tag("benchmark")
-    void bitTorrentPeersGetTheFileFromEachOther() {
-        assumeTrue(SwarmPart.isInstalled(), "aria2c is on the PATH");
+    void peersGetTheFileFromEachOther(Contestant contestant) {
+        assumeTrue(contestant.isStandalone() || SwarmPart.isInstalled(contestant), contestant + " is installed");
         DistributeOptions options = new DistributeOptions(
-                List.of(Contestant.ARIA2), 3, new BitRate(100_000_000), 0, false, Duration.ZERO, 8 * BYTES, 1, 0, 1);
-        DistributeReport.Figures aria2 =
-                new DistributeBench(options, SILENT).run().peers().get("aria2");
-        assertThat(aria2).isNotNull();
-        assertThat(aria2.ratioToBound()).isGreaterThan(0.9);
-        assertThat(aria2.sourceCopies()).isBetween(1.0, 3.3);
-        assertThat(aria2.cpuSecondsPerGB()).isPositive();
+                List.of(contestant), 3, new BitRate(100_000_000), 0, false, Duration.ZERO, 8 * BYTES, 1, 0, 1, Optional.empty());
+        DistributeReport.Figures figures =
+                new DistributeBench(options, SILENT).run().peers().get(contestant.label());
+        assertThat(figures).isNotNull();
+        assertThat(figures.ratioToBound()).isGreaterThan(0.9);
+        assertThat(figures.sourceCopies()).isBetween(1.0, 3.3);
+        assertThat(figures.cpuSecondsPerGB()).isPositive();
     }
 
     @Test
     @Tag("benchmark")
     void theSlowQuarterTakesLongerThanTheOthersAndIsMeasuredByItself() {
         DistributeOptions options = new DistributeOptions(
-                List.of(Contestant.STAR), 4, new BitRate(100_000_000), 0, true, Duration.ZERO, BYTES, 1, 0, 1);
+                List.of(Contestant.STAR), 4, new BitRate(100_000_000), 0, true, Duration.ZERO, BYTES, 1, 0, 1, Optional.empty());
         DistributeReport.Figures star =
                 new DistributeBench(options, SILENT).run().peers().get("star");
         assertThat(star).isNotNull();
