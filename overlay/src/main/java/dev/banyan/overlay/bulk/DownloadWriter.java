@@ -146,6 +146,7 @@ public final class DownloadWriter {
                     "the origin sent more than the announced " + header.fileBytes() + " bytes");
         }
         IncomingFile store = file.open();
+        long chunksBefore = position / header.chunkBytes();
         int done = 0;
         while (done < length) {
             int part = (int) Math.min(length - done, header.chunkBytes() - position % header.chunkBytes());
@@ -153,7 +154,9 @@ public final class DownloadWriter {
             digest(bytes, done, part);
             done += part;
         }
-        finishIfWhole();
+        if (position / header.chunkBytes() > chunksBefore || position == header.fileBytes()) {
+            finishIfWhole();
+        }
     }
 
     private void digest(byte[] bytes, int from, int length) throws StoreException {

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 public final class OriginDownload {
     private static final Logger LOG = LoggerFactory.getLogger(OriginDownload.class);
 
-    private static final int PART_BYTES = 64 * 1024;
+    private static final int PART_BYTES = 256 * 1024;
 
     /** A failure after this many bytes is taken as sporadic, and does not end the use of parallel ranges. */
     private static final long SPORADIC_AFTER_BYTES = 1L << 30;

@@ -1,6 +1,5 @@
 package dev.banyan.server.http;
 
-import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
@@ -69,6 +68,9 @@ public final class HttpExchange implements Exchange {
     private boolean endsWithConnection;
     private long remainingBytes;
 
+    /** The latest write; at most one is in progress. */
+    private ChannelFuture written;
+
     HttpExchange(
             Channel channel,
             HttpRequest request,
@@ -76,6 +78,7 @@ public final class HttpExchange implements Exchange {
             Duration writeTimeout,
             BooleanSupplier isServerFull) {
         this.channel = channel;
+        this.written = channel.newSucceededFuture();
         this.request = request;
         this.requestBody = requestBody;
         this.writeTimeout = writeTimeout;
@@ -217,7 +220,10 @@ public final class HttpExchange implements Exchange {
             }
             remainingBytes -= length;
         }
-        send(new DefaultHttpContent(Unpooled.wrappedBuffer(bytes, 0, length)));
+        awaitTurn();
+        // The socket needs this copy anyway. Making it here lets the handler prepare the next part during the write.
+        written = channel.writeAndFlush(
+                new DefaultHttpContent(channel.alloc().ioBuffer(length).writeBytes(bytes, 0, length)));
     }
 
     /** Returns an unbuffered stream that calls {@link #write}. Closing it has no effect. */
@@ -237,10 +243,19 @@ public final class HttpExchange implements Exchange {
     }
 
     private void send(HttpObject part) throws IOException {
+        awaitTurn();
+        written = channel.writeAndFlush(part);
+        awaitWritten();
+    }
+
+    private void awaitTurn() throws IOException {
+        awaitWritten();
         if (!channel.isActive()) {
             throw new IOException("the client has disconnected");
         }
-        ChannelFuture written = channel.writeAndFlush(part);
+    }
+
+    private void awaitWritten() throws IOException {
         Duration wait = writeTimeout;
         while (!written.awaitUninterruptibly(wait.toMillis())) {
             if (isServerFull.getAsBoolean()) {
@@ -297,6 +312,7 @@ public final class HttpExchange implements Exchange {
         if (!isCommitted) {
             throw new IllegalStateException("the handler sent no response");
         }
+        awaitWritten();
         if (remainingBytes > 0) {
             throw new IOException("the body is " + remainingBytes + " bytes shorter than announced");
         }

@@ -3,7 +3,6 @@ package dev.banyan.server.upload;
 import dev.banyan.overlay.bulk.disk.SourceContent;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -30,9 +29,9 @@ public final class ChunkBatch {
     /** Compressing content that does not shrink would only limit the upload rate. */
     private static final int SAMPLE_BYTES = 4096;
 
-    /** Receives a chunk that is not verified yet. */
+    /** Receives a chunk that is not verified yet, which starts at {@code from}. */
     interface Sink {
-        void accept(int chunk, byte[] data) throws IOException;
+        void accept(int chunk, byte[] data, int from) throws IOException;
     }
 
     private ChunkBatch() {}
@@ -64,7 +63,7 @@ public final class ChunkBatch {
     }
 
     private static byte[] gzip(byte[] data, int from, int length, int level) throws IOException {
-        ByteArrayOutputStream encoded = new ByteArrayOutputStream(length);
+        ByteArrayOutputStream encoded = new ByteArrayOutputStream(length + SAMPLE_BYTES);
         try (OutputStream out = new GZIPOutputStream(encoded, OVERHEAD_BYTES) {
             {
                 def.setLevel(level);
@@ -81,28 +80,28 @@ public final class ChunkBatch {
      * @throws UploadException if it is malformed
      * @throws IOException if the sink fails
      */
-    static void decode(byte[] body, ChunkIndex index, Sink sink) throws IOException {
-        ByteBuffer plain = ByteBuffer.wrap(gunzip(body, chunksMax(index) * (Integer.BYTES + index.chunkBytes())));
+    static void decode(InputStream body, ChunkIndex index, Sink sink) throws IOException {
+        ByteBuffer plain = gunzip(body, chunksMax(index) * (Integer.BYTES + index.chunkBytes()));
         while (plain.hasRemaining()) {
             int chunk = plain.remaining() < Integer.BYTES ? -1 : plain.getInt();
             if (chunk < 0 || chunk >= index.count() || plain.remaining() < index.length(chunk)) {
                 throw UploadException.invalid(
                         "the body has a truncated chunk, or a chunk number outside 0 to " + (index.count() - 1));
             }
-            byte[] data = new byte[index.length(chunk)];
-            plain.get(data);
-            sink.accept(chunk, data);
+            sink.accept(chunk, plain.array(), plain.arrayOffset() + plain.position());
+            plain.position(plain.position() + index.length(chunk));
         }
     }
 
-    private static byte[] gunzip(byte[] body, int bytesMax) {
-        try (InputStream in = new GZIPInputStream(new ByteArrayInputStream(body), OVERHEAD_BYTES)) {
-            byte[] plain = in.readNBytes(bytesMax);
+    private static ByteBuffer gunzip(InputStream body, int bytesMax) {
+        try (InputStream in = new GZIPInputStream(body, OVERHEAD_BYTES)) {
+            byte[] plain = new byte[bytesMax];
+            int length = in.readNBytes(plain, 0, bytesMax);
             if (in.read() >= 0) {
                 throw UploadException.invalid(
                         "the body expands to more than " + bytesMax + " bytes; send fewer chunks");
             }
-            return plain;
+            return ByteBuffer.wrap(plain, 0, length);
         } catch (IOException e) {
             throw UploadException.invalid("the body is not a complete gzip stream");
         }

@@ -10,6 +10,10 @@ import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** The SHA-256 digest and the {@link ChunkSums} of every chunk of an upload. The chunk size follows from the total size. Immutable. */
 public final class ChunkIndex {
@@ -21,6 +25,11 @@ public final class ChunkIndex {
 
     private static final int CHUNK_BYTES_MIN = 16 * 1024;
     private static final int DIGEST_BYTES = 32;
+    private static final int THREADS_MAX = 8;
+
+    /** Threads take turns at runs of this size, so that the disk still reads almost sequentially. */
+    private static final int RUN_BYTES = 8 << 20;
+
     private static final int ENTRY_BYTES = DIGEST_BYTES + ChunkSums.BYTES;
 
     private final long bytes;
@@ -40,18 +49,40 @@ public final class ChunkIndex {
         this.entries = new byte[(int) ((bytes + size - 1) / size) * ENTRY_BYTES];
     }
 
-    /** Reads all of the content. Throws {@link IllegalArgumentException} if it exceeds {@link #BYTES_MAX}. */
+    /** Reads all of the content, on several processors. Throws {@link IllegalArgumentException} if it exceeds {@link #BYTES_MAX}. */
     public static ChunkIndex of(SourceContent content) throws StoreException {
         ChunkIndex index = new ChunkIndex(content.sizeBytes());
-        ByteBuffer entries = ByteBuffer.wrap(index.entries);
-        MessageDigest digest = Sha256.create();
-        ByteBuf buffer = Unpooled.buffer(index.chunkBytes);
-        for (int chunk = 0; chunk < index.count(); chunk++) {
-            content.read(index.offset(chunk), index.length(chunk), buffer.clear());
-            digest.update(buffer.nioBuffer());
-            entries.put(digest.digest()).putLong(ChunkSums.of(buffer));
+        int run = Math.max(1, RUN_BYTES / index.chunkBytes);
+        AtomicInteger next = new AtomicInteger();
+        AtomicReference<@Nullable StoreException> failure = new AtomicReference<>();
+        IntStream.range(0, Math.min(THREADS_MAX, index.count() / run + 1))
+                .parallel()
+                .forEach(thread -> {
+                    try {
+                        for (int first; failure.get() == null && (first = next.getAndAdd(run)) < index.count(); ) {
+                            index.compute(content, first, Math.min(index.count(), first + run));
+                        }
+                    } catch (StoreException e) {
+                        failure.set(e);
+                    }
+                });
+        StoreException failed = failure.get();
+        if (failed != null) {
+            throw failed;
         }
         return index;
+    }
+
+    private void compute(SourceContent content, int first, int end) throws StoreException {
+        MessageDigest digest = Sha256.create();
+        ByteBuf buffer = Unpooled.buffer(chunkBytes);
+        for (int chunk = first; chunk < end; chunk++) {
+            content.read(offset(chunk), length(chunk), buffer.clear());
+            digest.update(buffer.nioBuffer());
+            ByteBuffer.wrap(entries, chunk * ENTRY_BYTES, ENTRY_BYTES)
+                    .put(digest.digest())
+                    .putLong(ChunkSums.of(buffer));
+        }
     }
 
     /** Parses the result of {@link #encoded}, or throws {@link IllegalArgumentException}. */

@@ -10,6 +10,7 @@ import dev.banyan.overlay.storage.NoSpaceException;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.BitSet;
@@ -93,10 +94,10 @@ public final class Upload {
      *
      * @throws UploadException if the batch is malformed, a chunk has another digest, or the disk is full
      */
-    public void append(byte[] batch) {
+    public void append(InputStream batch) {
         try {
-            ChunkBatch.decode(batch, description.index(), (chunk, data) -> {
-                if (!offer(chunk, data, 0)) {
+            ChunkBatch.decode(batch, description.index(), (chunk, data, from) -> {
+                if (!offer(chunk, data, from)) {
                     throw UploadException.invalid("chunk " + chunk + " of " + description.label()
                             + " does not match its digest; upload it again when it is no longer being modified");
                 }

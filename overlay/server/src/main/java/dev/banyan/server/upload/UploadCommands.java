@@ -116,7 +116,7 @@ public final class UploadCommands {
     }
 
     /** See {@link Upload#append}. */
-    public CompletionStage<Void> append(Upload upload, byte[] batch) {
+    public CompletionStage<Void> append(Upload upload, InputStream batch) {
         return CompletableFuture.runAsync(() -> upload.append(batch), blocking);
     }
 

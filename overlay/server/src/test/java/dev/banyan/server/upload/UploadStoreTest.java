@@ -12,6 +12,7 @@ import dev.banyan.overlay.platform.ProcFiles;
 import dev.banyan.overlay.storage.DiskBudget;
 import dev.banyan.overlay.storage.StorageSettings;
 import dev.banyan.server.upload.UploadException.Reason;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -91,7 +92,8 @@ class UploadStoreTest {
     }
 
     private void send(Upload upload, byte[] data, List<Integer> chunks) throws IOException {
-        upload.append(ChunkBatch.encode(content(data), upload.description().index(), chunks));
+        upload.append(new ByteArrayInputStream(
+                ChunkBatch.encode(content(data), upload.description().index(), chunks)));
     }
 
     private byte[] complete(Upload upload, byte[] data) throws IOException {
@@ -218,10 +220,14 @@ class UploadStoreTest {
     void malformedBatchesAreRefused() throws IOException {
         Upload upload = begin(CI, "app", random(1, CHUNK));
 
-        assertRefused(Reason.INVALID, "gzip", () -> upload.append(new byte[] {1, 2, 3}));
-        assertRefused(Reason.INVALID, "truncated", () -> upload.append(gzip(new byte[100])));
-        assertRefused(Reason.INVALID, "outside 0 to 0", () -> upload.append(gzip(new byte[] {0, 0, 0, 1})));
-        assertRefused(Reason.INVALID, "expands", () -> upload.append(gzip(new byte[2 << 20])));
+        assertRefused(Reason.INVALID, "gzip", () -> upload.append(new ByteArrayInputStream(new byte[] {1, 2, 3})));
+        assertRefused(Reason.INVALID, "truncated", () -> upload.append(new ByteArrayInputStream(gzip(new byte[100]))));
+        assertRefused(
+                Reason.INVALID,
+                "outside 0 to 0",
+                () -> upload.append(new ByteArrayInputStream(gzip(new byte[] {0, 0, 0, 1}))));
+        assertRefused(
+                Reason.INVALID, "expands", () -> upload.append(new ByteArrayInputStream(gzip(new byte[2 << 20]))));
     }
 
     private static byte[] gzip(byte[] plain) throws IOException {

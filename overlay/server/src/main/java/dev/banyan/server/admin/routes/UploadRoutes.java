@@ -29,6 +29,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.server.AllDirectives;
 import org.apache.pekko.http.javadsl.server.Route;
+import org.apache.pekko.util.ByteString;
 
 /** The routes of the remote port that receive uploads. */
 final class UploadRoutes extends AllDirectives {
@@ -70,7 +71,7 @@ final class UploadRoutes extends AllDirectives {
 
     private Route begin(RemoteRequest request) {
         return withBody(request, DESCRIPTION_BYTES_MAX, body -> {
-            UploadDescription description = description(RequestReader.read(body, UploadRequest.class));
+            UploadDescription description = description(RequestReader.read(body.toArray(), UploadRequest.class));
             Verb verb = UploadCommands.verb(description.purpose());
             request.caller().require(verb);
             // The names of a push are only hints, and may include images of the archive that are not pushed.
@@ -116,7 +117,7 @@ final class UploadRoutes extends AllDirectives {
         return withBody(
                 request,
                 ChunkBatch.BYTES_MAX,
-                body -> uploads.append(uploads.get(request.caller(), request.variable(ID)), body)
+                body -> uploads.append(uploads.get(request.caller(), request.variable(ID)), body.asInputStream())
                         .thenApply(stored -> Map.of()));
     }
 
@@ -130,7 +131,7 @@ final class UploadRoutes extends AllDirectives {
     }
 
     /** Reads a body within the limits of its size, its duration and the memory of all bodies. */
-    private Route withBody(RemoteRequest request, int bytesMax, Function<byte[], CompletionStage<?>> handler) {
+    private Route withBody(RemoteRequest request, int bytesMax, Function<ByteString, CompletionStage<?>> handler) {
         long announced = request.http().entity().getContentLengthOption().orElse(bytesMax);
         if (announced > bytesMax) {
             return complete(Responses.error(StatusCodes.CONTENT_TOO_LARGE, "the body exceeds " + bytesMax + " bytes"));
@@ -141,11 +142,11 @@ final class UploadRoutes extends AllDirectives {
             return complete(Responses.error(
                     StatusCodes.TOO_MANY_REQUESTS, "the node is receiving too many uploads at once; retry later"));
         }
-        CompletableFuture<byte[]> body = request.http()
+        CompletableFuture<ByteString> body = request.http()
                 .entity()
                 .withSizeLimit(bytesMax)
                 .toStrict(BODY_TIMEOUT.toMillis(), bytesMax, system)
-                .thenApply(strict -> strict.getData().toArray())
+                .thenApply(strict -> strict.getData())
                 .toCompletableFuture();
         // A failure of the body or of the handler's checks is thrown into the route, which answers and audits it.
         CompletableFuture<CompletionStage<?>> work = body.thenApply(handler);

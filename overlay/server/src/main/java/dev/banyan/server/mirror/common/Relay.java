@@ -9,7 +9,7 @@ import java.util.List;
 /** Copies a registry's response to a client. */
 public final class Relay {
     public static final String DIGEST = "Docker-Content-Digest";
-    public static final int BUFFER_BYTES = 128 * 1024;
+    public static final int BUFFER_BYTES = 256 * 1024;
 
     /** The header fields that registry clients read. Cookies and connection options are between the node and the registry; the caller decides about challenges. */
     private static final List<String> FORWARDED = List.of(

@@ -102,8 +102,8 @@ record MirroredResponse(HttpExchange exchange, MirrorLinks links, Optional<Packa
             return;
         }
         exchange.respond(head.status(), bytes);
-        byte[] buffer = new byte[Relay.BUFFER_BYTES];
         long remaining = bytes == HttpExchange.UNKNOWN_LENGTH ? Long.MAX_VALUE : bytes;
+        byte[] buffer = new byte[(int) Math.min(Relay.BUFFER_BYTES, remaining)];
         while (remaining > 0 && !exchange.isHead()) {
             int count = body.read(buffer, 0, (int) Math.min(buffer.length, remaining));
             if (count < 0) {
