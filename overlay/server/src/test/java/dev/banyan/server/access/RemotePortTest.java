@@ -21,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -375,7 +376,9 @@ class RemotePortTest {
 
         for (String path : List.of("/v1/send?name=endless", "/v1/images/push")) {
             RemoteCluster.Upload upload = cluster.upload(token, path);
-            upload.socket().sendBinary(ByteBuffer.allocate(1 << 20), true).join();
+            upload.socket()
+                    .sendBinary(ByteBuffer.wrap(Arrays.copyOf(image("endless:1"), 1 << 20)), true)
+                    .join();
             upload.socket().sendBinary(ByteBuffer.allocate(1 << 20), true).join();
             upload.socket().sendBinary(ByteBuffer.allocate(1), true).join();
             await().until(upload.result()::isDone);
