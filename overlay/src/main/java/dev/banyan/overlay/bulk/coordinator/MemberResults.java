@@ -52,6 +52,7 @@ final class MemberResults {
 
     private boolean rosterCovered;
     private boolean coverageUntold;
+    private boolean settledUntold;
     private boolean refusalUntold;
     private boolean refused;
 
@@ -187,6 +188,7 @@ final class MemberResults {
         }
         count(name, known);
         untold.add(name);
+        settledUntold |= !known.open;
         return true;
     }
 
@@ -356,6 +358,11 @@ final class MemberResults {
         return !untold.isEmpty() || coverageUntold;
     }
 
+    /** Whether the source needs some of the unsent changes to complete the transfer. */
+    boolean hasDecisiveNews() {
+        return settledUntold || coverageUntold;
+    }
+
     /** Returns the next unsent entries in a message of bounded size, and marks them as sent. More may remain. */
     TransferMessage.Results takeNews(TransferId id, int entriesMax) {
         List<ResultEntry> entries = new ArrayList<>();
@@ -373,6 +380,7 @@ final class MemberResults {
             untold.pollFirst();
         }
         coverageUntold = false;
+        settledUntold = false;
         return new TransferMessage.Results(id, entries, rosterCovered);
     }
 

@@ -42,6 +42,12 @@ final class ResultReports {
 
     private static final int INTERVALS_PER_REPORT_MAX = 30;
 
+    /**
+     * Settled results are batched for this long per member whose results pass through this node, and for at most the
+     * result interval. The sender waits for the last of them, and few members cause few messages.
+     */
+    private static final long SETTLED_NANOS_PER_MEMBER = 1_000_000;
+
     private final NodeId self;
     private final ProgressSum sum;
 
@@ -434,9 +440,11 @@ final class ResultReports {
     }
 
     private long toldDueNanos(long nowNanos) {
-        return leaving || hurries || toldNanos == Long.MIN_VALUE
-                ? nowNanos
-                : toldNanos + settings.resultInterval().toNanos();
+        if (leaving || hurries || toldNanos == Long.MIN_VALUE) {
+            return nowNanos;
+        }
+        long pauseNanos = results.hasDecisiveNews() ? results.size() * SETTLED_NANOS_PER_MEMBER : Long.MAX_VALUE;
+        return toldNanos + Math.min(pauseNanos, settings.resultInterval().toNanos());
     }
 
     /**

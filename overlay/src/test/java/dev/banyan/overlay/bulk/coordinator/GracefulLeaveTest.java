@@ -41,7 +41,6 @@ class GracefulLeaveTest extends OneDirectory {
     @Test
     void whoHasTheFileSaysSoAtOnceAndLeavesWhenTheSourceKnows() {
         neighbours().from(PARENT, announce(FOREIGN, false));
-        after(1);
         has(FOREIGN);
         assertThat(sentTo(PARENT)).as("gathered").isEmpty();
         leave();

@@ -37,13 +37,22 @@ class MemberResultsTest extends OneDirectory {
     }
 
     @Test
-    void sendsResultsToTheParentBatched() {
+    void sendsProgressToTheParentBatched() {
         neighbours().from(PARENT, announce(FOREIGN, false));
         assertThat(resultsTo(PARENT)).hasSize(1);
-        after(10).from(CHILD, results(FOREIGN.id(), false, new ResultEntry(X, 4, new MemberState.Verified())));
+        after(10).from(CHILD, results(FOREIGN.id(), false, entry(X, 4, new MemberState.Receiving(5))));
         assertThat(resultsTo(PARENT)).isEmpty();
         after(200);
-        assertThat(resultsTo(PARENT)).containsExactly(new ResultEntry(X, 4, new MemberState.Verified()));
+        assertThat(resultsTo(PARENT)).containsExactly(entry(X, 4, new MemberState.Receiving(5)));
+    }
+
+    @Test
+    void batchesASettledResultForAMillisecondPerMember() {
+        neighbours().from(PARENT, announce(FOREIGN, false));
+        after(1).from(CHILD, results(FOREIGN.id(), false, entry(X, 4, new MemberState.Verified())));
+        assertThat(resultsTo(PARENT)).isEmpty();
+        after(1);
+        assertThat(resultsTo(PARENT)).containsExactly(entry(X, 4, new MemberState.Verified()));
     }
 
     @Test
@@ -134,7 +143,6 @@ class MemberResultsTest extends OneDirectory {
         neighbours().from(PARENT, announce(FOREIGN, false)).after(10);
         MemberState much = withHook(HookRun.ended(1, List.of("x".repeat(HookRun.CHARS_MAX))));
         from(CHILD, results(FOREIGN.id(), false, entry(X, 1, much), entry(CHILD, 1, much)));
-        after(200);
         assertThat(sentTo(PARENT, TransferMessage.Results.class))
                 .hasSize(2)
                 .allMatch(message -> message.entries().size() == 1);

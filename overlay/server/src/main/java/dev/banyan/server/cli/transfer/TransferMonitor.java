@@ -22,6 +22,11 @@ import java.util.function.Supplier;
 /** Follows a transfer whose source is the node, and prints its progress and result. Not thread-safe. */
 public final class TransferMonitor {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+
+    /** Polls start at this interval and slow down, so that a short transfer is not reported much later than it ends. */
+    private static final long POLL_NANOS_MIN = 20_000_000;
+
+    private static final int POLL_PARTS = 16;
     /** Larger files are never sent inline with their announcement, regardless of banyan.bulk.inline-limit. */
     private static final int ANNOUNCED_BYTES_MAX = 32 << 10;
 
@@ -179,7 +184,8 @@ public final class TransferMonitor {
                 return report;
             }
             stall.check(System.nanoTime(), report).ifPresent(line -> console.note("banyan: " + line));
-            Waiting.pause(POLL_INTERVAL);
+            Waiting.pause(Duration.ofNanos(
+                    Math.min(POLL_INTERVAL.toNanos(), POLL_NANOS_MIN + waited.toNanos() / POLL_PARTS)));
             report = client.transfers().progress(begun.id());
         }
     }
