@@ -42,6 +42,7 @@ public final class TransferFactory {
     private final PartialCopyCleaner cleaner;
     private final DiskBudget budget;
     private final LongSupplier nanoClock;
+    private final SmallFiles smallFiles;
     private final Set<Running> running = ConcurrentHashMap.newKeySet();
 
     /**
@@ -66,6 +67,7 @@ public final class TransferFactory {
         this.crossSiteLimit = crossSiteLimit;
         this.cleaner = new PartialCopyCleaner(settings.resumeKeep(), InstantSource.system());
         this.nanoClock = nanoClock;
+        this.smallFiles = new SmallFiles(nanoClock);
     }
 
     /**
@@ -102,6 +104,15 @@ public final class TransferFactory {
     /** The current {@code banyan.bulk.source-limit}; 0 for no limit. */
     public long sourceLimitBitsPerSecond() {
         return sourceLimit.rate();
+    }
+
+    /** Whether {@link SmallFiles} includes a file of this size, and this node has no limit on its sending. */
+    boolean isSmall(long fileBytes, int fanOut) {
+        return sourceLimit.rate() == 0 && links.upLimitBitsPerSecond() == 0 && smallFiles.includes(fileBytes, fanOut);
+    }
+
+    SmallFiles smallFiles() {
+        return smallFiles;
     }
 
     DiskBudget budget() {

@@ -1,0 +1,47 @@
+package dev.banyan.overlay.transfers;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.banyan.overlay.bulk.transfer.AccessRate;
+import java.time.Duration;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class SmallFilesTest {
+    private long nowNanos = -5;
+    private final SmallFiles files = new SmallFiles(() -> nowNanos);
+
+    @Test
+    void theLimitFallsAsTheFanOutRisesAboveFour() {
+        assertThat(files.includes(5_000_000, 4)).isTrue();
+        assertThat(files.includes(5_000_001, 1)).isFalse();
+        assertThat(files.includes(5_000_000, 8)).isFalse();
+    }
+
+    @Test
+    void aSaturatedSlowUplinkExcludesAllFilesForAnHour() {
+        files.measured(new AccessRate(0, 90_000_000, false));
+        assertThat(files.includes(2_000_000, 4)).isTrue();
+
+        files.measured(new AccessRate(0, 90_000_000, true));
+        nowNanos += Duration.ofMinutes(59).toNanos();
+        assertThat(files.includes(2_000_000, 4)).isFalse();
+
+        nowNanos += Duration.ofMinutes(1).toNanos();
+        assertThat(files.includes(2_000_000, 4)).isTrue();
+    }
+
+    @Test
+    void aFastMeasurementOverridesASlowOne() {
+        files.measured(new AccessRate(0, 90_000_000, true));
+        files.measured(new AccessRate(0, 900_000_000, true));
+
+        assertThat(files.includes(2_000_000, 4)).isTrue();
+    }
+
+    @Test
+    void aFileHasAtLeastFourChunksOf16To256KiB() {
+        assertThat(Stream.of(0L, 200_000L, 1_000_000L, 5_000_000L).map(SmallFiles::chunkBytes))
+                .containsExactly(16 << 10, 32 << 10, 128 << 10, 256 << 10);
+    }
+}
