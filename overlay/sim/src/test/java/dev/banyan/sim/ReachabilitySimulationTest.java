@@ -3,6 +3,7 @@ package dev.banyan.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.banyan.overlay.bulk.coordinator.TransferOutcome;
+import dev.banyan.overlay.bulk.plan.StripePlanner;
 import dev.banyan.overlay.bulk.transfer.RecipientSet;
 import dev.banyan.overlay.bulk.transfer.TransferId;
 import java.time.Duration;
@@ -13,6 +14,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** In a group with arbitrary firewalls, in which every node reaches a seed, any member can send to any other. */
 @Tag("long")
@@ -35,6 +37,27 @@ class ReachabilitySimulationTest {
             open[from][random.nextInt(cores)] = true;
         }
         return (from, to) -> open[from][to];
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 4, 5, 8, 12, 24})
+    void membersThatReachOnlyTheHubWaitForNoDialAfterTheFirstSend(int members) {
+        SimGroup group = SimGroups.withNice(members, 4);
+        group.useEdgeNodes(List.of(0));
+        group.restrict((from, to) -> from == 0 || to == 0);
+        IntStream.rangeClosed(0, members).forEach(index -> group.join(index, 0));
+        SimGroups.becomesOneTree(group, Duration.ofMinutes(5));
+        group.send(0, BYTES, BranchOffices.CHUNK, StripePlanner.stripesFor(members, 4), RecipientSet.ALL);
+        group.simulation().runFor(Duration.ofSeconds(30));
+
+        for (int send = 0; send < 3; send++) {
+            TransferId id =
+                    group.send(0, BYTES, BranchOffices.CHUNK, StripePlanner.stripesFor(members, 4), RecipientSet.ALL);
+            group.simulation().runFor(Duration.ofSeconds(3));
+            TransferOutcome outcome =
+                    group.node(0).orElseThrow().transfers().outcome(id).orElseThrow();
+            assertThat(outcome.verifiedCount()).as("send %d", send).isEqualTo(members);
+        }
     }
 
     @ParameterizedTest

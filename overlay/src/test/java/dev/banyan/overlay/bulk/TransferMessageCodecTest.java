@@ -155,7 +155,7 @@ class TransferMessageCodecTest extends MessageCodecContract<TransferMessage> {
                 new TransferMessage.SlotWanted(
                         SOURCE, 9, Site.labelled("eu/a"), 20_000_000, new SiteSlot.Request(true, 1 << 16, 1 << 20)),
                 new TransferMessage.SlotGranted(SOURCE, 9, new SiteSlot(5_000_000, 400_000_000, 1 << 20)),
-                new TransferMessage.Reachability(SOURCE, new NodeId("quito", 2, "h:1"), false),
+                new TransferMessage.Reachability(SOURCE, new NodeId("quito", 2, "h:1"), false, Optional.of(true)),
                 new TransferMessage.RouteWanted(ID, SOURCE),
                 new TransferMessage.Results(
                         ID,

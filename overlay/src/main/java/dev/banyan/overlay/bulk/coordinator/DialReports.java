@@ -4,6 +4,7 @@ import dev.banyan.tree.protocol.NodeId;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Reports to the root of the tree which peers this node cannot dial. The root plans the links over which each transfer
@@ -37,7 +38,8 @@ final class DialReports {
     void failed(TransferRecord transfer, NodeId peer, long nowNanos) {
         int count = transfer.failedDials.merge(peer, 1, Integer::sum);
         if ((count == 1 && !transfer.reachedPeers.contains(peer)) || count % FAILURES_PER_REPORT == 0) {
-            access.tell(new TransferMessage.Reachability(neighbourhood.self, peer, false));
+            boolean isolated = neighbourhood.peers().containsAll(transfer.reachedPeers);
+            access.tell(new TransferMessage.Reachability(neighbourhood.self, peer, false, Optional.of(isolated)));
             reportedNanos.remove(peer);
             reportedNanos.put(peer, nowNanos);
             if (reportedNanos.size() > PEERS_MAX) {
@@ -49,7 +51,7 @@ final class DialReports {
     void succeeded(TransferRecord transfer, NodeId peer) {
         transfer.failedDials.remove(peer);
         if (reportedNanos.remove(peer) != null) {
-            access.tell(new TransferMessage.Reachability(neighbourhood.self, peer, true));
+            access.tell(new TransferMessage.Reachability(neighbourhood.self, peer, true, Optional.empty()));
         }
     }
 

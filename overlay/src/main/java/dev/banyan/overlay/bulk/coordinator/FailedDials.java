@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
@@ -26,7 +27,7 @@ final class FailedDials {
 
     /**
      * How long a failed dial within one site is remembered. The time is shorter because the cause is more likely a
-     * temporary outage than a firewall rule.
+     * temporary outage than a firewall rule, unless the member is {@link #isolated}.
      */
     private static final Duration KEEP_INSIDE_SITE = Duration.ofMinutes(10);
 
@@ -35,19 +36,28 @@ final class FailedDials {
      */
     private final Map<NodeId, Map<NodeId, Long>> failures = new TreeMap<>();
 
+    /** The members whose latest failure was {@linkplain TransferMessage.Reachability#isolated isolated}. */
+    private final Set<NodeId> isolated = new TreeSet<>();
+
     /**
      * Records the outcome of a dial from {@code member} to {@code peer}. Returns true for a new failure, and for a
      * success that removes a recorded failure. The report is ignored if the peer is behind NAT in another site, because
      * such a dial is already presumed to fail.
      */
-    boolean reported(RosterMember member, RosterMember peer, boolean reachable, long nowNanos) {
+    boolean reported(RosterMember member, RosterMember peer, boolean reachable, boolean isIsolated, long nowNanos) {
         if (PairReachability.isHiddenByNat(member, peer)) {
             return false;
         }
         Map<NodeId, Long> own = failures.computeIfAbsent(member.id(), absent -> new LinkedHashMap<>());
         boolean wasKnown = own.remove(peer.id()) != null;
         if (!reachable) {
-            own.put(peer.id(), nowNanos + (member.site().equals(peer.site()) ? KEEP_INSIDE_SITE : KEEP).toNanos());
+            boolean mayBeOutage = member.site().equals(peer.site()) && !isIsolated;
+            own.put(peer.id(), nowNanos + (mayBeOutage ? KEEP_INSIDE_SITE : KEEP).toNanos());
+        }
+        if (isIsolated) {
+            isolated.add(member.id());
+        } else {
+            isolated.remove(member.id());
         }
         if (own.size() > PairReachability.FAILURES_PER_MEMBER_MAX) {
             own.remove(own.keySet().iterator().next());
@@ -72,11 +82,12 @@ final class FailedDials {
         retain(roster::containsKey);
         List<FailedDial> dials = new ArrayList<>();
         failures.forEach((member, own) -> own.keySet().forEach(peer -> dials.add(new FailedDial(member, peer))));
-        return new PairReachability(roster, dials);
+        return new PairReachability(roster, dials, isolated);
     }
 
     private void retain(Predicate<NodeId> members) {
         failures.values().forEach(own -> own.keySet().removeIf(members.negate()));
         failures.entrySet().removeIf(own -> own.getValue().isEmpty() || !members.test(own.getKey()));
+        isolated.retainAll(failures.keySet());
     }
 }

@@ -483,7 +483,10 @@ final class MemberTracker {
     boolean told(TransferMessage.Reachability report) {
         RosterMember member = members == null ? null : members.get(report.member());
         RosterMember peer = members == null ? null : members.get(report.peer());
-        if (member != null && peer != null && failedDials.reported(member, peer, report.reachable(), nowNanos)) {
+        boolean isolated = report.isolated().orElse(false);
+        if (member != null
+                && peer != null
+                && failedDials.reported(member, peer, report.reachable(), isolated, nowNanos)) {
             for (TransferRecord transfer : transfers.all()) {
                 transfer.schedule.rosterChanged();
                 transfer.markDirty();

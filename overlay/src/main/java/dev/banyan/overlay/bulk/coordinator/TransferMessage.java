@@ -197,7 +197,7 @@ public sealed interface TransferMessage {
     }
 
     /**
-     * Sends the root some names of a {@linkplain RecipientSet#isSelection selection}, a set of recipients that is too
+     * Sends the root some names of a <em>selection</em>, a set of recipients that is too
      * large to be listed in the announcement.
      */
     record RecipientsNamed(TransferId id, List<String> names) implements TransferMessage {
@@ -424,8 +424,12 @@ public sealed interface TransferMessage {
     /**
      * Reports to the root that a member could not connect to a peer that a plan named, or that a later attempt has
      * succeeded.
+     *
+     * @param isolated present and true if the dial failed, and the member has had no bulk link in that transfer except
+     *     with its tree neighbours
      */
-    record Reachability(NodeId member, NodeId peer, boolean reachable) implements TransferMessage {
+    record Reachability(NodeId member, NodeId peer, boolean reachable, Optional<Boolean> isolated)
+            implements TransferMessage {
         @Override
         public void accept(Visitor visitor) {
             visitor.reachability(this);

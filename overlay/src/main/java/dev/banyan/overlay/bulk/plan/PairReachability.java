@@ -50,7 +50,7 @@ public final class PairReachability {
         final Set<NodeId> closed;
         final Set<NodeId> restricted;
 
-        Scope(List<FailedDial> failures) {
+        Scope(List<FailedDial> failures, Set<NodeId> isolated) {
             closed = recurring(failures.stream().map(FailedDial::to), FAILURES_TO_GENERALISE);
             restricted = recurring(
                     failures.stream()
@@ -58,6 +58,12 @@ public final class PairReachability {
                             .map(FailedDial::from),
                     FAILURES_TO_GENERALISE);
             restricted.addAll(recurring(failures.stream().map(FailedDial::from), FAILURES_PER_MEMBER_MAX));
+            // Trying the opposite direction of each pair would cost an isolated member a timeout in several transfers.
+            Set<NodeId> firewalled = recurring(
+                    failures.stream().flatMap(dial -> Stream.of(dial.from(), dial.to())), FAILURES_TO_GENERALISE);
+            firewalled.retainAll(isolated);
+            closed.addAll(firewalled);
+            restricted.addAll(firewalled);
         }
 
         private static Set<NodeId> recurring(Stream<NodeId> members, int times) {
@@ -79,15 +85,18 @@ public final class PairReachability {
      *
      * @param roster all members of the group; must not be modified afterwards
      * @param failures the failed dials between members of the roster
+     * @param isolated the members that had no link except with their tree neighbours when their last dial failed
      */
-    public PairReachability(Map<NodeId, RosterMember> roster, List<FailedDial> failures) {
+    public PairReachability(Map<NodeId, RosterMember> roster, List<FailedDial> failures, Set<NodeId> isolated) {
         this.roster = roster;
         this.failures = new LinkedHashSet<>(failures);
         failures.forEach(dial -> involved.addAll(List.of(dial.from(), dial.to())));
-        this.insideSites = new Scope(failures.stream()
-                .filter(dial -> !crossesSites(dial.from(), dial.to()))
-                .toList());
-        this.betweenSites = new Scope(failures);
+        this.insideSites = new Scope(
+                failures.stream()
+                        .filter(dial -> !crossesSites(dial.from(), dial.to()))
+                        .toList(),
+                isolated);
+        this.betweenSites = new Scope(failures, isolated);
     }
 
     /** Whether the member is behind NAT, or at either end of a failed dial. */

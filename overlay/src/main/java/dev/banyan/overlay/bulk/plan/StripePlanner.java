@@ -114,7 +114,7 @@ public final class StripePlanner {
 
     private int plansForRates;
 
-    private PairReachability reachability = new PairReachability(new TreeMap<>(), List.of());
+    private PairReachability reachability = new PairReachability(new TreeMap<>(), List.of(), new TreeSet<>());
 
     /**
      * The {@linkplain PairReachability#spokes spokes} (sites that cannot reach all others) of the latest plan by sites.

@@ -26,9 +26,9 @@ class FailedDialsTest {
 
     /** A failure is news only if it is not known. */
     private boolean isKnownAfter(Duration time, RosterMember peer) {
-        dials.reported(one, peer, false, 0);
+        dials.reported(one, peer, false, false, 0);
         dials.expire(time.toNanos());
-        return !dials.reported(one, peer, false, time.toNanos());
+        return !dials.reported(one, peer, false, false, time.toNanos());
     }
 
     @Test
@@ -40,12 +40,20 @@ class FailedDialsTest {
     }
 
     @Test
+    void theFailureOfAnIsolatedMemberIsKeptForAnHour() {
+        dials.reported(one, sameSite, false, true, 0);
+        dials.expire(Duration.ofMinutes(59).toNanos());
+
+        assertThat(dials.reported(one, sameSite, false, true, 0)).isFalse();
+    }
+
+    @Test
     void aSuccessfulDialOrAnOutageOfEitherEndWithdrawsAFailure() {
-        dials.reported(one, otherSite, false, 0);
-        assertThat(dials.reported(one, otherSite, true, 0)).isTrue();
-        assertThat(dials.reported(one, otherSite, false, 0)).isTrue();
+        dials.reported(one, otherSite, false, false, 0);
+        assertThat(dials.reported(one, otherSite, true, false, 0)).isTrue();
+        assertThat(dials.reported(one, otherSite, false, false, 0)).isTrue();
 
         dials.forget(Set.of(otherSite.id()));
-        assertThat(dials.reported(one, otherSite, false, 0)).isTrue();
+        assertThat(dials.reported(one, otherSite, false, false, 0)).isTrue();
     }
 }

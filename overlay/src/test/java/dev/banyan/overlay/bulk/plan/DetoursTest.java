@@ -17,8 +17,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -32,6 +34,7 @@ class DetoursTest {
 
     private final SortedMap<NodeId, RosterMember> roster = new TreeMap<>();
     private final List<FailedDial> failures = new ArrayList<>();
+    private final Set<NodeId> isolated = new TreeSet<>();
 
     private static NodeId id(String name) {
         return NodeId.edge(name, 1, name + ":7360");
@@ -67,7 +70,7 @@ class DetoursTest {
     }
 
     private SortedMap<NodeId, RosterMember> participants(StripePlanner planner, NodeId... members) {
-        planner.reachability(new PairReachability(roster, failures));
+        planner.reachability(new PairReachability(roster, failures, isolated));
         SortedMap<NodeId, RosterMember> participants = new TreeMap<>(roster);
         participants.keySet().retainAll(List.of(members));
         return participants;
@@ -134,6 +137,19 @@ class DetoursTest {
     }
 
     @Test
+    void anIsolatedMemberWithTwoFailuresUsesOnlyItsTreeLinks() {
+        addMembers(false);
+        failures.addAll(List.of(new FailedDial(A2, B2), new FailedDial(B1, A2)));
+        assertThat(new PairReachability(roster, failures, isolated).isReversed(B2, A2))
+                .isTrue();
+
+        isolated.add(A2);
+        PairReachability known = new PairReachability(roster, failures, isolated);
+        assertThat(Stream.of(HUB, A1, B1, B2).filter(peer -> known.connects(peer, A2)))
+                .containsExactly(A1);
+    }
+
+    @Test
     void aMemberOfAnEarlierReleaseIsNotExpectedToDialItsChild() {
         addMembers(false);
         roster.put(
@@ -142,7 +158,8 @@ class DetoursTest {
                         new Member(HUB, new Rank(0, 1, HUB), 4, "hub:7360", Optional.of(Site.NONE)), Optional.empty()));
         failures.add(new FailedDial(B2, HUB));
 
-        assertThat(new PairReachability(roster, failures).isReversed(HUB, B2)).isFalse();
+        assertThat(new PairReachability(roster, failures, isolated).isReversed(HUB, B2))
+                .isFalse();
         assertThat(parents(plan(planner(HUB), HUB, B2), B2)).containsExactly(B1);
     }
 }
