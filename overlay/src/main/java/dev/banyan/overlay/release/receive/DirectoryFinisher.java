@@ -225,8 +225,9 @@ final class DirectoryFinisher {
     }
 
     private static void giveTime(ManifestEntry entry, Path path) throws IOException {
+        // Without an access time, the JDK would first read the current one.
         Files.getFileAttributeView(path, BasicFileAttributeView.class, LinkOption.NOFOLLOW_LINKS)
-                .setTimes(FileTime.from(entry.modified()), null, null);
+                .setTimes(FileTime.from(entry.modified()), FileTime.fromMillis(System.currentTimeMillis()), null);
     }
 
     /** A hard link would make a file from elsewhere part of the tree, if a link were on the way to it. */

@@ -1,5 +1,6 @@
 package dev.banyan.overlay.release.receive;
 
+import dev.banyan.overlay.buffer.BufferPools;
 import dev.banyan.overlay.bulk.disk.ChunkFile;
 import dev.banyan.overlay.bulk.disk.DirectoryCopy;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
@@ -9,21 +10,30 @@ import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.BitSet;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * An arriving directory whose {@link ContentId} is computed while its chunks are written, so that little is left to read at the end. Chunks
- * that arrive out of order are read back from the page cache. Blocking; several threads.
+ * that arrive out of order wait in memory, and are read back only if there are too many. Blocking; several threads.
  */
 final class IdentifiedCopy implements DirectoryCopy {
     /** Most chunks hashed during one write. More than one, so that the digest catches up after a gap is filled. */
     private static final int CATCH_UP_CHUNKS = 8;
 
+    /** Most bytes that wait in memory for an earlier chunk. */
+    private static final int WAITING_BYTES_MAX = 16 << 20;
+
     private final TransferHeader header;
     private final DirectoryCopy tree;
     private final BitSet written = new BitSet();
+    /** Copies of written chunks that are not hashed yet, by index. Guarded by {@link #written}, as is {@link #closed}. */
+    private final Map<Integer, ByteBuf> waiting = new HashMap<>();
+
+    private boolean closed;
     private final Lock hashing = new ReentrantLock();
     private final ContentId id = new ContentId();
     private int nextChunk;
@@ -53,22 +63,33 @@ final class IdentifiedCopy implements DirectoryCopy {
         if (position != header.chunkOffset(chunk) || bytes.readableBytes() != header.chunkLength(chunk)) {
             return;
         }
-        synchronized (written) {
-            written.set(chunk);
+        if (!hashing.tryLock()) {
+            hold(chunk, bytes);
+            return;
         }
-        if (hashing.tryLock()) {
-            try {
-                for (int count = 0; count < CATCH_UP_CHUNKS && isWritten(nextChunk); count++) {
-                    if (nextChunk == chunk) {
-                        id.add(bytes);
-                        nextChunk++;
-                    } else {
-                        readBack();
-                    }
-                }
-            } finally {
-                hashing.unlock();
+        try {
+            if (chunk == nextChunk) {
+                id.add(bytes);
+                nextChunk++;
+            } else if (chunk > nextChunk) {
+                hold(chunk, bytes);
             }
+            for (int count = 0; count < CATCH_UP_CHUNKS && isWritten(nextChunk); count++) {
+                hashNext();
+            }
+        } finally {
+            hashing.unlock();
+        }
+    }
+
+    private void hold(int chunk, ByteBuf bytes) {
+        synchronized (written) {
+            if (!written.get(chunk) && !closed && waiting.size() < WAITING_BYTES_MAX / header.chunkBytes()) {
+                // A copy, because the caller may reuse its buffer.
+                waiting.put(
+                        chunk, BufferPools.FILES.directBuffer(bytes.readableBytes()).writeBytes(bytes.duplicate()));
+            }
+            written.set(chunk);
         }
     }
 
@@ -78,9 +99,18 @@ final class IdentifiedCopy implements DirectoryCopy {
         }
     }
 
-    private void readBack() throws IOException {
-        long from = header.chunkOffset(nextChunk);
-        id.add(tree::read, from, from + header.chunkLength(nextChunk));
+    private void hashNext() throws IOException {
+        ByteBuf held;
+        synchronized (written) {
+            held = waiting.remove(nextChunk);
+        }
+        if (held == null) {
+            long from = header.chunkOffset(nextChunk);
+            id.add(tree::read, from, from + header.chunkLength(nextChunk));
+        } else {
+            id.add(held);
+            held.release();
+        }
         nextChunk++;
     }
 
@@ -90,7 +120,7 @@ final class IdentifiedCopy implements DirectoryCopy {
         hashing.lock();
         try {
             while (nextChunk < header.chunkCount()) {
-                readBack();
+                hashNext();
             }
             content = id.finish();
         } finally {
@@ -136,6 +166,11 @@ final class IdentifiedCopy implements DirectoryCopy {
 
     @Override
     public void close() throws IOException {
+        synchronized (written) {
+            closed = true;
+            waiting.values().forEach(ByteBuf::release);
+            waiting.clear();
+        }
         tree.close();
     }
 }

@@ -351,8 +351,10 @@ final class IncomingDirectory implements DirectoryCopy {
             Path path = pathOf(file);
             try (FileChannel channel = PrivateFile.open(path, opener)) {
                 SparseFile content = new SparseFile(channel, file.sizeBytes());
-                content.write(at, bytes.slice(bytes.readerIndex() + head + offset, count));
-                if (count == file.sizeBytes()) {
+                ByteBuf piece = bytes.slice(bytes.readerIndex() + head + offset, count);
+                content.write(at, piece);
+                // Only a file that ends with a hole can be too short.
+                if (count == file.sizeBytes() && piece.getByte(count - 1) == 0) {
                     content.complete();
                 }
             }

@@ -8,12 +8,16 @@ import dev.banyan.overlay.bulk.disk.FileOpener;
 import dev.banyan.overlay.bulk.disk.IncomingFile;
 import dev.banyan.overlay.bulk.transfer.UntrustedText;
 import dev.banyan.overlay.release.SampleTree;
+import dev.banyan.overlay.release.store.ContentId;
+import dev.banyan.overlay.release.store.StoredVersion;
+import dev.banyan.overlay.release.store.Versions;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -72,6 +76,25 @@ class IncomingDirectoryTest {
 
         assertThat(peak.get()).isBetween((long) FILES * FILE_BYTES, FILES * FILE_BYTES + 2_000_000L);
         assertThat(SampleTree.listing(in.resolve("app"))).isEqualTo(SampleTree.listing(original));
+    }
+
+    @Test
+    void chunksThatArriveOutOfOrderAreNotReadBackForTheContentId() throws IOException {
+        AtomicLong reads = new AtomicLong();
+        FileOpener counting = (path, options, attributes) -> {
+            if (String.valueOf(path.getFileName()).startsWith("data") && !options.contains(StandardOpenOption.WRITE)) {
+                reads.incrementAndGet();
+            }
+            return FileOpener.SYSTEM.open(path, options, attributes);
+        };
+        Passage passage = Passage.of(original);
+
+        passage.complete(passage.open(in, counting));
+
+        assertThat(reads).as("each file is opened once, to sync it").hasValue(FILES);
+        StoredVersion version =
+                new Versions(in.resolve("app"), FileOpener.SYSTEM).current().orElseThrow();
+        assertThat(version.metadata().content()).isEqualTo(ContentId.of(version, FileOpener.SYSTEM));
     }
 
     @Test
