@@ -1,5 +1,6 @@
 package dev.banyan.overlay.release;
 
+import dev.banyan.overlay.GatheredAnswers;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.Questions;
 import dev.banyan.overlay.TopicCodec;
@@ -10,6 +11,7 @@ import dev.banyan.overlay.state.Tables;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.ToLongFunction;
@@ -88,12 +90,12 @@ public final class ReleaseStamps {
      */
     public long next(String name, List<String> recipients) {
         observe(applied.applyAsLong(name));
-        try {
-            ask(name, recipients);
-        } catch (OverlayException e) {
-            // A recipient is not in the group yet, or there are too many to name.
-            ask(name, List.of());
-        }
+        ask(questions, name, TIMEOUT, recipients)
+                .toCompletableFuture()
+                .join()
+                .byMember()
+                .values()
+                .forEach(this::observe);
         return issue();
     }
 
@@ -106,13 +108,13 @@ public final class ReleaseStamps {
         return millis;
     }
 
-    private void ask(String name, List<String> members) {
-        questions
-                .ask(name, TIMEOUT, members)
-                .toCompletableFuture()
-                .join()
-                .byMember()
-                .values()
-                .forEach(this::observe);
+    /** Queries the recipients, or all members if a recipient is not in the group yet or there are too many to name. */
+    static <A> CompletionStage<GatheredAnswers<A>> ask(
+            Questions<String, A> questions, String name, Duration timeout, List<String> recipients) {
+        try {
+            return questions.ask(name, timeout, recipients);
+        } catch (OverlayException e) {
+            return questions.ask(name, timeout);
+        }
     }
 }

@@ -48,7 +48,7 @@ public final class Releases {
     private static final String TOPIC = Tables.RESERVED + "releases";
     private static final Duration WITHIN = Duration.ofSeconds(2);
     /** Length of a version in an answer, without the names of its directory, transfer and source. */
-    private static final int VERSION_BYTES = 440;
+    private static final int VERSION_BYTES = 456;
     /** Members that one note lists. */
     private static final int LISTED_MAX = 20;
 
@@ -82,7 +82,7 @@ public final class Releases {
         this.storage = storage;
         this.sender = sender;
         this.resolver = resolver;
-        this.retention = new Retention(desk, storage, name -> outsideLatestRelease(name, self));
+        this.retention = new Retention(self, questions);
         this.stamps =
                 new ReleaseStamps(desk, this::appliedMillis, storage.files().clock());
         this.supply = new VersionSupply(self, desk, storage, sender);
@@ -99,13 +99,6 @@ public final class Releases {
 
     public VersionSupply supply() {
         return supply;
-    }
-
-    private CompletionStage<List<String>> outsideLatestRelease(String name, String self) {
-        return Retention.patiently(timeout -> questions.ask(name, timeout), held -> !held.isEmpty())
-                .thenApply(answers -> survey(answers, name).outsideLatestRelease().stream()
-                        .filter(member -> !member.equals(self))
-                        .toList());
     }
 
     private long appliedMillis(String name) {
@@ -170,7 +163,7 @@ public final class Releases {
         return held.stream().filter(version -> version.name().equals(name)).toList();
     }
 
-    private static VersionSurvey survey(GatheredAnswers<List<HeldVersion>> answers, String name) {
+    static VersionSurvey survey(GatheredAnswers<List<HeldVersion>> answers, String name) {
         SortedMap<String, History> histories = new TreeMap<>();
         answers.byMember().forEach((member, held) -> histories.put(member, HeldVersion.historyOf(named(held, name))));
         return new VersionSurvey(histories);

@@ -5,121 +5,97 @@ import dev.banyan.overlay.GatheredAnswers;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.Questions;
 import dev.banyan.overlay.SendOptions;
-import dev.banyan.overlay.TopicCodec;
-import dev.banyan.overlay.release.receive.ReceiveStorage;
-import dev.banyan.overlay.release.store.StoredVersion;
-import dev.banyan.overlay.release.store.VersionMetadata;
-import dev.banyan.overlay.state.QueryService;
-import dev.banyan.overlay.state.Tables;
+import dev.banyan.overlay.release.store.HeldVersion;
 import dev.banyan.overlay.text.NameList;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import java.util.function.Predicate;
+import java.util.function.IntSupplier;
 
 /**
  * Compares a new release with what the members retain, so that omitted options neither delete versions nor take the directory to further members.
  * Any thread.
  */
 public final class Retention {
-    private static final String TOPIC = Tables.RESERVED + "release-retention";
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
-    private static final Duration SLOW_TIMEOUT = Duration.ofSeconds(20);
-
-    /** The answer of a member that lacks the directory. */
-    private static final int UNKNOWN = -1;
-
+    private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(20);
     private static final int LISTED_MAX = 20;
 
-    private final Questions<String, Integer> questions;
-    private final ReceiveStorage storage;
+    private final String self;
+    private final Questions<String, List<HeldVersion>> versions;
 
-    private final Function<String, CompletionStage<List<String>>> bystanders;
-
-    /** @param bystanders returns the other members that the last release of a name has left out */
-    Retention(
-            QueryService queries, ReceiveStorage storage, Function<String, CompletionStage<List<String>>> bystanders) {
-        this.bystanders = bystanders;
-        this.questions = queries.reserved(TOPIC, TopicCodec.text(), TopicCodec.cbor(Integer.class));
-        this.storage = storage;
-        questions.answer(this::ofLastRelease);
+    /** @param self the name of this node */
+    Retention(String self, Questions<String, List<HeldVersion>> versions) {
+        this.self = self;
+        this.versions = versions;
     }
 
-    private int ofLastRelease(String name) {
-        Path directory = storage.directory().orElse(null);
-        if (directory == null) {
-            return UNKNOWN;
-        }
-        try {
-            return storage.directories().versions(directory, name).all().stream()
-                    .map(StoredVersion::metadata)
-                    .max(Comparator.comparingLong(VersionMetadata::sentMillis))
-                    .map(VersionMetadata::keepVersions)
-                    .orElse(UNKNOWN);
-        } catch (IOException | IllegalArgumentException e) {
-            throw new OverlayException("cannot read the versions of " + name + ": " + e, e);
-        }
+    /** Like {@link #startCheck}, but waits for the result. */
+    public int check(String name, List<String> recipients, SendOptions options) {
+        return startCheck(name, recipients, options).getAsInt();
     }
 
     /**
-     * Checks a release, and returns the number of previous versions to retain. Blocking.
+     * Starts to check a release. The result blocks until the recipients have responded. It returns the number of previous versions to retain:
+     * the one in the options, or else the highest that a recipient has from its last release. It throws an {@link OverlayException} if omitted
+     * recipients would take the directory to further members.
      *
      * @param recipients names of members; empty for all
-     * @throws OverlayException if omitted recipients would take the directory to further members
      */
-    public int check(String name, List<String> recipients, SendOptions options) {
-        CompletableFuture<Integer> kept = of(name, recipients, options.directory());
-        List<String> further = recipients.isEmpty() && !options.allowed().contains(SendOptions.Allow.ALL_MEMBERS)
-                ? bystanders.apply(name).toCompletableFuture().join()
-                : List.of();
+    public IntSupplier startCheck(String name, List<String> recipients, SendOptions options) {
+        int given = options.directory().keepVersions();
+        boolean inherits = given == DirectoryOptions.KEEP_VERSIONS_INHERITED;
+        boolean mayWiden = recipients.isEmpty() && !options.allowed().contains(SendOptions.Allow.ALL_MEMBERS);
+        if (!inherits && !mayWiden) {
+            return () -> given;
+        }
+        CompletableFuture<GatheredAnswers<List<HeldVersion>>> held = queryWithRetry(
+                        timeout -> ReleaseStamps.ask(versions, name, timeout, recipients))
+                .toCompletableFuture();
+        return () -> {
+            if (mayWiden) {
+                requireNoFurtherMembers(name, held.join());
+            }
+            return inherits ? inherited(held.join()) : given;
+        };
+    }
+
+    private void requireNoFurtherMembers(String name, GatheredAnswers<List<HeldVersion>> held) {
+        List<String> further = Releases.survey(held, name).outsideLatestRelease().stream()
+                .filter(member -> !member.equals(self))
+                .toList();
         if (!further.isEmpty()) {
             throw new OverlayException("the last release of " + name
                     + " went to selected members, and this one would also reach "
                     + NameList.abbreviated(further, LISTED_MAX)
                     + ", so nothing was sent; select the members with --where or --to, or add --all-members");
         }
-        return kept.join();
+    }
+
+    private static int inherited(GatheredAnswers<List<HeldVersion>> held) {
+        return held.byMember().values().stream()
+                .flatMap(all -> all.stream()
+                        .max(Comparator.comparingLong(HeldVersion::sentMillis))
+                        .flatMap(HeldVersion::keepVersions)
+                        .stream())
+                .filter(count -> count >= 0 && count <= DirectoryOptions.KEEP_VERSIONS_MAX)
+                .max(Comparator.naturalOrder())
+                .orElse(1);
     }
 
     /**
-     * Returns the number of previous versions to retain: the one in the options, or else the highest that a recipient has from its last release.
-     * The stage completes {@linkplain #patiently in bounded time}.
-     *
-     * @param recipients names of members; empty for all
+     * Queries the members for their versions. If some time out and no other has the directory, the query is repeated with a longer timeout,
+     * because the directory would otherwise be treated as new.
      */
-    private CompletableFuture<Integer> of(String name, List<String> recipients, DirectoryOptions options) {
-        if (options.keepVersions() != DirectoryOptions.KEEP_VERSIONS_INHERITED) {
-            return CompletableFuture.completedFuture(options.keepVersions());
-        }
-        return patiently(timeout -> ask(name, recipients, timeout), count -> count > UNKNOWN)
-                .thenApply(answers -> answers.byMember().values().stream()
-                        .filter(count -> count > UNKNOWN && count <= DirectoryOptions.KEEP_VERSIONS_MAX)
-                        .max(Comparator.naturalOrder())
-                        .orElse(1))
-                .toCompletableFuture();
-    }
-
-    /** Asks again with a longer timeout if only silent members can know the directory, so that a slow member does not make it look new. */
-    static <T> CompletionStage<GatheredAnswers<T>> patiently(
-            Function<Duration, CompletionStage<GatheredAnswers<T>>> query, Predicate<T> knowsDirectory) {
+    static <V> CompletionStage<GatheredAnswers<List<V>>> queryWithRetry(
+            Function<Duration, CompletionStage<GatheredAnswers<List<V>>>> query) {
         return query.apply(TIMEOUT)
-                .thenCompose(answers -> answers.silent().isEmpty()
-                                || answers.byMember().values().stream().anyMatch(knowsDirectory)
-                        ? CompletableFuture.completedFuture(answers)
-                        : query.apply(SLOW_TIMEOUT));
-    }
-
-    private CompletionStage<GatheredAnswers<Integer>> ask(String name, List<String> recipients, Duration timeout) {
-        try {
-            return questions.ask(name, timeout, recipients);
-        } catch (OverlayException e) {
-            // A recipient is not in the group yet, or there are too many to name.
-            return questions.ask(name, timeout);
-        }
+                .thenCompose(answers -> !answers.silent().isEmpty()
+                                && answers.byMember().values().stream().allMatch(List::isEmpty)
+                        ? query.apply(RETRY_TIMEOUT)
+                        : CompletableFuture.completedFuture(answers));
     }
 }

@@ -82,7 +82,6 @@ class FirstUseTest {
                 "image-report",
                 "releases",
                 "release-clock",
-                "release-retention",
                 "release-supply",
                 "transfer-links",
                 "patch-offer",

@@ -11,18 +11,16 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class RetentionTest {
-    /** The member {@code slow} retains five versions, and needs ten seconds to say so. */
-    private static Map<String, Integer> answers(int ofFastMember) {
-        return Retention.<Integer>patiently(
-                        timeout -> CompletableFuture.completedFuture(
-                                timeout.compareTo(Duration.ofSeconds(10)) < 0
-                                        ? new GatheredAnswers<>(
-                                                new TreeMap<>(Map.of("fast", ofFastMember)), List.of(), List.of("slow"))
-                                        : new GatheredAnswers<>(
-                                                new TreeMap<>(Map.of("fast", ofFastMember, "slow", 5)),
-                                                List.of(),
-                                                List.of())),
-                        count -> count >= 0)
+    /** The member {@code slow} has one version, and needs ten seconds to say so. */
+    private static Map<String, List<String>> answers(List<String> ofFastMember) {
+        return Retention.<String>queryWithRetry(timeout -> CompletableFuture.completedFuture(
+                        timeout.compareTo(Duration.ofSeconds(10)) < 0
+                                ? new GatheredAnswers<>(
+                                        new TreeMap<>(Map.of("fast", ofFastMember)), List.of(), List.of("slow"))
+                                : new GatheredAnswers<>(
+                                        new TreeMap<>(Map.of("fast", ofFastMember, "slow", List.of("v1"))),
+                                        List.of(),
+                                        List.of())))
                 .toCompletableFuture()
                 .join()
                 .byMember();
@@ -30,7 +28,7 @@ class RetentionTest {
 
     @Test
     void aSlowMemberIsAwaitedOnlyIfNoOtherKnowsTheDirectory() {
-        assertThat(answers(-1)).containsEntry("slow", 5);
-        assertThat(answers(5)).containsOnlyKeys("fast");
+        assertThat(answers(List.of())).containsEntry("slow", List.of("v1"));
+        assertThat(answers(List.of("v1"))).containsOnlyKeys("fast");
     }
 }

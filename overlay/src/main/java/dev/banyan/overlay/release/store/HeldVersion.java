@@ -16,6 +16,7 @@ import java.util.Optional;
  *
  * @param sinceMillis when it arrived or was replaced, in milliseconds since 1970
  * @param content empty if unknown; the same for {@code beforeContent}
+ * @param keepVersions empty from a node of 0.3.0
  */
 public record HeldVersion(
         String name,
@@ -31,7 +32,8 @@ public record HeldVersion(
         String content,
         String beforeContent,
         long sentMillis,
-        boolean forAll) {
+        boolean forAll,
+        Optional<Integer> keepVersions) {
     /**
      * The versions in a receive directory, by name, each in the order of arrival.
      *
@@ -61,7 +63,8 @@ public record HeldVersion(
                         metadata.content(),
                         metadata.beforeContent(),
                         metadata.sentMillis(),
-                        metadata.forAll()));
+                        metadata.forAll(),
+                        Optional.of(metadata.keepVersions())));
             }
         }
         return held;

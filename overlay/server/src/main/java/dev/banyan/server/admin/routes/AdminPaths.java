@@ -89,7 +89,7 @@ final class AdminPaths {
     }
 
     static String all() {
-        return "GET " + String.join(", ", PUBLIC) + ", " + readOnly() + ", " + String.join(", ", STREAMS) + " and POST "
-                + String.join(", ", COMMANDS);
+        return "GET " + String.join(", ", PUBLIC) + ", " + readOnly() + ", " + String.join(", ", STREAMS)
+                + ", PUT /v1/send and POST " + String.join(", ", COMMANDS);
     }
 }

@@ -378,6 +378,7 @@ final class AdminRoutes extends AllDirectives implements PortRoutes {
                         segment("v1").slash("send"),
                         () -> concat(
                                 post(() -> withoutParameters(() -> body(this::send))),
+                                put(() -> parameters(SendRoutes.PARAMETERS, sending::body)),
                                 get(() -> parameters(SendRoutes.PARAMETERS, sending::content)))),
                 path(
                         segment("v1").slash("releases").slash(segment()).slash("rollback"),

@@ -13,16 +13,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.pekko.NotUsed;
+import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.model.ws.Message;
 import org.apache.pekko.http.javadsl.model.ws.TextMessage;
 import org.apache.pekko.http.javadsl.server.AllDirectives;
 import org.apache.pekko.http.javadsl.server.Route;
 import org.apache.pekko.stream.javadsl.Flow;
+import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Accepts uploads over a WebSocket, so that the node needs no access to the file. A request body would not work: it must
- * arrive in limited time, and piped input can pause for hours.
+ * Accepts uploads, so that the node needs no access to the file. They have no time limit, because piped input can pause for
+ * hours. A request body takes a fraction of the CPU time of a WebSocket, but browsers cannot stream one.
  */
 final class SendRoutes extends AllDirectives {
     static final String NAME = "name";
@@ -45,6 +47,20 @@ final class SendRoutes extends AllDirectives {
     /** Sends the concatenated binary messages as a file. */
     Route content(Map<String, List<String>> parameters) {
         return socket(backend.transfers().send(name(parameters), options(parameters)));
+    }
+
+    /** Sends the body of the request as a file. */
+    Route body(Map<String, List<String>> parameters) {
+        Flow<ByteString, SendReport, NotUsed> transfer =
+                backend.transfers().send(name(parameters), options(parameters));
+        return streams.ifBelowLimit(() -> withoutRequestTimeout(() -> extractRequestEntity(entity ->
+                extractMaterializer(materializer -> completeWithFuture(entity.withoutSizeLimit()
+                        .getDataBytes()
+                        .via(transfer)
+                        .watchTermination(streams::counted)
+                        .runWith(Sink.head(), materializer)
+                        .thenApply(sent -> Responses.json(StatusCodes.ACCEPTED, sent))
+                        .exceptionally(ErrorResponses::ofFailure))))));
     }
 
     static String name(Map<String, List<String>> parameters) {

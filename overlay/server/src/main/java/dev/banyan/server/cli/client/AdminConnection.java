@@ -4,6 +4,7 @@ import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Json;
 import dev.banyan.server.mirror.pushed.PushedName;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.http.WebSocket;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -127,6 +128,11 @@ abstract class AdminConnection {
     /** Like {@link #exchange}, but leaves the response body to the caller. A zero {@code readTimeout} means none. */
     StreamedResponse postStreaming(String target, Object body, Duration readTimeout, Map<String, String> headers)
             throws IOException {
+        throw localOnly();
+    }
+
+    /** Uploads content of unknown length, and returns the response whatever its status. */
+    PlainHttp.Response put(String target, InputStream content) throws IOException {
         throw localOnly();
     }
 

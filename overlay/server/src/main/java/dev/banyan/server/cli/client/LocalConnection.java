@@ -64,6 +64,16 @@ final class LocalConnection extends AdminConnection {
     }
 
     @Override
+    PlainHttp.Response put(String target, InputStream content) throws IOException {
+        try {
+            return StreamingPut.send(uri(target), token(), content, RESPONSE_TIMEOUT);
+        } catch (IOException e) {
+            requireReachable();
+            throw e;
+        }
+    }
+
+    @Override
     void probe() throws IOException {
         http.request(uri("/health"), null, null);
     }

@@ -116,6 +116,22 @@ public final class TransferClient {
                 + (options.streamMode().isEmpty()
                         ? ""
                         : "&mode=" + Integer.toOctalString(options.streamMode().getAsInt()));
+        try {
+            PlainHttp.Response response = connection.put(target, content);
+            return switch (response.status()) {
+                case HttpURLConnection.HTTP_BAD_METHOD -> sendToPreviousRelease(target, content);
+                case HttpURLConnection.HTTP_CONFLICT ->
+                    throw new IOException(Json.read(response.body(), AdminConnection.ErrorBody.class)
+                            .error());
+                default -> connection.read(response, SendReport.class);
+            };
+        } catch (IOException e) {
+            throw new CommandFailedException("the transfer failed: " + e.getMessage(), e);
+        }
+    }
+
+    /** A node of 0.3.0, which has not been restarted since the upgrade, accepts only a WebSocket. */
+    private SendReport sendToPreviousRelease(String target, InputStream content) {
         Messages parts = sink -> {
             for (byte[] part = content.readNBytes(UPLOAD_PART_BYTES);
                     part.length > 0;

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("long")
 class AdminApiPageTest {
     private static final Pattern ROW =
-            Pattern.compile("(?m)^\\| `(GET|POST) (/[^`]*)` \\| (none|read|topic|admin) \\|");
+            Pattern.compile("(?m)^\\| `(GET|POST|PUT) (/[^`]*)` \\| (none|read|topic|admin) \\|");
     private static final String READ_TOKEN = "0123456789abcdef";
     private static final String TOPIC_TOKEN = "fedcba9876543210";
     private static final List<TopicFilter> ALL = List.of(new TopicFilter(">"));

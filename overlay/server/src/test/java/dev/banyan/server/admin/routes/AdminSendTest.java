@@ -6,6 +6,11 @@ import static org.awaitility.Awaitility.await;
 
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.server.admin.AdminSettings;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.WebSocket;
 import java.nio.ByteBuffer;
@@ -72,6 +77,50 @@ class AdminSendTest {
                         said -> assertThat(AdminNode.json(said).at("/sent/id").textValue())
                                 .isEqualTo(FakeBackend.ID));
         assertThat(node.backend.calls).containsExactly("send one two as my \u00e4.txt at 40000000");
+    }
+
+    @Test
+    void theBodyOfAPutIsTheContentOfAFileAndHasNoSizeLimit() throws Exception {
+        String content = "x".repeat(2 * AdminNode.REQUEST_LIMIT);
+
+        HttpResponse<String> answer =
+                node.sendAsKnown(node.request("/v1/send?name=a").PUT(BodyPublishers.ofString(content)));
+
+        assertThat(answer.statusCode()).as(answer.body()).isEqualTo(202);
+        assertThat(node.backend.calls).containsExactly("send " + content + " as a at 0");
+    }
+
+    private static Socket halfAPut(AdminNode to) throws IOException {
+        Socket socket =
+                new Socket(InetAddress.getLoopbackAddress(), to.server.address().getPort());
+        String request = "PUT /v1/send?name=a HTTP/1.1\r\nHost: localhost\r\n" + to.bearer()
+                + "\r\nTransfer-Encoding: chunked\r\n\r\n4\r\nhalf\r\n";
+        socket.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
+        return socket;
+    }
+
+    @Test
+    void nothingIsSentOfABodyThatBreaksOff() throws Exception {
+        try (Socket socket = halfAPut(node)) {
+            socket.shutdownOutput();
+            await().until(() -> !node.backend.calls.isEmpty());
+        }
+        assertThat(node.backend.calls).containsExactly("nothing as a");
+    }
+
+    @Test
+    @Tag("long")
+    void aBodyMayPauseForLongerThanAConnectionMayBeIdle() throws Exception {
+        try (AdminNode impatient = new AdminNode(SHORT_IDLE_TIMEOUT);
+                Socket socket = halfAPut(impatient)) {
+            socket.setSoTimeout(6000);
+            assertThatThrownBy(socket.getInputStream()::read).isInstanceOf(SocketTimeoutException.class);
+
+            socket.getOutputStream().write("0\r\n\r\n".getBytes(StandardCharsets.UTF_8));
+
+            await().until(() -> !impatient.backend.calls.isEmpty());
+            assertThat(impatient.backend.calls).containsExactly("send half as a at 0");
+        }
     }
 
     @Test

@@ -1,0 +1,108 @@
+package dev.banyan.server.cli.client;
+
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * A PUT without TLS whose body has an unknown length. Unlike the usual clients, it awaits the response while it sends, so
+ * that the node can end an upload whose input has paused.
+ */
+final class StreamingPut {
+    private static final int PART_BYTES = 128 * 1024;
+
+    /** The length of a part as six hexadecimal digits, and CRLF. */
+    private static final int HEAD_BYTES = 8;
+
+    private static final int CONTINUE = 100;
+    private static final int RESPONSE_HEAD_BYTES_MAX = 8192;
+    private static final Pattern RESPONSE_HEAD =
+            Pattern.compile("(?is)HTTP/1\\.1 (\\d{3})(?:.*\r\ncontent-length: (\\d{1,6})\r)?.*");
+
+    private StreamingPut() {}
+
+    /**
+     * Uploads the content. Nothing is read from it before the server has accepted the request.
+     *
+     * @param timeout for the connection and that acceptance; the upload itself has none
+     * @throws IOException if the connection or the content fails. The server then sees an incomplete body
+     */
+    static PlainHttp.Response send(URI uri, String token, InputStream content, Duration timeout) throws IOException {
+        AtomicReference<IOException> unreadable = new AtomicReference<>();
+        try (Socket socket = new Socket(Proxy.NO_PROXY)) {
+            socket.connect(new InetSocketAddress(uri.getHost(), uri.getPort()), (int) timeout.toMillis());
+            socket.setSoTimeout((int) timeout.toMillis());
+            socket.setTcpNoDelay(true);
+            InputStream responses = new BufferedInputStream(socket.getInputStream());
+            socket.getOutputStream()
+                    .write(ascii("PUT " + uri.getRawPath() + "?" + uri.getRawQuery() + " HTTP/1.1\r\nHost: "
+                            + uri.getRawAuthority() + "\r\nAuthorization: Bearer " + token
+                            + "\r\nTransfer-Encoding: chunked\r\nExpect: 100-continue\r\n\r\n"));
+            PlainHttp.Response response = receive(responses);
+            if (response.status() == CONTINUE) {
+                socket.setSoTimeout(0);
+                // A read from a terminal cannot be interrupted, and must not keep the process alive.
+                Thread sender = new Thread(() -> copy(content, socket, unreadable), "banyan-sender");
+                sender.setDaemon(true);
+                sender.start();
+                response = receive(responses);
+            }
+            return response;
+        } catch (IOException e) {
+            throw Objects.requireNonNullElse(unreadable.get(), e);
+        }
+    }
+
+    private static PlainHttp.Response receive(InputStream in) throws IOException {
+        StringBuilder head = new StringBuilder();
+        while (head.indexOf("\r\n\r\n", head.length() - 4) < 0 && head.length() < RESPONSE_HEAD_BYTES_MAX) {
+            int next = in.read();
+            if (next < 0) {
+                throw new IOException("the node closed the connection before the upload was complete");
+            }
+            head.append((char) next);
+        }
+        Matcher fields = RESPONSE_HEAD.matcher(head);
+        if (!fields.matches()) {
+            throw new IOException("the response is not HTTP");
+        }
+        byte[] body = in.readNBytes(Integer.parseInt(Objects.requireNonNullElse(fields.group(2), "0")));
+        return new PlainHttp.Response(Integer.parseInt(fields.group(1)), new String(body, StandardCharsets.UTF_8));
+    }
+
+    private static void copy(InputStream content, Socket socket, AtomicReference<IOException> unreadable) {
+        byte[] part = new byte[HEAD_BYTES + PART_BYTES + 2];
+        try {
+            for (int count = -1; count != 0; ) {
+                try {
+                    count = content.readNBytes(part, HEAD_BYTES, PART_BYTES);
+                } catch (IOException | RuntimeException e) {
+                    unreadable.set(new IOException(e.getMessage(), e));
+                    socket.close();
+                    return;
+                }
+                System.arraycopy(ascii(HexFormat.of().toHexDigits(count, 6) + "\r\n"), 0, part, 0, HEAD_BYTES);
+                part[HEAD_BYTES + count] = '\r';
+                part[HEAD_BYTES + count + 1] = '\n';
+                socket.getOutputStream().write(part, 0, HEAD_BYTES + count + 2);
+            }
+        } catch (IOException e) {
+            // The connection has ended. The reading thread finds the node's reason, or the same failure.
+        }
+    }
+
+    private static byte[] ascii(String text) {
+        return text.getBytes(StandardCharsets.US_ASCII);
+    }
+}
