@@ -36,6 +36,11 @@ final class SendAhead {
         this.beginNanos = nowNanos;
     }
 
+    /** Raises the limit to {@code quickBytes} until the first window has been measured. For a link that is probably fast. */
+    void startQuickly() {
+        limitBytes = Math.max(BYTES_MIN, quickBytes);
+    }
+
     long limitBytes() {
         return aheadNanos == 0 ? quickBytes : limitBytes;
     }
