@@ -1,5 +1,6 @@
 package dev.banyan.overlay.bulk;
 
+import dev.banyan.overlay.bulk.disk.CpuDemand;
 import dev.banyan.overlay.bulk.transfer.BulkFrame;
 import dev.banyan.overlay.link.Link;
 import dev.banyan.overlay.link.LinkEnd;
@@ -17,13 +18,14 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The listener and state of one bulk link, a connection that carries the chunks of one transfer. Runs on the transfer's
- * event loop. The <em>core</em> is the transfer's state machine, whose commands {@link CoreDriver} executes. Each
- * received frame is passed to the core in a separate task, so that a frame never interrupts the execution of a command.
+ * The listener and state of one bulk link, a connection that carries the chunks of one transfer. The listener's methods
+ * run on the link's event loop, and all others on the transfer's. Each received frame is passed to the transfer's core
+ * in a separate task, so that a frame never interrupts the execution of an effect.
  */
 final class BulkLinkPort implements LinkListener {
     /**
@@ -42,11 +44,15 @@ final class BulkLinkPort implements LinkListener {
      */
     private static final int CONTROL_COST_BYTES = 256;
 
+    /** From this size, a chunk's encryption costs far more than its hand-off between threads. */
+    private static final int SPREAD_CHUNK_BYTES_MIN = 512 << 10;
+
     private static final ByteBuf EMPTY = Unpooled.EMPTY_BUFFER;
 
     private final BulkLinkPorts links;
     private final CoreDriver driver;
     private final EventLoop loop;
+    private final boolean sharesLoop;
     private final NodeId peer;
     private final LinkRole role;
     private final Deque<ChunkSender.Outgoing> outbox = new ArrayDeque<>();
@@ -56,7 +62,11 @@ final class BulkLinkPort implements LinkListener {
     private final CompressionHandshake compression;
     private final List<Pacer> pacers;
     private boolean acceptsFragments;
-    private long inboxBytes;
+    private final AtomicLong inboxBytes = new AtomicLong();
+
+    /** The load of the link's event loop; null if that is the transfer's. */
+    private @Nullable LoopLoad load;
+
     private int number = -1;
     private @Nullable Link link;
 
@@ -66,7 +76,10 @@ final class BulkLinkPort implements LinkListener {
         this.remote = remote;
         this.links = links;
         this.driver = parts.driver();
-        this.loop = wiring.loop();
+        this.loop = driver.header().chunkBytes() < SPREAD_CHUNK_BYTES_MIN
+                ? wiring.loop()
+                : wiring.loop().parent().next();
+        this.sharesLoop = loop == wiring.loop();
         this.peer = peer;
         this.role = role;
         this.fragments = new ChunkFragments(wiring.allocator(), driver.header().chunkBytes());
@@ -76,7 +89,10 @@ final class BulkLinkPort implements LinkListener {
         this.pacers = Stream.concat(limits, remote.map(Remote::limit).stream()).toList();
     }
 
-    /** Returns the transfer's event loop, so that receiving and sending need no hand-off between threads. */
+    /**
+     * Returns the transfer's event loop if its chunks are small, which avoids hand-offs between threads. Links that carry
+     * large chunks are spread over all loops, so that several processors encrypt and copy them.
+     */
     @Override
     public Optional<EventLoop> loop() {
         return Optional.of(loop);
@@ -89,7 +105,13 @@ final class BulkLinkPort implements LinkListener {
 
     @Override
     public void opened(Link opened) {
+        load = sharesLoop ? null : new LoopLoad(System.nanoTime(), CpuDemand.ofCurrentThread()::nanos);
         driver.execute(() -> links.opened(this, opened));
+    }
+
+    /** Whether the link runs on another event loop than the transfer, and that loop is CPU-bound. */
+    boolean isCpuBound() {
+        return load != null && load.isCpuBound(System.nanoTime());
     }
 
     @Override
@@ -119,9 +141,11 @@ final class BulkLinkPort implements LinkListener {
             @Override
             public void control(DecodedFrame.Control control) {
                 payload.release();
-                compression.stated(control.compression());
-                acceptsFragments |= control.frame() instanceof BulkFrame.HaveMap map && map.supportsPulls();
-                handOver(from, CONTROL_COST_BYTES, EMPTY, () -> links.received(BulkLinkPort.this, control.frame()));
+                handOver(from, CONTROL_COST_BYTES, EMPTY, () -> {
+                    compression.stated(control.compression());
+                    acceptsFragments |= control.frame() instanceof BulkFrame.HaveMap map && map.supportsPulls();
+                    links.received(BulkLinkPort.this, control.frame());
+                });
             }
 
             @Override
@@ -138,8 +162,10 @@ final class BulkLinkPort implements LinkListener {
             @Override
             public void compressionReply(DecodedFrame.CompressionReply reply) {
                 payload.release();
-                compression.stated(reply.support());
-                handOver(from, CONTROL_COST_BYTES, EMPTY, () -> links.drained(BulkLinkPort.this));
+                handOver(from, CONTROL_COST_BYTES, EMPTY, () -> {
+                    compression.stated(reply.support());
+                    links.drained(BulkLinkPort.this);
+                });
             }
 
             @Override
@@ -161,15 +187,15 @@ final class BulkLinkPort implements LinkListener {
     }
 
     private void handOver(Link from, int costBytes, ByteBuf payload, Runnable task) {
-        long waiting = inboxBytes + costBytes;
+        long waiting = inboxBytes.get() + costBytes;
         if (waiting > links.inboxLimitBytes()) {
             payload.release();
             refuse(from, waiting + " unprocessed bytes exceed the credit of the link");
             return;
         }
-        inboxBytes = waiting;
+        inboxBytes.addAndGet(costBytes);
         driver.execute(() -> {
-            inboxBytes -= costBytes;
+            inboxBytes.addAndGet(-costBytes);
             task.run();
         });
     }

@@ -101,10 +101,13 @@ final class ChunkIntake {
     }
 
     private void verifyOnPool(int index, Payload payload, ByteBuf shared, Pages.ChunkCheck check, boolean store) {
-        disk.run(new DiskQueue.Task<>(
+        disk.run(
                 () -> check.matches(shared),
                 right -> {
                     try {
+                        if (right && store) {
+                            writes.add(index, shared.retain(), true);
+                        }
                         checked(index, payload, shared, right);
                     } finally {
                         shared.release();
@@ -117,8 +120,7 @@ final class ChunkIntake {
                     // This is an internal error, not a fault of the peer or the disk. The exception fails the transfer,
                     // so that this member still reports an outcome for the transfer.
                     throw new IllegalStateException("chunk " + index + " could not be verified", e);
-                },
-                right -> right && store ? writes.task(index, shared.retain()) : null));
+                });
     }
 
     private void checked(int index, Payload payload, ByteBuf frame, boolean right) {
@@ -145,6 +147,11 @@ final class ChunkIntake {
     /** Records that this node will not complete or read its copy of the file; see {@link ChunkWrites#abandon}. */
     void abandon() {
         writes.abandon();
+    }
+
+    /** See {@link ChunkWrites#whenWritten}. */
+    void whenWritten(Runnable then) {
+        writes.whenWritten(then);
     }
 
     /** Releases all payloads on which the core has not yet decided. */

@@ -5,19 +5,28 @@ import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.link.pacing.Alarm;
 import io.netty.buffer.ByteBuf;
 import io.netty.util.concurrent.EventExecutor;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
 
 /**
- * Writes verified chunks to the file. Small chunks are batched, so that several share one disk task and one callback on
- * the event loop. Chunks that are unwritten when the process dies are received again after the restart. Used on the
- * transfer's event loop, except for {@link #task}.
+ * Writes verified chunks to the file in batches. Small chunks wait for each other, so that they share a disk task.
+ * Chunks that arrive during a write form the next batch, so writes grow when the disk is the bottleneck. Chunks that
+ * are unwritten when the process dies are received again after the restart. Used on the transfer's event loop.
  */
 final class ChunkWrites {
-    private record Chunk(int index, ByteBuf frame) {}
+    /** A larger batch would withhold too much of the window's credit until it is written. */
+    private static final long BATCH_BYTES_MAX = 4 << 20;
+
+    /** The file is synced in the background after this many bytes, so that the commit finds little left to sync. */
+    private static final long WRITE_BACK_BYTES = 64 << 20;
 
     /**
      * The thresholds at which a batch is written.
@@ -37,8 +46,17 @@ final class ChunkWrites {
     private final Pace pace;
     private final LongSupplier nanoClock;
     private final Alarm due;
-    private List<Chunk> waiting = new ArrayList<>();
+    private final NavigableMap<Integer, ByteBuf> waiting = new TreeMap<>();
+    private final Deque<Runnable> whenWritten = new ArrayDeque<>();
     private long waitingBytes;
+    private long unsyncedBytes;
+    private int writingCount;
+
+    /** Whether the waiting chunks are due, and wait only for a running write. */
+    private boolean flushing;
+
+    private boolean syncing;
+    private boolean closed;
     private boolean abandoned;
 
     /**
@@ -69,15 +87,15 @@ final class ChunkWrites {
     }
 
     /**
-     * Adds a chunk to the current batch.
+     * Queues a chunk.
      *
      * @param frame the chunk; this method takes ownership
-     * @param last whether this node has no more chunks to receive, in which case the batch is written at once
+     * @param urgent whether to write it as soon as possible, instead of waiting for more chunks
      */
-    void add(int index, ByteBuf frame, boolean last) {
-        waiting.add(new Chunk(index, frame));
+    void add(int index, ByteBuf frame, boolean urgent) {
+        waiting.put(index, frame);
         waitingBytes += TransferFile.content(frame).readableBytes();
-        if (last || waitingBytes >= pace.togetherBytes()) {
+        if (urgent || closed || waitingBytes >= pace.togetherBytes()) {
             flush();
         } else {
             due.at(nanoClock.getAsLong() + pace.withinNanos());
@@ -85,40 +103,116 @@ final class ChunkWrites {
     }
 
     private void flush() {
-        if (!waiting.isEmpty()) {
-            disk.run(rest());
+        due.cancel();
+        flushing = !waiting.isEmpty();
+        // The kernel runs the writes to one file one at a time, so further tasks would only block threads.
+        int lanes = header.kind().isDirectory() ? disk.lanes() : 1;
+        while (flushing && writingCount < lanes) {
+            write(nextBatch());
+            flushing = !waiting.isEmpty();
         }
     }
 
-    /** Returns a task that writes the current batch, and starts a new batch. */
-    private DiskQueue.Task<Boolean> rest() {
-        due.cancel();
-        List<Chunk> chunks = waiting;
-        waiting = new ArrayList<>();
-        waitingBytes = 0;
-        return task(chunks);
+    private NavigableMap<Integer, ByteBuf> nextBatch() {
+        NavigableMap<Integer, ByteBuf> batch = new TreeMap<>();
+        long bytesLeft = waitingBytes - BATCH_BYTES_MAX;
+        while (!waiting.isEmpty() && waitingBytes > bytesLeft) {
+            Map.Entry<Integer, ByteBuf> chunk = waiting.pollFirstEntry();
+            batch.put(chunk.getKey(), chunk.getValue());
+            int bytes = TransferFile.content(chunk.getValue()).readableBytes();
+            waitingBytes -= bytes;
+            unsyncedBytes += bytes;
+        }
+        return batch;
     }
 
-    /**
-     * Writes the current batch, so that its chunks need not be received again after a restart. Then runs the callback,
-     * even if the write fails.
-     */
-    void close(Runnable written) {
-        if (waiting.isEmpty()) {
-            written.run();
+    private void write(NavigableMap<Integer, ByteBuf> batch) {
+        writingCount++;
+        disk.run(
+                () -> store(batch),
+                done -> ended(batch, () -> {
+                    writeBack();
+                    for (int index : batch.keySet()) {
+                        // An abandoned file cannot serve the chunk to peers, so the chunk must stay in memory.
+                        if (!abandoned) {
+                            memory.letGo(index);
+                        }
+                        stored.accept(index);
+                    }
+                }),
+                e -> ended(batch, () -> fail(e)));
+    }
+
+    /** Writes each run of consecutive chunks at once. Runs on the disk pool. */
+    private boolean store(NavigableMap<Integer, ByteBuf> batch) throws StoreException {
+        List<ByteBuf> run = new ArrayList<>();
+        for (Map.Entry<Integer, ByteBuf> chunk : batch.entrySet()) {
+            run.add(TransferFile.content(chunk.getValue()));
+            int next = chunk.getKey() + 1;
+            if (!batch.containsKey(next)) {
+                file.storeRun(next - run.size(), run, pages::digests);
+                run.clear();
+            }
+        }
+        return true;
+    }
+
+    private void ended(Map<Integer, ByteBuf> batch, Runnable report) {
+        batch.values().forEach(ByteBuf::release);
+        writingCount--;
+        if (flushing) {
+            flush();
+        }
+        try {
+            report.run();
+        } finally {
+            notifyIfWritten();
+        }
+    }
+
+    private void writeBack() {
+        if (unsyncedBytes < WRITE_BACK_BYTES || syncing || closed || abandoned) {
             return;
         }
-        DiskQueue.Task<Boolean> rest = rest();
+        unsyncedBytes = 0;
+        syncing = true;
         disk.run(
-                rest.work(),
-                done -> {
-                    rest.done().accept(done);
-                    written.run();
+                () -> {
+                    file.writeBack();
+                    return true;
                 },
-                failure -> {
-                    rest.failed().accept(failure);
-                    written.run();
+                done -> {
+                    syncing = false;
+                    notifyIfWritten();
+                },
+                e -> {
+                    syncing = false;
+                    fail(e);
+                    notifyIfWritten();
                 });
+    }
+
+    private void fail(StoreException e) {
+        failed.accept(String.valueOf(e.getMessage()));
+    }
+
+    /** Runs the callback once all chunks so far have been written or have failed, and no write-back is running. */
+    void whenWritten(Runnable then) {
+        whenWritten.add(then);
+        flush();
+        notifyIfWritten();
+    }
+
+    private void notifyIfWritten() {
+        while (writingCount == 0 && !syncing && !whenWritten.isEmpty()) {
+            whenWritten.remove().run();
+        }
+    }
+
+    /** As {@link #whenWritten}, at the end of the transfer. The written chunks need not be received again after a restart. */
+    void close(Runnable written) {
+        closed = true;
+        whenWritten(written);
     }
 
     /**
@@ -127,38 +221,5 @@ final class ChunkWrites {
      */
     void abandon() {
         abandoned = true;
-    }
-
-    /** Returns a task that writes a single chunk, and takes ownership of the frame. Any thread. */
-    DiskQueue.Task<Boolean> task(int index, ByteBuf frame) {
-        return task(List.of(new Chunk(index, frame)));
-    }
-
-    private DiskQueue.Task<Boolean> task(List<Chunk> chunks) {
-        return new DiskQueue.Task<>(
-                () -> {
-                    for (Chunk chunk : chunks) {
-                        file.store(chunk.index(), chunk.frame(), () -> pages.digests(header.pageOf(chunk.index())));
-                    }
-                    return true;
-                },
-                done -> {
-                    release(chunks);
-                    for (Chunk chunk : chunks) {
-                        // An abandoned file cannot serve the chunk to peers, so the chunk must stay in memory.
-                        if (!abandoned) {
-                            memory.letGo(chunk.index());
-                        }
-                        stored.accept(chunk.index());
-                    }
-                },
-                (StoreException e) -> {
-                    release(chunks);
-                    failed.accept(String.valueOf(e.getMessage()));
-                });
-    }
-
-    private static void release(List<Chunk> chunks) {
-        chunks.forEach(chunk -> chunk.frame().release());
     }
 }

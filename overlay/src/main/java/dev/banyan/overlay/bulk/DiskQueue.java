@@ -8,8 +8,6 @@ import java.util.Deque;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,13 +49,13 @@ final class DiskQueue {
      * is closed, runs {@code failed}.
      */
     <T> void run(Work<T> work, Consumer<T> done, Consumer<StoreException> failed) {
-        run(new Task<>(work, done, failed));
+        waiting.add(new Task<>(work, done, failed));
+        handOver();
     }
 
-    /** Runs a task, which may have a follow-up task. */
-    void run(Task<?> task) {
-        waiting.add(task);
-        handOver();
+    /** The number of tasks that one kind of work should run at once, so that it leaves threads for the others. */
+    int lanes() {
+        return Math.max(1, pool.threads() / 2);
     }
 
     /** The number of queued and running tasks. */
@@ -108,11 +106,9 @@ final class DiskQueue {
 
     private <T> void execute(Task<T> task) {
         Runnable result;
-        Task<?> next = null;
         try {
             T value = task.work.run();
             result = () -> task.done.accept(value);
-            next = task.next.apply(value);
         } catch (StoreException e) {
             result = () -> task.failed.accept(e);
         } catch (RuntimeException | Error e) {
@@ -121,12 +117,7 @@ final class DiskQueue {
             result = () -> task.failed.accept(failure);
         }
         Runnable told = result;
-        if (next == null) {
-            onLoop(() -> back(told));
-        } else {
-            onLoop(() -> tell(told));
-            execute(next);
-        }
+        onLoop(() -> back(told));
     }
 
     /**
@@ -144,18 +135,12 @@ final class DiskQueue {
     private void back(Runnable result) {
         running--;
         try {
-            tell(result);
-        } finally {
-            handOver();
-            tellIfIdle();
-        }
-    }
-
-    private void tell(Runnable result) {
-        try {
             result.run();
         } catch (RuntimeException e) {
             onFault.accept(e);
+        } finally {
+            handOver();
+            tellIfIdle();
         }
     }
 
@@ -167,16 +152,5 @@ final class DiskQueue {
         }
     }
 
-    /**
-     * Disk work and its callbacks.
-     *
-     * @param next maps the result to a follow-up task that runs at once on the same thread, without queueing again; or
-     *     to {@code null} for none
-     */
-    record Task<T>(
-            Work<T> work, Consumer<T> done, Consumer<StoreException> failed, Function<T, @Nullable Task<?>> next) {
-        Task(Work<T> work, Consumer<T> done, Consumer<StoreException> failed) {
-            this(work, done, failed, value -> null);
-        }
-    }
+    private record Task<T>(Work<T> work, Consumer<T> done, Consumer<StoreException> failed) {}
 }

@@ -5,7 +5,7 @@ import java.util.function.LongSupplier;
 
 /**
  * Detects whether an event loop is CPU-bound. Such a loop writes to its sockets in bursts. Each burst fills the send
- * buffers, so the links appear to be limited by the network although the uplink is mostly idle. Used on that loop only.
+ * buffers, so the links appear to be limited by the network although the uplink is mostly idle. Not thread-safe.
  */
 final class LoopLoad {
     private static final long INTERVAL_NANOS = 200_000_000;

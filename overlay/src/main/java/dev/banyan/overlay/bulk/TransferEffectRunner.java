@@ -121,16 +121,17 @@ final class TransferEffectRunner implements TransferEffect.Visitor {
             growing.await(page);
             return;
         }
-        disk.run(
-                () -> pages.build(page, file.fingerprints(page)),
-                frame -> {
-                    pages.keep(page, frame);
-                    if (page == driver.header().pageCount() - 1) {
-                        wiring.listener().digested(driver.header(), pages.claimedFileDigest());
-                    }
-                    driver.handle((core, now) -> core.pageReady(now, page));
-                },
-                e -> driver.handle((core, now) -> core.sourceFailed(now, String.valueOf(e.getMessage()))));
+        new PageHasher(driver.header(), file, page)
+                .start(
+                        disk,
+                        chunks -> {
+                            pages.keep(page, pages.build(page, chunks));
+                            if (page == driver.header().pageCount() - 1) {
+                                wiring.listener().digested(driver.header(), pages.claimedFileDigest());
+                            }
+                            driver.handle((core, now) -> core.pageReady(now, page));
+                        },
+                        e -> driver.handle((core, now) -> core.sourceFailed(now, String.valueOf(e.getMessage()))));
     }
 
     @Override
@@ -150,7 +151,7 @@ final class TransferEffectRunner implements TransferEffect.Visitor {
 
     private void commit(SourceCheck source) {
         TransferHeader exact = driver.header();
-        recovery.whenInPlace(() -> disk.run(
+        recovery.whenInPlace(() -> intake.whenWritten(() -> disk.run(
                 () -> {
                     file.check(pages);
                     source.commit(exact, pages.fileDigest(), () -> {
@@ -165,7 +166,7 @@ final class TransferEffectRunner implements TransferEffect.Visitor {
                         // as a relay. The transfer therefore keeps running here, and relays chunks from memory instead
                         // of from the copy.
                         ? core.storeFailed(now, String.valueOf(e.getMessage()))
-                        : core.finishFailed(now, String.valueOf(e.getMessage())))));
+                        : core.finishFailed(now, String.valueOf(e.getMessage()))))));
     }
 
     @Override
@@ -218,8 +219,9 @@ final class TransferEffectRunner implements TransferEffect.Visitor {
 
     @Override
     public void checkPath(TransferEffect.CheckPath effect) {
+        BulkLinkPort port = links.get(effect.link());
         Link link = linkOf(effect.link());
-        if (!isCpuBound() && link != null && link.isPathLimited()) {
+        if (!isCpuBound() && port != null && link != null && !port.isCpuBound() && link.isPathLimited()) {
             driver.batch((core, now) -> core.pathLimited(now, effect.link(), link.isLossLimited()));
         }
     }

@@ -5,6 +5,7 @@ import dev.banyan.overlay.bulk.disk.ChunkFile;
 import dev.banyan.overlay.bulk.disk.CommitGuard;
 import dev.banyan.overlay.bulk.disk.CommitListener;
 import dev.banyan.overlay.bulk.disk.Destination;
+import dev.banyan.overlay.bulk.disk.DirectFile;
 import dev.banyan.overlay.bulk.disk.DirectoryStore;
 import dev.banyan.overlay.bulk.disk.ExistingFile;
 import dev.banyan.overlay.bulk.disk.FileOpener;
@@ -30,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -247,10 +249,49 @@ final class TransferFile {
 
     /** As {@link #store}, for a chunk's content without the frame's index. */
     void storeContent(int index, ByteBuf content, Supplier<byte[]> page) throws StoreException {
+        storeRun(index, List.of(content), number -> page.get());
+    }
+
+    /**
+     * As {@link #storeContent}, for consecutive chunks, in one write.
+     *
+     * @param page supplies the digests of a page, given its number
+     */
+    void storeRun(int first, List<ByteBuf> contents, IntFunction<byte[]> page) throws StoreException {
         IncomingFile store = open();
-        store.write(header.chunkOffset(index), content.duplicate());
-        checksums.put(index, content);
-        store.claim(index, page);
+        ByteBuf run = contents.size() == 1
+                ? contents.get(0)
+                : Unpooled.wrappedUnmodifiableBuffer(contents.toArray(ByteBuf[]::new));
+        store.write(header.chunkOffset(first), run.duplicate());
+        for (int index = first; index < first + contents.size(); index++) {
+            int number = header.pageOf(index);
+            recordChecksum(index, contents.get(index - first));
+            store.claim(index, () -> page.apply(number));
+        }
+    }
+
+    /**
+     * Syncs the chunks that have been stored so far. A failure is final, because the kernel reports it only once, and
+     * a later sync would succeed without the data.
+     */
+    void writeBack() throws StoreException {
+        try {
+            if (!unnamed) {
+                open().writeBack();
+            }
+        } catch (StoreException e) {
+            synchronized (this) {
+                failure = e;
+            }
+            throw e;
+        }
+    }
+
+    /** Records the checksum of a chunk that this node expects to read and check again. */
+    private void recordChecksum(int index, ByteBuf content) {
+        if (header.kind().cacheKey().isPresent() || header.chunkOffset(index) < DirectFile.CACHED_BYTES) {
+            checksums.put(index, content);
+        }
     }
 
     /**
@@ -267,7 +308,7 @@ final class TransferFile {
             int length = header.chunkLength(index);
             ByteBuf frame = Unpooled.buffer(BulkCodec.INDEX_BYTES + length).writeInt(index);
             frame.writeBytes(content, (int) header.chunkOffset(index), length);
-            chunks.add(content(frame));
+            chunks.set(index, content(frame));
             frames.add(frame);
         }
         byte[] page = pages.build(0, chunks);
@@ -298,7 +339,7 @@ final class TransferFile {
             Pages.ChunkCheck recording = frame -> {
                 boolean valid = check.matches(frame);
                 if (valid && existing.isEmpty()) {
-                    checksums.put(index, content(frame));
+                    recordChecksum(index, content(frame));
                 }
                 return valid;
             };
@@ -412,19 +453,9 @@ final class TransferFile {
         }
     }
 
-    /** Computes the digests and checksums of one page's chunks from the original. */
-    Fingerprints fingerprints(int page) throws StoreException {
-        if (!(source instanceof SourceContent original)) {
-            throw new IllegalStateException("only the source computes the digest pages of " + header.id());
-        }
-        long from = header.chunkOffset(header.firstChunk(page));
-        long bytes = Math.min((long) header.chunksPerPage() * header.chunkBytes(), header.fileBytes() - from);
-        return original.fingerprints(from, bytes, header.chunkBytes(), allocator);
-    }
-
     /**
-     * Checks the digest of the whole copy. Then reads the chunks back to check that they have not changed since they
-     * were stored, except in the cases that the comments below describe.
+     * Checks the digest of the whole copy. Then checks that no other program has changed it: by reading it back
+     * if it is small enough to be in the page cache, and otherwise only if its metadata leaves a doubt.
      *
      * @throws StoreException of kind {@link StoreException.Kind#COPY_DAMAGED} if a chunk has changed
      */
@@ -446,6 +477,9 @@ final class TransferFile {
         IncomingFile store = open();
         if (store.existing().filter(ExistingFile::isWhole).isPresent()) {
             return; // The identical content at the target is kept, and this copy is not committed.
+        }
+        if (header.fileBytes() > DirectFile.CACHED_BYTES && store.isUntouched()) {
+            return;
         }
         ByteBuf chunk = allocator.directBuffer(header.chunkBytes(), header.chunkBytes());
         try {

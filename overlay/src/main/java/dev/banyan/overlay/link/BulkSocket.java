@@ -47,6 +47,8 @@ final class BulkSocket {
     private boolean sampling;
     private boolean closed;
     private volatile long roomBytes;
+    private volatile boolean pathLimited;
+    private volatile boolean lossLimited;
 
     /**
      * @param sampled called after each sample that the timer triggers, because a sample may change {@link #roomBytes()}
@@ -89,15 +91,15 @@ final class BulkSocket {
 
     /**
      * Whether data in the kernel has been waiting for the network, and not for the peer to read, for longer than twice
-     * {@link #SAMPLE_NANOS}.
+     * {@link #SAMPLE_NANOS}. May be called on any thread.
      */
     boolean isPathLimited() {
-        return last.unsentBytes() > 0 && sampledNanos - unhinderedNanos > 2 * SAMPLE_NANOS;
+        return pathLimited;
     }
 
-    /** Whether packet loss that is not caused by congestion slows the link down; see {@link Link#isLossLimited}. */
+    /** Whether packet loss that is not caused by congestion slows the link down; see {@link Link#isLossLimited}. Any thread. */
     boolean isLossLimited() {
-        return congestion.isLossLimited();
+        return lossLimited;
     }
 
     /** Called when the kernel has accepted more bytes. */
@@ -158,6 +160,8 @@ final class BulkSocket {
         recordSent(now, info);
         last = info;
         sampledNanos = now;
+        pathLimited = info.unsentBytes() > 0 && now - unhinderedNanos > 2 * SAMPLE_NANOS;
+        lossLimited = congestion.isLossLimited();
         resizeQueue(now);
         sampling = info.unsentBytes() > 0 || info.unackedSegments() > 0 || now - writtenNanos < SAMPLE_NANOS_MIN;
         if (sampling) {

@@ -89,13 +89,13 @@ public interface Link {
     /**
      * Whether unsent data of a bulk link is waiting for the network or a rate limit. False if no data waits, or if it
      * waits only because the peer does not read. A wait for the network counts once it has lasted about 50 ms. Without
-     * epoll the cause of a wait is unknown, so this is true whenever the link is full. On the link's event loop only.
+     * epoll the cause of a wait is unknown, so this is true whenever the link is full.
      */
     boolean isPathLimited();
 
     /**
      * Whether packet loss without congestion slows this bulk link down, so that several links would carry more. Always
-     * false without epoll. On the link's event loop only.
+     * false without epoll.
      */
     boolean isLossLimited();
 

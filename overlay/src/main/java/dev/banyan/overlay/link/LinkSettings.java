@@ -63,6 +63,10 @@ public record LinkSettings(
         LivenessSettings liveness,
         ProxySettings proxy)
         implements FrameRules.Limits {
+
+    /** This many threads encrypt more than 25 Gbit/s in each direction. */
+    private static final int AUTOMATIC_THREADS_MAX = 8;
+
     private static final int KIB = 1 << 10;
     private static final int MIB = 1 << 20;
     private static final int EDGE_HANDSHAKES = 40;
@@ -109,7 +113,7 @@ public record LinkSettings(
     public static LinkSettings from(Section section, boolean edge) {
         return new LinkSettings(
                 ListenSettings.from(section),
-                section.intBetween(1, 256, "threads"),
+                threads(section),
                 section.flag("shared", false),
                 transport(section),
                 congestionControl(section),
@@ -155,6 +159,12 @@ public record LinkSettings(
                     "must be system or the name of a TCP algorithm, such as bbr or cubic, was '" + name + "'");
         }
         return name.equals("system") ? Optional.empty() : Optional.of(name);
+    }
+
+    private static int threads(Section section) {
+        int threads = section.intBetween(0, 256, "threads");
+        int half = Runtime.getRuntime().availableProcessors() / 2;
+        return threads > 0 ? threads : Math.max(2, Math.min(half, AUTOMATIC_THREADS_MAX));
     }
 
     private static Transport transport(Section section) {

@@ -9,6 +9,7 @@ import io.netty.channel.EventLoop;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Writes frames to a socket in order. A direct writer writes them immediately; a paced writer waits until its rate
@@ -69,7 +70,7 @@ abstract class Outbound {
      */
     abstract void discard();
 
-    /** Whether bytes that the socket would accept are waiting for a pacer. */
+    /** Whether bytes that the socket would accept are waiting for a pacer. Any thread. */
     boolean waitsForPacer() {
         return false;
     }
@@ -134,7 +135,7 @@ abstract class Outbound {
         private final List<Turn> turns = new ArrayList<>();
         private final ArrayDeque<ByteBuf> queue = new ArrayDeque<>();
         private final ArrayDeque<Runnable> onEmpty = new ArrayDeque<>();
-        private long queuedBytes;
+        private final AtomicLong queuedBytes = new AtomicLong();
         private long requestedBytes;
         private boolean discarded;
 
@@ -183,7 +184,7 @@ abstract class Outbound {
 
         @Override
         boolean waitsForPacer() {
-            return !queue.isEmpty() && channel().isWritable();
+            return queuedBytes.get() > 0 && channel().isWritable();
         }
 
         private boolean isLimited() {
@@ -207,7 +208,7 @@ abstract class Outbound {
                     buffer.release();
                 } else {
                     queue.add(buffer);
-                    queuedBytes += buffer.readableBytes();
+                    queuedBytes.addAndGet(buffer.readableBytes());
                 }
             }
             if (!discarded) {
@@ -241,7 +242,7 @@ abstract class Outbound {
                 } else {
                     toSocket(List.of(head.readRetainedSlice(part)));
                 }
-                queuedBytes -= part;
+                queuedBytes.addAndGet(-part);
                 left -= part;
             }
             if (queue.isEmpty()) {
@@ -259,7 +260,7 @@ abstract class Outbound {
                 lost(buffer.readableBytes());
                 buffer.release();
             }
-            queuedBytes = 0;
+            queuedBytes.set(0);
             runOnEmpty();
         }
 
@@ -276,7 +277,7 @@ abstract class Outbound {
          * their share.
          */
         private void request() {
-            long more = Math.min(queuedBytes, AHEAD_BYTES) - requestedBytes;
+            long more = Math.min(queuedBytes.get(), AHEAD_BYTES) - requestedBytes;
             if (more > 0 && !discarded && channel().isWritable()) {
                 requestedBytes += more;
                 ask(0, (int) more);

@@ -97,7 +97,7 @@ class ChunkWritesTest {
         ChunkWrites writes = writes(2 * CHUNK_BYTES, LONG);
         assertThat(add(writes, 2, false)).isZero();
         assertThat(add(writes, 0, false)).isEqualTo(1);
-        awaitTold(2, 0);
+        awaitTold(0, 2);
     }
 
     @Test

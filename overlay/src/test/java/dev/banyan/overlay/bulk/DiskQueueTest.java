@@ -63,23 +63,6 @@ class DiskQueueTest {
     }
 
     @Test
-    void aTaskThatFollowsFromAResultRunsBeforeOthersThatWait() throws Exception {
-        untilIdle(() -> {
-            for (int i = 0; i < 3; i++) {
-                int number = i;
-                queue.run(new DiskQueue.Task<>(
-                        () -> number,
-                        told::add,
-                        told::add,
-                        even -> even % 2 > 0
-                                ? null
-                                : new DiskQueue.Task<>(() -> "after " + even, told::add, told::add)));
-            }
-        });
-        assertThat(told).containsExactly(0, "after 0", 1, 2, "after 2");
-    }
-
-    @Test
     void failuresAndFaultsComeBackAsFailures() throws Exception {
         untilIdle(() -> {
             queue.run(

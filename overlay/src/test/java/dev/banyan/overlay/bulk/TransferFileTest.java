@@ -60,7 +60,7 @@ class TransferFileTest {
         original = Files.write(root.resolve("original"), content);
         source = TransferFile.original(header, SourceFile.open(original, FileOpener.SYSTEM), allocator);
         for (int page = 0; page < header.pageCount(); page++) {
-            pages.keep(page, pages.build(page, source.fingerprints(page)));
+            pages.keep(page, pages.build(page, new PageHasher(header, source, page).hash()));
         }
         copy = TransferFile.copy(
                 header,

@@ -3,6 +3,7 @@ package dev.banyan.overlay.bulk.disk;
 import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.OptionalInt;
 import java.util.zip.CRC32;
 
 /**
@@ -34,6 +35,12 @@ public final class ChunkChecksums {
 
     private synchronized long get(int index) {
         return index < values.length ? values[index] : 0;
+    }
+
+    /** Returns the recorded checksum of a chunk, if there is one. */
+    OptionalInt find(int index) {
+        long known = get(index);
+        return known == 0 ? OptionalInt.empty() : OptionalInt.of((int) known);
     }
 
     /** Whether the chunk matches its recorded checksum; false if none was recorded. */

@@ -24,4 +24,12 @@ public interface CopyContent {
      * @throws IOException if writing fails, or another process has changed the length of the content
      */
     void complete() throws IOException;
+
+    /**
+     * Whether the file system's metadata shows that no other program has modified the written content. If this is not
+     * known, the content is read back before it is committed.
+     */
+    default boolean isUntouched() {
+        return false;
+    }
 }

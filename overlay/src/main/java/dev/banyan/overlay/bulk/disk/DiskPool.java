@@ -86,6 +86,11 @@ public final class DiskPool implements AutoCloseable {
         }
     }
 
+    /** The number of threads, which start on demand and end when they are idle. */
+    public int threads() {
+        return executor.getMaximumPoolSize();
+    }
+
     /** Whether {@link #close} was called, so that all tasks are refused. */
     public boolean isClosed() {
         return closed;

@@ -13,8 +13,16 @@ import dev.banyan.tree.config.Section;
 public record DiskPoolSettings(int threads, boolean shared, int queueTasks) {
     private static final int QUEUE_TASKS = 256;
 
+    /** A write and a write-back may each wait for the disk while other threads hash. */
+    private static final int AUTOMATIC_THREADS_MIN = 4;
+
+    private static final int AUTOMATIC_THREADS_MAX = 16;
+
     /** Reads the section {@code banyan.bulk.disk}. */
     public static DiskPoolSettings from(Section section, boolean shared) {
-        return new DiskPoolSettings(section.intBetween(1, 64, "threads"), shared, QUEUE_TASKS);
+        int threads = section.intBetween(0, 64, "threads");
+        int processors = Runtime.getRuntime().availableProcessors();
+        int automatic = Math.max(AUTOMATIC_THREADS_MIN, Math.min(processors, AUTOMATIC_THREADS_MAX));
+        return new DiskPoolSettings(threads > 0 ? threads : automatic, shared, QUEUE_TASKS);
     }
 }

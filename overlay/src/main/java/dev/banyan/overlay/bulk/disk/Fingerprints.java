@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 
 /**
  * The digests of consecutive chunks, and the checksums with which a recipient finds those chunks in its previous
- * version of the file. Not thread-safe.
+ * version of the file. Threads may set different chunks at once.
  */
 public final class Fingerprints {
     private final ByteBuffer digests;
@@ -18,12 +18,10 @@ public final class Fingerprints {
         sums = ByteBuffer.allocate(chunks * ChunkSums.BYTES);
     }
 
-    /**
-     * Appends the digest and checksums of the next chunk. The reader and writer indices of {@code chunk} do not change.
-     */
-    public void add(ByteBuf chunk) {
-        digests.put(Digests.ofChunk(chunk));
-        sums.putLong(ChunkSums.of(chunk));
+    /** Computes the digest and checksums of the chunk in a slot, without changing the indices of {@code chunk}. */
+    public void set(int slot, ByteBuf chunk) {
+        digests.put(slot * Digests.DIGEST_BYTES, Digests.ofChunk(chunk));
+        sums.putLong(slot * ChunkSums.BYTES, ChunkSums.of(chunk));
     }
 
     /** The concatenated digests; must not be modified. */

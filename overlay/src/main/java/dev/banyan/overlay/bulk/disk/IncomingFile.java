@@ -62,6 +62,10 @@ public final class IncomingFile implements ChunkFile {
 
     private final LockedFile part;
     private final FileChannel channel;
+
+    /** The content as a file; null if it is a directory. */
+    private final @Nullable SparseFile sparse;
+
     private final CopyContent content;
     /** The content as a directory; null if it is a file. */
     private final @Nullable DirectoryCopy tree;
@@ -127,7 +131,6 @@ public final class IncomingFile implements ChunkFile {
         this.part = part;
         this.channel = part.channel();
         this.tree = tree;
-        this.content = tree == null ? new SparseFile(channel, sizeBytes) : tree;
         this.opener = opener;
         this.state = state;
         this.earlier = earlier;
@@ -138,6 +141,15 @@ public final class IncomingFile implements ChunkFile {
             SafeName.requireOwnName(target);
         }
         this.hasPrevious = replaces;
+        if (tree == null) {
+            DirectFile direct = DirectFile.open(temporary, channel, sizeBytes, opener);
+            part.closeWith(direct);
+            this.sparse = new SparseFile(direct, sizeBytes);
+            this.content = sizeBytes > DirectFile.CACHED_BYTES ? new ChangeWatch(temporary, sparse) : sparse;
+        } else {
+            this.sparse = null;
+            this.content = tree;
+        }
     }
 
     /**
@@ -418,8 +430,8 @@ public final class IncomingFile implements ChunkFile {
      */
     public void endsAt(long bytes) throws StoreException {
         try {
-            if (content instanceof SparseFile file) {
-                file.endsAt(bytes);
+            if (sparse != null) {
+                sparse.endsAt(bytes);
             }
             sizeBytes = bytes;
         } catch (IOException e) {
@@ -476,6 +488,23 @@ public final class IncomingFile implements ChunkFile {
             throw StoreException.of("read back", temporary, e);
         } finally {
             handover.readLock().unlock();
+        }
+    }
+
+    /** See {@link CopyContent#isUntouched}. */
+    public boolean isUntouched() {
+        return content.isUntouched();
+    }
+
+    /**
+     * Syncs the data that has been written so far, so that little remains for {@link #finish}, which must not run at
+     * the same time. A directory does this by itself.
+     */
+    public void writeBack() throws StoreException {
+        try {
+            channel.force(false);
+        } catch (IOException e) {
+            throw StoreException.of("sync", temporary, e);
         }
     }
 

@@ -23,6 +23,7 @@ public final class LockedFile implements Closeable {
 
     private final Path name;
     private final FileChannel channel;
+    private volatile Closeable companion = () -> {};
     private boolean hasName = true;
 
     private LockedFile(Path name, FileChannel channel) {
@@ -95,6 +96,11 @@ public final class LockedFile implements Closeable {
         return channel;
     }
 
+    /** Takes over a second channel of the file, which must stay open as long as the lock is needed. */
+    void closeWith(Closeable other) {
+        companion = other;
+    }
+
     private synchronized void releaseName() {
         if (hasName) {
             hasName = false;
@@ -105,8 +111,8 @@ public final class LockedFile implements Closeable {
     /** Closes the file, which releases the lock. Repeated calls do nothing. */
     @Override
     public void close() throws IOException {
-        try {
-            channel.close();
+        try (channel) {
+            companion.close();
         } finally {
             // Remove the path from NAMES_IN_USE only after closing. Otherwise another thread could open and lock the
             // file first, and closing this channel would release that thread's lock.

@@ -1,8 +1,6 @@
 package dev.banyan.overlay.bulk.disk;
 
 import dev.banyan.overlay.bulk.transfer.FileMetadata;
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import java.nio.file.Path;
 
@@ -27,34 +25,6 @@ public interface SourceContent extends ChunkFile {
         byte[] bytes = new byte[Math.toIntExact(sizeBytes())];
         read(0, bytes.length, Unpooled.wrappedBuffer(bytes).clear());
         return bytes;
-    }
-
-    /**
-     * Computes the digests and checksums of consecutive chunks.
-     *
-     * <p>The chunks are read through one buffer and are not kept. They are sent shortly afterwards, and that second
-     * read is served from the operating system's page cache.
-     *
-     * @param position the offset of the first chunk
-     * @param bytes the total length of the chunks
-     * @param chunkBytes the length of each chunk; the last may be shorter
-     */
-    default Fingerprints fingerprints(long position, long bytes, int chunkBytes, ByteBufAllocator allocator)
-            throws StoreException {
-        int count = Math.toIntExact((bytes + chunkBytes - 1) / chunkBytes);
-        Fingerprints chunks = new Fingerprints(count);
-        ByteBuf buffer = allocator.directBuffer(chunkBytes, chunkBytes);
-        try {
-            for (int slot = 0; slot < count; slot++) {
-                long done = (long) slot * chunkBytes;
-                buffer.clear();
-                read(position + done, (int) Math.min(chunkBytes, bytes - done), buffer);
-                chunks.add(buffer);
-            }
-        } finally {
-            buffer.release();
-        }
-        return chunks;
     }
 
     /**

@@ -25,6 +25,7 @@ public final class SparseFile implements CopyContent {
     private static final byte[] ZEROS = new byte[BLOCK_BYTES];
     private static final ByteBuf ZERO_BLOCK = Unpooled.unreleasableBuffer(Unpooled.wrappedBuffer(ZEROS));
 
+    private final DirectFile file;
     private final FileChannel channel;
     private volatile long sizeBytes;
     /**
@@ -46,7 +47,13 @@ public final class SparseFile implements CopyContent {
      *     and this is an upper bound until {@link #endsAt} is called
      */
     public SparseFile(FileChannel channel, long sizeBytes) throws IOException {
-        this.channel = channel;
+        this(DirectFile.buffered(channel), sizeBytes);
+    }
+
+    /** As {@link #SparseFile(FileChannel, long)}, with direct I/O. */
+    public SparseFile(DirectFile file, long sizeBytes) throws IOException {
+        this.file = file;
+        this.channel = file.channel();
         this.sizeBytes = sizeBytes;
         this.previousBytes = channel.size();
         this.writtenBytes = new AtomicLong(previousBytes);
@@ -83,7 +90,7 @@ public final class SparseFile implements CopyContent {
                 to = blockEnd(position, to, length);
             }
             if (!zeros || !readsAsZeros(position + from, to - from)) {
-                Positional.write(channel, position + from, bytes.slice(bytes.readerIndex() + from, to - from));
+                file.write(position + from, bytes.slice(bytes.readerIndex() + from, to - from));
                 writtenBytes.accumulateAndGet(position + to, Math::max);
             }
             from = to;
@@ -132,7 +139,7 @@ public final class SparseFile implements CopyContent {
      */
     @Override
     public void read(long position, int length, ByteBuf into) throws IOException {
-        int missing = length - Positional.readUpToEnd(channel, position, length, into);
+        int missing = length - file.read(position, length, into);
         if (missing > 0) {
             requireUncut();
             into.writeZero(missing);

@@ -13,7 +13,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
-import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.Random;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -62,29 +61,9 @@ class SourceFileTest {
     }
 
     @Test
-    void aRangeHasTheDigestsOfItsChunks() throws Exception {
-        byte[] first = digests(0, 256 * CHUNK_BYTES);
-        byte[] last = digests(256 * CHUNK_BYTES, 44 * CHUNK_BYTES + 5);
-        assertThat(first).hasSize(256 * 32);
-        assertThat(last).hasSize(45 * 32);
-        assertThat(Arrays.copyOfRange(first, 255 * 32, 256 * 32)).isEqualTo(sha256(chunk(255)));
-        assertThat(Arrays.copyOfRange(last, 44 * 32, 45 * 32)).isEqualTo(sha256(chunk(300)));
-    }
-
-    @Test
-    void anEmptyFileHasNoDigests() throws IOException {
-        Path empty = Files.createFile(directory.resolve("empty"));
-        SourceFile file = SourceFile.open(empty, FileOpener.SYSTEM);
-        assertThat(file.sizeBytes()).isZero();
-        assertThat(file.fingerprints(0, 0, CHUNK_BYTES, allocator).digests()).isEmpty();
-        file.close();
-    }
-
-    @Test
     void aFileThatShrankIsAClearFailure() throws IOException {
         Files.write(path, Arrays.copyOf(CONTENT, 100), StandardOpenOption.TRUNCATE_EXISTING);
         assertChanged(() -> chunk(0), "from " + CONTENT.length + " to 100 bytes");
-        assertChanged(() -> digests(0, 256 * CHUNK_BYTES), "to 100 bytes");
     }
 
     @Test
@@ -96,7 +75,7 @@ class SourceFileTest {
     @Test
     void aFileWrittenInPlaceIsAClearFailure() throws IOException {
         Files.write(path, CONTENT, StandardOpenOption.WRITE);
-        assertChanged(() -> digests(256 * CHUNK_BYTES, CHUNK_BYTES), "after the transfer started");
+        assertChanged(() -> chunk(256), "after the transfer started");
     }
 
     @Test
@@ -105,7 +84,7 @@ class SourceFileTest {
         Files.move(other, path, StandardCopyOption.REPLACE_EXISTING);
         assertThat(chunk(1)).isEqualTo(Arrays.copyOfRange(CONTENT, CHUNK_BYTES, 2 * CHUNK_BYTES));
         Files.delete(path);
-        assertThat(digests(0, 256 * CHUNK_BYTES)).hasSize(256 * 32);
+        assertThat(chunk(0)).isEqualTo(Arrays.copyOf(CONTENT, CHUNK_BYTES));
     }
 
     @Test
@@ -164,14 +143,6 @@ class SourceFileTest {
         } finally {
             chunk.release();
         }
-    }
-
-    private byte[] digests(long position, long bytes) throws IOException {
-        return source.fingerprints(position, bytes, CHUNK_BYTES, allocator).digests();
-    }
-
-    private static byte[] sha256(byte[] bytes) throws Exception {
-        return MessageDigest.getInstance("SHA-256").digest(bytes);
     }
 
     private static void assertChanged(ThrowingCallable call, String how) {

@@ -1,0 +1,177 @@
+package dev.banyan.overlay.bulk.disk;
+
+import com.sun.nio.file.ExtendedOpenOption;
+import dev.banyan.overlay.buffer.BufferPools;
+import dev.banyan.overlay.platform.OperatingSystem;
+import io.netty.buffer.ByteBuf;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.LinkOption;
+import java.nio.file.OpenOption;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes a large file with direct I/O, which costs a fraction of the CPU time of buffered writes, and evicts nothing
+ * from the page cache. Small writes, partial blocks and the first {@link #CACHED_BYTES} of the file go through the
+ * ordinary channel, as does everything on a file system that refuses direct I/O. Syncing that channel makes both kinds
+ * of write durable.
+ *
+ * <p>Blocking and thread-safe. Writes run one at a time, because a buffered and a direct write must not use one page of
+ * the cache at once.
+ */
+public final class DirectFile implements Closeable {
+    /** Up to this size, the page cache is faster if the application's first read of the file is included. */
+    public static final long CACHED_BYTES = 16 << 20;
+
+    private static final Logger LOG = LoggerFactory.getLogger(DirectFile.class);
+
+    /** Of offsets, lengths and addresses. The JDK refuses it if the file system has larger blocks, as NFS and ZFS do. */
+    private static final int ALIGNMENT = 4096;
+
+    /** A direct write waits for the disk, so smaller ones are left to the kernel, which merges them. */
+    private static final int WRITE_BYTES_MIN = 128 << 10;
+
+    /** The bytes per system call. With its alignment, this still fits a buffer of the pool. */
+    private static final int PIECE_BYTES = 2 << 20;
+
+    private static final Set<OpenOption> OPTIONS = Set.<OpenOption>of(
+            StandardOpenOption.READ, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS, ExtendedOpenOption.DIRECT);
+
+    private final FileChannel buffered;
+    private final @Nullable FileChannel direct;
+
+    /** Whether reads are direct too. Buffered reads would fill the cache, and read ahead into ranges being written. */
+    private volatile boolean inUse;
+
+    private boolean refused;
+
+    private DirectFile(FileChannel buffered, @Nullable FileChannel direct) {
+        this.buffered = buffered;
+        this.direct = direct;
+    }
+
+    /** Wraps a file without using direct I/O. */
+    public static DirectFile buffered(FileChannel channel) {
+        return new DirectFile(channel, null);
+    }
+
+    /**
+     * Opens a file a second time for direct I/O, if it is large enough and the system supports that.
+     *
+     * @param channel the open file at {@code path}, which the caller closes
+     * @param sizeBytes the final size, or an upper bound
+     */
+    public static DirectFile open(Path path, FileChannel channel, long sizeBytes, FileOpener opener) {
+        if (sizeBytes <= CACHED_BYTES || OperatingSystem.current() != OperatingSystem.LINUX) {
+            return buffered(channel);
+        }
+        try {
+            return new DirectFile(channel, opener.open(path, OPTIONS));
+        } catch (IOException | UnsupportedOperationException e) {
+            LOG.debug("cannot open {} for direct I/O", path, e);
+            return buffered(channel);
+        }
+    }
+
+    /** Returns the ordinary channel. */
+    public FileChannel channel() {
+        return buffered;
+    }
+
+    /** Writes all readable bytes at {@code position}, without changing the indices of {@code bytes}. */
+    public synchronized void write(long position, ByteBuf bytes) throws IOException {
+        ByteBuf rest = bytes.slice();
+        long end = position + rest.readableBytes();
+        long at = Math.max(CACHED_BYTES, roundUp(position));
+        if (direct != null && !refused && roundDown(end) - at >= WRITE_BYTES_MIN) {
+            Positional.write(buffered, position, rest.readSlice((int) (at - position)));
+            while (!refused && at < roundDown(end)) {
+                int length = (int) Math.min(PIECE_BYTES, roundDown(end) - at);
+                writeDirect(direct, at, rest.readSlice(length));
+                at += length;
+            }
+        }
+        Positional.write(buffered, end - rest.readableBytes(), rest);
+    }
+
+    private void writeDirect(FileChannel channel, long position, ByteBuf bytes) throws IOException {
+        ByteBuf memory = allocate(bytes.readableBytes());
+        try {
+            ByteBuffer block = aligned(memory, bytes.readableBytes());
+            bytes.getBytes(0, block);
+            block.flip();
+            while (block.hasRemaining()) {
+                channel.write(block, position + block.position());
+            }
+            inUse = true;
+        } catch (IOException e) {
+            // If the cause is a full or failing disk, the buffered write or the sync reports it.
+            LOG.debug("a direct write has failed; continuing with buffered writes", e);
+            refused = true;
+            inUse = false;
+            Positional.write(buffered, position, bytes);
+        } finally {
+            memory.release();
+        }
+    }
+
+    /**
+     * Appends {@code length} bytes, starting at {@code position}, to {@code into}, or fewer if the file ends.
+     *
+     * @return the number of bytes read
+     */
+    public int read(long position, int length, ByteBuf into) throws IOException {
+        if (direct == null || !inUse) {
+            return Positional.readUpToEnd(buffered, position, length, into);
+        }
+        long end = position + length;
+        long at = position;
+        ByteBuf memory = allocate((int) Math.min(PIECE_BYTES, roundUp(end) - roundDown(position)));
+        try {
+            while (at < end) {
+                long from = roundDown(at);
+                ByteBuffer block = aligned(memory, (int) Math.min(PIECE_BYTES, roundUp(end) - from));
+                long to = Math.min(end, from + direct.read(block, from));
+                if (to <= at) {
+                    break;
+                }
+                into.writeBytes(block.limit((int) (to - from)).position((int) (at - from)));
+                at = to;
+            }
+        } finally {
+            memory.release();
+        }
+        return (int) (at - position);
+    }
+
+    private static ByteBuf allocate(int bytes) {
+        return BufferPools.FILES.directBuffer(bytes + ALIGNMENT, bytes + ALIGNMENT);
+    }
+
+    private static ByteBuffer aligned(ByteBuf memory, int bytes) {
+        return memory.nioBuffer(0, memory.capacity()).alignedSlice(ALIGNMENT).limit(bytes);
+    }
+
+    private static long roundDown(long offset) {
+        return offset & -ALIGNMENT;
+    }
+
+    private static long roundUp(long offset) {
+        return roundDown(offset + ALIGNMENT - 1);
+    }
+
+    /** Closes the direct channel only. Under POSIX, that also releases this process's locks on the file. */
+    @Override
+    public void close() throws IOException {
+        if (direct != null) {
+            direct.close();
+        }
+    }
+}
