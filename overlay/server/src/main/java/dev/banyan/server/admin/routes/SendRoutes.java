@@ -1,5 +1,6 @@
 package dev.banyan.server.admin.routes;
 
+import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.SendOptions;
 import dev.banyan.server.admin.AdminBackend;
 import dev.banyan.server.admin.console.SessionKey;
@@ -56,6 +57,7 @@ final class SendRoutes extends AllDirectives {
         return streams.ifBelowLimit(() -> withoutRequestTimeout(() -> extractRequestEntity(entity ->
                 extractMaterializer(materializer -> completeWithFuture(entity.withoutSizeLimit()
                         .getDataBytes()
+                        .mapError(Throwable.class, failure -> new OverlayException("the upload has broken off"))
                         .via(transfer)
                         .watchTermination(streams::counted)
                         .runWith(Sink.head(), materializer)
