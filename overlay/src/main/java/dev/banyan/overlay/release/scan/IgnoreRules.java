@@ -168,8 +168,11 @@ final class IgnoreRules implements DirectoryScan.Selection {
 
     private Optional<IgnorePattern> match(String path, boolean isDirectory) {
         String below = directory.isEmpty() ? path : path.substring(directory.length() + 1);
-        return patterns.stream()
-                .filter(pattern -> pattern.matches(below, isDirectory))
-                .findFirst();
+        for (IgnorePattern pattern : patterns) {
+            if (pattern.matches(below, isDirectory)) {
+                return Optional.of(pattern);
+            }
+        }
+        return Optional.empty();
     }
 }
