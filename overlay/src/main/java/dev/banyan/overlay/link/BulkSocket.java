@@ -57,6 +57,9 @@ final class BulkSocket {
         this.channel = channel;
         this.unsentLimit = settings.unsentLimit();
         this.ahead = new SendAhead(settings.ahead().toNanos(), unsentLimit, now());
+        if (first.isLocal()) {
+            ahead.startQuickly();
+        }
         this.delay = new OneWayDelay(now() - settings.handshakeTimeout().toNanos());
         this.alarm = new Alarm(channel.eventLoop(), BulkSocket::now, () -> {
             sample();
