@@ -7,7 +7,6 @@ import dev.banyan.overlay.bulk.disk.Digests;
 import dev.banyan.overlay.bulk.disk.DirectoryCopy;
 import dev.banyan.overlay.bulk.disk.FileOpener;
 import dev.banyan.overlay.bulk.disk.LockedFile;
-import dev.banyan.overlay.bulk.disk.SourceContent;
 import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.transfer.FileMetadata;
 import dev.banyan.overlay.bulk.transfer.RecipientSet;
@@ -17,6 +16,7 @@ import dev.banyan.overlay.bulk.transfer.TransferKind;
 import dev.banyan.overlay.deploy.core.Content;
 import dev.banyan.overlay.deploy.core.Inspection;
 import dev.banyan.overlay.digest.FieldWriter;
+import dev.banyan.overlay.group.Callbacks;
 import dev.banyan.overlay.platform.AtomicFile;
 import dev.banyan.overlay.platform.RawNames;
 import dev.banyan.overlay.release.core.VersionId;
@@ -43,11 +43,12 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 
 /** A file or directory that is to be deployed, scanned and open. Blocking; one thread. */
 final class DeploySource implements Closeable {
-    private static final int CHUNK_BYTES = 256 * 1024;
+    private static final int CHUNK_BYTES = 1 << 20;
     private static final int FINGERPRINT_DIGITS = 32;
 
     /** Opens the content of a deployment. */
@@ -62,6 +63,11 @@ final class DeploySource implements Closeable {
 
     /** Empty for an upload. */
     private final Optional<Path> original;
+
+    private final ContentId fingerprint = new ContentId();
+
+    /** The offset in the stream up to which {@link #fingerprint} is computed; -1 before {@link #startFingerprint}. */
+    private long fingerprinted = -1;
 
     private DeploySource(SentDirectory scanned, String file, List<String> shared, Optional<Path> original) {
         this.original = original;
@@ -169,14 +175,11 @@ final class DeploySource implements Closeable {
         return content(id.finish());
     }
 
-    /** Reads all files to compute a digest that ignores their times, and the name of a single file. */
-    String fingerprint() throws IOException {
-        SourceContent content = scanned.content();
-        long manifestBytes = scanned.header().manifestBytes();
-        ContentId id = new ContentId();
+    /** Lets {@link #store} compute the {@link #fingerprint()} from the bytes that it reads anyway. */
+    void startFingerprint() throws IOException {
         for (ManifestReader entries = scanned.entries(); entries.hasNext(); ) {
             ManifestEntry entry = entries.next();
-            id.add(Unpooled.wrappedBuffer(new FieldWriter()
+            fingerprint.add(Unpooled.wrappedBuffer(new FieldWriter()
                     .text(entry.kind().name())
                     .text(file.isEmpty() ? entry.path() : "")
                     .number(entry.path().isEmpty() ? 0 : entry.mode())
@@ -186,8 +189,28 @@ final class DeploySource implements Closeable {
                     .text(entry.group())
                     .toBytes()));
         }
-        id.add(content::read, manifestBytes, content.sizeBytes());
-        return id.finish().substring(0, FINGERPRINT_DIGITS);
+        fingerprinted = scanned.header().manifestBytes();
+    }
+
+    /** Returns a digest that ignores the times of the files, and the name of a single file. Call once. */
+    String fingerprint() throws IOException {
+        if (fingerprinted < 0) {
+            startFingerprint();
+        }
+        fingerprint.add(
+                scanned.content()::read, fingerprinted, scanned.content().sizeBytes());
+        return fingerprint.finish().substring(0, FINGERPRINT_DIGITS);
+    }
+
+    /** Adds a chunk to the fingerprint on another thread, if it continues the fingerprint. */
+    private CompletableFuture<Void> addToFingerprint(long position, ByteBuf chunk) {
+        long known = fingerprinted - position;
+        if (known < 0 || known >= chunk.readableBytes()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        ByteBuf rest = chunk.slice((int) known, chunk.readableBytes() - (int) known);
+        fingerprinted += rest.readableBytes();
+        return CompletableFuture.runAsync(() -> fingerprint.add(rest), Callbacks.POOL);
     }
 
     private Content content(String digest) {
@@ -289,7 +312,12 @@ final class DeploySource implements Closeable {
             for (int index = chunks.nextSetBit(0); index >= 0; index = chunks.nextSetBit(index + 1)) {
                 room.write(header.chunkLength(index));
                 scanned.content().read(header.chunkOffset(index), header.chunkLength(index), chunk.clear());
-                copy.write(header.chunkOffset(index), chunk);
+                CompletableFuture<Void> hashed = addToFingerprint(header.chunkOffset(index), chunk);
+                try {
+                    copy.write(header.chunkOffset(index), chunk);
+                } finally {
+                    hashed.join();
+                }
             }
         } finally {
             chunk.release();
