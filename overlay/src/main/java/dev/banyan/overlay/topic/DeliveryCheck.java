@@ -5,6 +5,7 @@ import dev.banyan.overlay.PublisherId;
 import dev.banyan.overlay.Receipt;
 import dev.banyan.overlay.live.core.Departed;
 import dev.banyan.overlay.live.core.LiveEffect;
+import dev.banyan.overlay.text.NameList;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -137,10 +138,11 @@ final class DeliveryCheck {
         String reached = "is confirmed by " + members + (members == 1 ? " member" : " members");
         if (!departed.isEmpty()) {
             return Optional.of(reached + ", but not by "
-                    + listed(departed.stream().map(DeliveryCheck::describe).toList()));
+                    + NameList.abbreviated(
+                            departed.stream().map(DeliveryCheck::describe).toList(), NAMES_MAX));
         }
         if (!unconfirmed.isEmpty()) {
-            return Optional.of(reached + ", but by no subscriber on " + listed(unconfirmed));
+            return Optional.of(reached + ", but by no subscriber on " + NameList.abbreviated(unconfirmed, NAMES_MAX));
         }
         if (members == 0) {
             return Optional.of("has reached no subscriber"
@@ -151,11 +153,6 @@ final class DeliveryCheck {
         return report.partitioned() && (recipients.isEverybody() || recipients.followsLabels())
                 ? Optional.of(reached + ", but others are unreachable and may subscribe too (see 'banyan tree')")
                 : Optional.empty();
-    }
-
-    private static String listed(List<String> names) {
-        return names.stream().limit(NAMES_MAX).collect(Collectors.joining(", "))
-                + (names.size() > NAMES_MAX ? " and " + (names.size() - NAMES_MAX) + " more" : "");
     }
 
     private static String describe(Receipt.Departed gone) {

@@ -41,6 +41,7 @@ class StoreSpaceTest {
         int acknowledged = 0;
         while (acknowledged < 200 && node.write(acknowledged + 1, acknowledged + 1)) {
             acknowledged++;
+            assertThat(node.freeBytes()).isGreaterThanOrEqualTo(RESERVE_BYTES);
         }
         assertThat(node.write(acknowledged + 2, acknowledged + 20)).isFalse();
         node.pass(Duration.ofMinutes(1));
@@ -113,6 +114,16 @@ class StoreSpaceTest {
     }
 
     @Test
+    void aDiskThatOthersHaveFilledUpToTheReserveRefusesWritesAndCostsNoMessage() throws Exception {
+        start();
+        node.write(1, 10);
+        node.foreignBytes = node.freeBytes() - RESERVE_BYTES;
+
+        assertThat(node.write(11, 20)).isFalse();
+        assertThat(node.numbers()).startsWith(1L).hasSize(10);
+    }
+
+    @Test
     void aStoreAtItsSizeLimitNeedsNoFurtherSpace() throws Exception {
         node.maxBytes = MIB;
         start();
@@ -158,12 +169,22 @@ class StoreSpaceTest {
 
     @Test
     void aFileOfAnEarlierReleaseThatHasTakenTheReserveIsMigratedWhole() throws Exception {
-        storeAsEarlierRelease(155);
-        assertThat(node.freeBytes()).isLessThan(RESERVE_BYTES / 2);
+        storeAsEarlierRelease(146);
+        assertThat(node.freeBytes()).isLessThan(RESERVE_BYTES);
 
         start();
 
-        assertThat(node.numbers()).startsWith(3L).hasSize(153);
+        assertThat(node.numbers()).startsWith(3L).endsWith(146L).hasSize(144);
+        assertThat(node.freeBytes()).isPositive();
+        assertThat(node.write(147, 170)).isFalse();
+        assertThat(node.store.status().failure()).contains("disk is full");
+        assertThat(node.numbers()).startsWith(3L).hasSize(144);
+
+        node.diskBytes += 12 * MIB;
+        node.pass(Duration.ofSeconds(1));
+        // Message 3 is older than the age limit.
+        assertThat(node.numbers()).startsWith(4L).endsWith(170L).hasSize(167);
+        assertThat(node.freeBytes()).isGreaterThanOrEqualTo(RESERVE_BYTES);
     }
 
     @Test

@@ -14,6 +14,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.StringJoiner;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -52,7 +53,7 @@ public final class SecretCheck {
     private final Map<Path, List<IgnorePattern>> gitPatterns = new HashMap<>();
 
     private final Examples found = new Examples();
-    private @Nullable String gitIndex;
+    private @Nullable Set<String> tracked;
 
     /** @param root real path of the directory that is sent */
     SecretCheck(Path root) {
@@ -117,18 +118,14 @@ public final class SecretCheck {
         return false;
     }
 
-    /**
-     * A file in the repository is shared on purpose. Git's index has each path between its length and a NUL, except in the optional version 4,
-     * where a tracked file may be missed and is then refused.
-     */
+    /** A file in the repository is shared on purpose. */
     private boolean isTracked(Path file) throws IOException {
-        if (gitIndex == null) {
-            Path index = checkout.resolve(".git/index");
-            gitIndex = Files.isRegularFile(index) ? Files.readString(index, StandardCharsets.ISO_8859_1) : "";
+        if (tracked == null) {
+            tracked = GitIndex.paths(checkout.resolve(".git/index"));
         }
         StringJoiner path = new StringJoiner("/");
         checkout.relativize(file).forEach(part -> path.add(RawNames.of(part)));
-        return gitIndex.contains((char) (path.length() & 0xff) + path.toString() + (char) 0);
+        return tracked.contains(path.toString());
     }
 
     /** The root itself does not count, because Git ignores most build directories. */

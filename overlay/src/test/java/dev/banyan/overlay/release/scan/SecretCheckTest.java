@@ -45,9 +45,9 @@ class SecretCheckTest {
         return file;
     }
 
-    /** Writes the end of an entry of Git's index. */
+    /** Writes a Git index of version 2 with one entry. */
     private void track(String path) throws IOException {
-        write(".git/index", (char) path.length() + path + (char) 0);
+        write(".git/index", "DIRC\0\0\0\2\0\0\0\1" + "\0".repeat(61) + (char) path.length() + path + "\0".repeat(20));
     }
 
     private FileChannel manifest() throws IOException {

@@ -145,6 +145,11 @@ public final class ReceiveCommand implements Runnable {
             throw new ParameterException(
                     spec.commandLine(), "--file must be a file name without a path, was '" + file + "'");
         }
+        if (into.toString().isEmpty()) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "--into is empty, as after an unset variable; for the current directory, pass --into .");
+        }
         if (seeds.isEmpty() == edgeSeeds.isEmpty()) {
             throw new ParameterException(
                     spec.commandLine(),

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the ordinary member "web" can do to the others in a cluster from {@code init} and {@code join}, whose deployer is "issuer". */
+/** The permissions of members in a cluster from {@code init} and {@code join}. "issuer" is the deployer, and "web" has the default permissions. */
 class MemberRightsTest {
     @TempDir
     private static Path directory;

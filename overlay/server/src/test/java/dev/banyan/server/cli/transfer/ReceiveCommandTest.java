@@ -278,6 +278,13 @@ class ReceiveCommandTest {
     }
 
     @Test
+    void anEmptyDirectoryNameIsRefused() {
+        assertThat(recorded.run(command(), "g", "--seed", "a:1", "--into", "")).isEqualTo(ExitCode.USAGE);
+        assertThat(recorded.err()).contains("--into is empty");
+        assertThat(node.started).isEmpty();
+    }
+
+    @Test
     void seedAndDirectoryAreRequired() {
         assertThat(recorded.run(command(), "g")).isEqualTo(ExitCode.USAGE);
         assertThat(recorded.err()).contains("--into=DIR");
