@@ -48,6 +48,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
@@ -177,8 +178,9 @@ public final class FileSender implements ReleaseSender {
         RecipientSet recipients = recipients(fileName, options);
         OutgoingTransfer transfer;
         if (directory.isPresent()) {
+            IntSupplier check = retention.startCheck(fileName, recipients.members(), options);
             long stamp = options.rehearsal() ? 0 : stamps.next(fileName, recipients.members());
-            int kept = retention.check(fileName, recipients.members(), options);
+            int kept = check.getAsInt();
             DirectoryHeader read = directory.get();
             DirectoryHeader header = DirectoryHeader.of(read.version(), read.manifestBytes(), kept, read.withOwners());
             transfer = beginDirectory(fileName, content, new TransferKind.Release(header, stamp), recipients, options);
@@ -212,6 +214,7 @@ public final class FileSender implements ReleaseSender {
 
     private Transfer sendDirectory(Path directory, String name, RecipientSet recipients, SendOptions options)
             throws StoreException {
+        IntSupplier kept = retention.startCheck(name, recipients.members(), options);
         // Before the scan, so that a large release does not overtake one that begins while it is read.
         long stamp = options.rehearsal() ? 0 : stamps.next(name, recipients.members());
         DirectoryOptions how = options.directory();
@@ -221,7 +224,7 @@ public final class FileSender implements ReleaseSender {
                 how.reincluded(),
                 how.executable(),
                 how.withOwners(),
-                retention.check(name, recipients.members(), options),
+                kept.getAsInt(),
                 spool.file(name));
         OutgoingTransfer transfer = beginDirectory(
                 name, sent.content(), new TransferKind.Release(sent.header(), stamp), recipients, options);
@@ -240,7 +243,8 @@ public final class FileSender implements ReleaseSender {
         TransferKind kind =
                 TransferKind.Rollback.to(plan.version().manifest(), plan.offer(), stamps.next(name, selection));
         SourceFile nothing = SourceFile.nameless(Path.of(name), spool.file(name), 0);
-        TransferHeader header = header(name, nothing, FileMetadata.UNKNOWN, kind, recipients, Optional.empty());
+        TransferHeader header =
+                header(name, nothing, FileMetadata.UNKNOWN, kind, recipients, options, Optional.empty());
         OutgoingTransfer transfer = new OutgoingTransfer(header, wiring);
         transfer.isRollback(new Rollback(plan, self, selection.isEmpty() || selection.contains(self.name())));
         transfer.note(notes);
@@ -258,6 +262,7 @@ public final class FileSender implements ReleaseSender {
                 FileMetadata.UNKNOWN,
                 new TransferKind.Supply(version.header()),
                 fitting(to, String.join(",", to)),
+                SendOptions.defaults(),
                 Optional.empty());
         OutgoingTransfer transfer = new OutgoingTransfer(
                 version.signature()
@@ -417,6 +422,7 @@ public final class FileSender implements ReleaseSender {
                 withSecretMode(source, traits),
                 new TransferKind.File(stamp),
                 recipients,
+                options,
                 dryRun(options, Optional.empty()));
         return begin(header, source, options);
     }
@@ -435,6 +441,7 @@ public final class FileSender implements ReleaseSender {
                         FileMetadata.UNKNOWN,
                         kind,
                         recipients,
+                        options,
                         dryRun(options, Optional.of(kind.directory()))),
                 source,
                 options);
@@ -542,6 +549,14 @@ public final class FileSender implements ReleaseSender {
                 : settings.stripesForSome(fileBytes, recipients.size());
     }
 
+    /** See {@link SmallFiles}. */
+    private boolean isSmall(long fileBytes, RecipientSet recipients, SendOptions options) {
+        return recipients.areAll()
+                && options.limitBitsPerSecond() == 0
+                && members.areOnLan()
+                && wiring.factory().isSmall(fileBytes, settings.fanOut());
+    }
+
     private int firstChunkBytes(long fileBytes, int stripes, RecipientSet recipients) {
         return members.areOnLan()
                 ? settings.preferredChunkBytesOnLan(
@@ -574,15 +589,19 @@ public final class FileSender implements ReleaseSender {
             FileMetadata traits,
             TransferKind kind,
             RecipientSet recipients,
+            SendOptions options,
             Optional<TransferKind.DryRun> dryRun) {
         TransferId id = wiring.nextId();
         try {
-            int stripes = stripes(source.sizeBytes(), recipients);
+            boolean isSmall = isSmall(source.sizeBytes(), recipients, options);
+            int stripes = isSmall ? 1 : stripes(source.sizeBytes(), recipients);
             boolean isAgain = isSentAgain(fileName, dryRun.isPresent())
                     || (source.sizeBytes() >= TransferHeader.REUSE_BYTES_MIN && patches.hasSent(fileName));
             int preferred = isAgain
                     ? settings.preferredChunkBytesAgain(source.sizeBytes(), stripes)
-                    : firstChunkBytes(source.sizeBytes(), stripes, recipients);
+                    : isSmall
+                            ? SmallFiles.chunkBytes(source.sizeBytes())
+                            : firstChunkBytes(source.sizeBytes(), stripes, recipients);
             int chunk = TransferHeader.chunkBytesFor(
                     source.sizeBytes(),
                     kind.isDirectory() ? Math.min(preferred, DIRECTORY_CHUNK_BYTES_MAX) : preferred);
