@@ -4,11 +4,13 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.OptionalInt;
 import java.util.function.Consumer;
+import java.util.zip.CRC32;
 
 /**
  * A file whose reads are verified. Any range can be requested, but the underlying file is always read in whole chunks.
- * Each chunk is compared with its SHA-256 or its {@link ChunkChecksums checksum} before any of its bytes are returned.
+ * Each chunk is compared with its SHA-256 or its {@link ChunkDigests#checksum checksum} before any of its bytes are returned.
  * Reads block, and may run on several threads at once.
  */
 public final class VerifiedFile implements ChunkFile {
@@ -17,30 +19,45 @@ public final class VerifiedFile implements ChunkFile {
     public interface ChunkDigests {
         /** Returns the expected SHA-256 of a chunk. Called only for chunks that are available for reading. */
         byte[] of(int index) throws StoreException;
+
+        /** Returns the CRC-32 that a chunk had when its SHA-256 was verified, if that is known. */
+        default OptionalInt checksum(int index) throws StoreException {
+            return OptionalInt.empty();
+        }
     }
 
     private final ChunkFile file;
     private final long sizeBytes;
     private final int chunkBytes;
     private final ChunkDigests digests;
-    private final ChunkChecksums checksums;
 
     /** Wraps a file. Closing this object also closes {@code file}. */
     public VerifiedFile(ChunkFile file, long sizeBytes, int chunkBytes, ChunkDigests digests) {
-        this(file, sizeBytes, chunkBytes, digests, new ChunkChecksums());
-    }
-
-    /**
-     * Wraps a file that this process is writing. A chunk that matches its entry in {@code checksums} is not hashed
-     * again.
-     */
-    public VerifiedFile(
-            ChunkFile file, long sizeBytes, int chunkBytes, ChunkDigests digests, ChunkChecksums checksums) {
-        this.checksums = checksums;
         this.file = file;
         this.sizeBytes = sizeBytes;
         this.chunkBytes = chunkBytes;
         this.digests = digests;
+    }
+
+    /** Wraps a file that this process is writing, and whose checksums it records. */
+    public VerifiedFile(
+            ChunkFile file, long sizeBytes, int chunkBytes, ChunkDigests digests, ChunkChecksums checksums) {
+        this(file, sizeBytes, chunkBytes, new ChunkDigests() {
+            @Override
+            public byte[] of(int index) throws StoreException {
+                return digests.of(index);
+            }
+
+            @Override
+            public OptionalInt checksum(int index) {
+                return checksums.find(index);
+            }
+        });
+    }
+
+    /** The expected digests and checksums. */
+    public ChunkDigests digests() {
+        return digests;
     }
 
     /** The length of the whole file. */
@@ -105,12 +122,22 @@ public final class VerifiedFile implements ChunkFile {
         int begin = into.writerIndex();
         file.read((long) index * chunkBytes, size, into);
         ByteBuf chunk = into.slice(begin, size);
-        if (!checksums.confirm(index, chunk) && !Arrays.equals(Digests.ofChunk(chunk), digests.of(index))) {
+        if (!hasChecksum(index, chunk) && !Arrays.equals(Digests.ofChunk(chunk), digests.of(index))) {
             into.writerIndex(begin);
             throw new StoreException(
                     StoreException.Kind.SOURCE_CHANGED,
                     "the cached copy is corrupt at offset " + (long) index * chunkBytes + "; check the disk");
         }
+    }
+
+    private boolean hasChecksum(int index, ByteBuf chunk) throws StoreException {
+        OptionalInt expected = digests.checksum(index);
+        if (expected.isEmpty()) {
+            return false;
+        }
+        CRC32 found = new CRC32();
+        found.update(chunk.nioBuffer());
+        return (int) found.getValue() == expected.getAsInt();
     }
 
     @Override

@@ -232,7 +232,7 @@ public final class ContentCache {
                 });
                 return new CachedFile(
                         path,
-                        new VerifiedFile(content, digests.contentBytes(), digests.chunkBytes(), digests::digest),
+                        new VerifiedFile(content, digests.contentBytes(), digests.chunkBytes(), digests),
                         failure -> evict(path, identity, failure, evicted));
             } catch (IOException e) {
                 channel.close();
@@ -282,7 +282,7 @@ public final class ContentCache {
             if (has(key)) {
                 DigestFile.replace(path(key), content, opener);
             } else {
-                DigestFile.write(path(key), content.sizeBytes(), content.chunkBytes(), content::digest);
+                DigestFile.write(path(key), content.sizeBytes(), content.chunkBytes(), content.digests());
             }
         } catch (IOException e) {
             throw StoreException.of("write", DigestFile.of(path(key)), e);
@@ -443,7 +443,10 @@ public final class ContentCache {
             }
             CachedFile file = open(item.path(), () -> {});
             try {
-                file.verified().forEachChunk(chunk -> {});
+                // Unlike an ordinary read, this one does not accept a checksum in place of the SHA-256.
+                VerifiedFile content = file.verified();
+                new VerifiedFile(content, content.sizeBytes(), content.chunkBytes(), content::digest)
+                        .forEachChunk(chunk -> {});
                 return Check.RIGHT;
             } finally {
                 file.close();

@@ -12,16 +12,19 @@ import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
+import java.util.OptionalInt;
 
 /**
  * The chunk digests of a cache entry, in {@code .NAME.digests} beside it. Blocking; several threads.
  *
  * <p>Format 1, big-endian: the bytes {@code BNYD}, the format (4 bytes), the chunk size (4), the length of the content (8), then the SHA-256
- * of each chunk. The file of a new entry is not synced: damage to it has the effect of damage to the content.
+ * of each chunk. The CRC-32 of each chunk (4) may follow, which spares readers the SHA-256; release 0.3.0 ignores them. The file of a new entry
+ * is not synced: at worst, damage to it has the effect of damage to the content.
  */
-final class DigestFile implements Closeable {
+final class DigestFile implements Closeable, VerifiedFile.ChunkDigests {
     static final String SUFFIX = ".digests";
 
     private static final int MAGIC = 0x424e5944;
@@ -32,12 +35,17 @@ final class DigestFile implements Closeable {
     private final FileChannel channel;
     private final int chunkBytes;
     private final long contentBytes;
+    private final long checksumsAt;
+    private final boolean hasChecksums;
 
-    private DigestFile(Path path, FileChannel channel, int chunkBytes, long contentBytes) {
+    private DigestFile(Path path, FileChannel channel, int chunkBytes, long contentBytes) throws IOException {
         this.path = path;
         this.channel = channel;
         this.chunkBytes = chunkBytes;
         this.contentBytes = contentBytes;
+        long count = chunkCount(contentBytes, chunkBytes);
+        this.checksumsAt = HEADER_BYTES + count * Digests.DIGEST_BYTES;
+        this.hasChecksums = channel.size() == checksumsAt + count * Integer.BYTES;
     }
 
     static Path of(Path content) {
@@ -54,7 +62,7 @@ final class DigestFile implements Closeable {
     /** Replaces the digests of a complete entry durably, so that a power loss cannot drop an entry that was already on disk. */
     static void replace(Path content, VerifiedFile source, AtomicFile.Opener opener) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        encoded(source.sizeBytes(), source.chunkBytes(), source::digest).writeTo(bytes);
+        encoded(source.sizeBytes(), source.chunkBytes(), source.digests()).writeTo(bytes);
         AtomicFile.at(of(content), opener).withPermissions("rw-------").write(bytes.toByteArray());
     }
 
@@ -65,10 +73,20 @@ final class DigestFile implements Closeable {
             out.writeInt(FORMAT);
             out.writeInt(chunkBytes);
             out.writeLong(contentBytes);
-            for (int index = 0; (long) index * chunkBytes < contentBytes; index++) {
+            int count = chunkCount(contentBytes, chunkBytes);
+            ByteBuffer checksums = ByteBuffer.allocate(count * Integer.BYTES);
+            for (int index = 0; index < count; index++) {
                 out.write(digests.of(index));
+                digests.checksum(index).ifPresent(checksums::putInt);
+            }
+            if (!checksums.hasRemaining()) {
+                out.write(checksums.array());
             }
         };
+    }
+
+    private static int chunkCount(long contentBytes, int chunkBytes) {
+        return Math.toIntExact((contentBytes + chunkBytes - 1) / chunkBytes);
     }
 
     /**
@@ -110,18 +128,28 @@ final class DigestFile implements Closeable {
         return contentBytes;
     }
 
-    byte[] digest(int index) throws StoreException {
-        byte[] digest = new byte[Digests.DIGEST_BYTES];
+    @Override
+    public byte[] of(int index) throws StoreException {
+        return read(HEADER_BYTES + (long) index * Digests.DIGEST_BYTES, Digests.DIGEST_BYTES)
+                .array();
+    }
+
+    @Override
+    public OptionalInt checksum(int index) throws StoreException {
+        return hasChecksums
+                ? OptionalInt.of(read(checksumsAt + (long) index * Integer.BYTES, Integer.BYTES)
+                        .readInt())
+                : OptionalInt.empty();
+    }
+
+    private ByteBuf read(long position, int length) throws StoreException {
+        ByteBuf bytes = Unpooled.wrappedBuffer(new byte[length]).clear();
         try {
-            Positional.read(
-                    channel,
-                    HEADER_BYTES + (long) index * digest.length,
-                    digest.length,
-                    Unpooled.wrappedBuffer(digest).clear());
+            Positional.read(channel, position, length, bytes);
         } catch (IOException e) {
             throw StoreException.of("read", path, e);
         }
-        return digest;
+        return bytes;
     }
 
     @Override

@@ -4,10 +4,13 @@ import static dev.banyan.overlay.Patience.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import dev.banyan.overlay.bulk.disk.ChunkChecksums;
+import dev.banyan.overlay.bulk.disk.VerifiedFile;
 import dev.banyan.overlay.platform.AtomicFile;
 import dev.banyan.overlay.storage.DiskBudget;
 import dev.banyan.overlay.storage.StorageKind;
 import dev.banyan.overlay.warning.CapturedLog;
+import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -169,6 +172,50 @@ class ContentCacheTest {
         assertThat(removed).containsExactly("tag");
         assertThat(log.warnings()).isEmpty();
         assertThat(log.infos()).singleElement().asString().contains("had not reached the disk");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void damageIsFoundWithAndWithoutStoredChecksums(boolean hasChecksums) throws IOException {
+        sealSevenZeros(hasChecksums);
+        assertThat(DigestFile.of(store.path("tag"))).hasSize(hasChecksums ? 56 : 52);
+        CachedFile file = store.open("tag", () -> removed.add("tag"));
+        file.verify();
+
+        Files.write(store.path("tag"), new byte[] {0, 0, 0, 1, 0, 0, 0});
+
+        assertThatIOException().isThrownBy(file::verify).withMessageContaining("corrupt");
+        assertThat(removed).containsExactly("tag");
+        file.close();
+    }
+
+    @Test
+    void aReadTrustsTheStoredChecksumButACheckDoesNot() throws IOException {
+        sealSevenZeros(true);
+        Path digests = DigestFile.of(store.path("tag"));
+        byte[] stored = Files.readAllBytes(digests);
+        stored[20] ^= 1;
+        Files.write(digests, stored);
+
+        CachedFile file = store.open("tag", () -> {});
+        file.verify();
+        file.close();
+
+        assertThat(store.items())
+                .filteredOn(item -> item.path().equals(store.path("tag")))
+                .singleElement()
+                .satisfies(item -> assertThat(store.check(item)).isEqualTo(ContentCache.Check.WRONG));
+    }
+
+    private void sealSevenZeros(boolean hasChecksums) throws IOException {
+        store.put("tag", new byte[7]);
+        ChunkChecksums checksums = new ChunkChecksums();
+        if (hasChecksums) {
+            checksums.put(0, Unpooled.wrappedBuffer(new byte[7]));
+        }
+        CachedFile file = store.open("tag", () -> {});
+        store.seal("tag", new VerifiedFile(file, 7, file.verified().chunkBytes(), file.verified()::digest, checksums));
+        file.close();
     }
 
     @Test
