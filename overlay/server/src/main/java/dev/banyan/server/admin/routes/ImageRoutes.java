@@ -1,6 +1,7 @@
 package dev.banyan.server.admin.routes;
 
 import dev.banyan.overlay.DeployOptions;
+import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.Selector;
 import dev.banyan.overlay.deploy.core.ImageCatalog;
 import dev.banyan.overlay.listener.ListenerThreads;
@@ -27,17 +28,19 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.model.ws.Message;
 import org.apache.pekko.http.javadsl.model.ws.TextMessage;
 import org.apache.pekko.http.javadsl.server.AllDirectives;
 import org.apache.pekko.http.javadsl.server.Route;
 import org.apache.pekko.japi.pf.PFBuilder;
 import org.apache.pekko.stream.javadsl.Flow;
+import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.stream.javadsl.StreamConverters;
 import org.apache.pekko.util.ByteString;
 
-/** Handles the requests about pushed images. Archives arrive over a WebSocket, as in {@link SendRoutes}. */
+/** Handles the requests about pushed images. Archives arrive as a request body or over a WebSocket, as in {@link SendRoutes}. */
 final class ImageRoutes extends AllDirectives {
     static final List<String> PARAMETERS =
             List.of("tags", "image", RequestValues.WHERE, "allMembers", "keep", "pin", "maxFailures");
@@ -57,10 +60,30 @@ final class ImageRoutes extends AllDirectives {
     }
 
     Route push(Map<String, List<String>> parameters) {
+        return push(unrestricted(parameters), UnaryOperator.identity());
+    }
+
+    /** Pushes the archive in the body of the request. */
+    Route pushBody(Map<String, List<String>> parameters) {
+        Function<InputStream, PushReport> push = unrestricted(parameters);
+        return streams.ifBelowLimit(() ->
+                withoutRequestTimeout(() -> extractRequestEntity(entity -> completeWithFuture(entity.withoutSizeLimit()
+                        .getDataBytes()
+                        .mapError(Throwable.class, failure -> new OverlayException("the upload has broken off"))
+                        .via(pushing(push))
+                        .watchTermination(streams::counted)
+                        .runWith(Sink.head(), system)
+                        .thenApply(report -> Responses.json(StatusCodes.OK, report))
+                        .exceptionally(ErrorResponses::ofFailure)))));
+    }
+
+    private Function<InputStream, PushReport> unrestricted(Map<String, List<String>> parameters) {
         ImageRequest request = request(new QueryParameters(parameters));
-        return push(
-                archive -> backend.images().push(archive, Long.MAX_VALUE, List.of(), request, "", repository -> {}),
-                UnaryOperator.identity());
+        return archive -> backend.images().push(archive, Long.MAX_VALUE, List.of(), request, "", repository -> {});
+    }
+
+    private Flow<ByteString, PushReport, NotUsed> pushing(Function<InputStream, PushReport> push) {
+        return Flow.<ByteString>create().prefixAndTail(0).mapAsync(1, parts -> pushed(parts.second(), push));
     }
 
     /**
@@ -68,10 +91,8 @@ final class ImageRoutes extends AllDirectives {
      * @param wrapper applied to the flow from the parts of the archive to the result
      */
     Route push(Function<InputStream, PushReport> push, UnaryOperator<Flow<ByteString, PushReport, NotUsed>> wrapper) {
-        Flow<ByteString, PushReport, NotUsed> pushing =
-                Flow.<ByteString>create().prefixAndTail(0).mapAsync(1, parts -> pushed(parts.second(), push));
         Flow<Message, Message, NotUsed> flow = streams.wholeMessages(SendRoutes::checked)
-                .via(wrapper.apply(pushing))
+                .via(wrapper.apply(pushing(push)))
                 .<Object>map(report -> Map.of("pushed", report))
                 .recover(OpenStreams.<Object>failed(UploadReport::error))
                 .<Message>map(report -> TextMessage.create(new String(Responses.bytes(report), StandardCharsets.UTF_8)))

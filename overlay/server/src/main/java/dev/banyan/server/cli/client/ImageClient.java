@@ -5,13 +5,15 @@ import dev.banyan.server.admin.json.ImageRequest;
 import dev.banyan.server.admin.json.PushReport;
 import dev.banyan.server.admin.request.PushUploadRequest;
 import dev.banyan.server.admin.request.RemoveImageRequest;
+import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Json;
 import dev.banyan.server.mirror.pushed.PushedName;
 import dev.banyan.server.upload.UploadDescription;
-import java.io.BufferedOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.util.Arrays;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.net.HttpURLConnection;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -23,12 +25,13 @@ public final class ImageClient {
 
     private final AdminConnection connection;
 
-    /** A tar archive. */
-    @FunctionalInterface
-    public interface Archive {
-        /** Writes all of it. */
-        void writeTo(OutputStream out) throws IOException;
-    }
+    /**
+     * A tar archive.
+     *
+     * @param content is read once. It may throw {@link UncheckedIOException}
+     * @param file has the same bytes, if they are in a regular file
+     */
+    public record Archive(InputStream content, Optional<Path> file) {}
 
     record Listed(List<ImageLine> images) {}
 
@@ -54,10 +57,26 @@ public final class ImageClient {
                 + (request.allMembers() ? "&allMembers=true" : "")
                 + (request.keep().isPresent() ? "&keep=" + request.keep().getAsInt() : "")
                 + (request.maxFailures() > 0 ? "&maxFailures=" + request.maxFailures() : "");
+        try {
+            PlainHttp.Response response = connection.put(target, archive.content());
+            return switch (response.status()) {
+                case HttpURLConnection.HTTP_BAD_METHOD -> pushToPreviousRelease(target, archive.content(), name);
+                case HttpURLConnection.HTTP_CONFLICT ->
+                    throw new IOException(Json.read(response.body(), AdminConnection.ErrorBody.class)
+                            .error());
+                default -> connection.read(response, PushReport.class);
+            };
+        } catch (IOException e) {
+            throw new CommandFailedException("cannot push " + name + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** A node of 0.3.0, which has not been restarted since the upgrade, accepts only a WebSocket. */
+    private PushReport pushToPreviousRelease(String target, InputStream content, String name) {
         MessageSocket.Messages parts = sink -> {
-            OutputStream out = new BufferedOutputStream(streamTo(sink), PART_BYTES);
-            archive.writeTo(out);
-            out.flush();
+            for (byte[] part = content.readNBytes(PART_BYTES); part.length > 0; part = content.readNBytes(PART_BYTES)) {
+                sink.accept(part);
+            }
         };
         return MessageSocket.send(connection, target, parts, ImageClient::result, "cannot push " + name);
     }
@@ -83,22 +102,6 @@ public final class ImageClient {
 
     private static String parameter(String name, String value) {
         return value.isEmpty() ? "" : "&" + name + "=" + UrlText.encoded(value);
-    }
-
-    private static OutputStream streamTo(MessageSocket.Sink sink) {
-        return new OutputStream() {
-            @Override
-            public void write(int value) throws IOException {
-                sink.accept(new byte[] {(byte) value});
-            }
-
-            @Override
-            public void write(byte[] bytes, int offset, int length) throws IOException {
-                for (int from = offset; from < offset + length; from += PART_BYTES) {
-                    sink.accept(Arrays.copyOfRange(bytes, from, Math.min(from + PART_BYTES, offset + length)));
-                }
-            }
-        };
     }
 
     private static @Nullable PushReport result(String json) throws IOException {

@@ -1,6 +1,7 @@
 package dev.banyan.server.cli.client;
 
 import dev.banyan.overlay.DirectoryOptions;
+import dev.banyan.overlay.bulk.disk.FileOpener;
 import dev.banyan.overlay.bulk.disk.SourceContent;
 import dev.banyan.overlay.bulk.disk.SourceFile;
 import dev.banyan.overlay.platform.Scratch;
@@ -8,6 +9,7 @@ import dev.banyan.overlay.release.scan.AttributeCheck;
 import dev.banyan.overlay.release.scan.SentDirectory;
 import dev.banyan.overlay.release.scan.SentFile;
 import dev.banyan.server.upload.ContentStream;
+import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.Closeable;
 import java.io.EOFException;
@@ -88,37 +90,26 @@ record UploadSource(SourceContent content, long manifestBytes, boolean singleFil
 
     /** An image archive. Gzip compression is removed, because it would hide the layers that the node already has. */
     static UploadSource archive(String name, ImageClient.Archive archive) throws IOException {
-        UploadSource raw = buffered(name, archive);
+        UploadSource raw = archive.file().isPresent()
+                ? new UploadSource(SourceFile.open(archive.file().get(), FileOpener.SYSTEM), 0, false, List.of())
+                : piped(name, archive.content(), OptionalInt.empty());
         if (!Arrays.equals(new ContentStream(raw.content).readNBytes(GZIP_MAGIC.length), GZIP_MAGIC)) {
             return raw;
         }
-        try (raw) {
-            return buffered(name, out -> {
-                try (InputStream in = new GZIPInputStream(new ContentStream(raw.content), BUFFER_BYTES)) {
-                    in.transferTo(out);
-                } catch (EOFException | ZipException e) {
-                    throw new IOException(
-                            "cannot push " + name + ": it is truncated or damaged; save the image again", e);
-                }
-            });
+        try (raw;
+                InputStream in = new GZIPInputStream(new ContentStream(raw.content), BUFFER_BYTES)) {
+            return piped(name, in, OptionalInt.empty());
+        } catch (EOFException | ZipException e) {
+            throw new IOException("cannot push " + name + ": it is truncated or damaged; save the image again", e);
         }
     }
 
-    /** Piped input for a transfer. */
-    static UploadSource piped(String name, InputStream in, OptionalInt mode) throws IOException {
-        return buffered(name, in::transferTo, mode);
-    }
-
-    private static UploadSource buffered(String name, ImageClient.Archive stream) throws IOException {
-        return buffered(name, stream, OptionalInt.empty());
-    }
-
     /** Buffers a stream in a temporary file, because its digests come first and chunks may have to be repeated. */
-    private static UploadSource buffered(String name, ImageClient.Archive stream, OptionalInt mode) throws IOException {
+    static UploadSource piped(String name, InputStream in, OptionalInt mode) throws IOException {
         FileChannel file = temporaryFile();
         try {
             OutputStream out = new BufferedOutputStream(Channels.newOutputStream(file), BUFFER_BYTES);
-            stream.writeTo(out);
+            new BufferedInputStream(in, BUFFER_BYTES).transferTo(out);
             out.flush();
             SourceFile content = SourceFile.nameless(Path.of(name), file, file.size());
             mode.ifPresent(content::announceMode);

@@ -12,6 +12,7 @@ import dev.banyan.server.upload.ChunkIndex;
 import dev.banyan.server.upload.UploadDescription.Purpose;
 import dev.banyan.server.upload.UploadException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.HttpURLConnection;
 import java.time.Duration;
 import java.util.BitSet;
@@ -96,7 +97,7 @@ final class Uploader {
             }
             throw new CommandFailedException("the node at " + connection.address() + " has lost the upload "
                     + ATTEMPTS_MAX + " times; check in its log whether it keeps restarting");
-        } catch (IOException | IllegalArgumentException e) {
+        } catch (IOException | UncheckedIOException | IllegalArgumentException e) {
             // The scanner words its errors for a node that sends.
             throw new CommandFailedException(
                     String.valueOf(e.getMessage())

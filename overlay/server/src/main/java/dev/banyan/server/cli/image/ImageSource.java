@@ -3,28 +3,37 @@ package dev.banyan.server.cli.image;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Stdin;
 import dev.banyan.server.cli.client.ImageClient;
-import java.io.BufferedInputStream;
+import java.io.ByteArrayInputStream;
+import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
+import java.io.SequenceInputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Enumeration;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
-import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
+import org.apache.commons.compress.archivers.tar.TarConstants;
+import org.apache.commons.compress.archivers.zip.ZipEncodingHelper;
 
 /** Reads an archive, an OCI layout or standard input as a tar archive. */
 final class ImageSource {
-    /** The library writes one block at a time, by default of 512 bytes. */
-    private static final int BLOCK_BYTES = 64 * 1024;
+    private static final int RECORD_BYTES = TarConstants.DEFAULT_RCDSIZE;
 
     private ImageSource() {}
 
     /** Throws {@link CommandFailedException} if the path is none of these. */
     static ImageClient.Archive of(Path path) {
         if (path.toString().equals("-")) {
-            return out -> new Stdin(System.in).transferTo(out);
+            return new ImageClient.Archive(new Stdin(System.in), Optional.empty());
         }
         if (!Files.isReadable(path)) {
             throw new CommandFailedException("cannot read " + path
@@ -32,25 +41,22 @@ final class ImageSource {
                             ? ": permission denied"
                             : ": no such file; for an image in Docker, run 'docker save IMAGE | banyan image push -'"));
         }
-        if (!Files.isDirectory(path)) {
-            return out -> copy(path, out);
-        }
-        if (!Files.isRegularFile(path.resolve("index.json")) || !Files.isDirectory(path.resolve("blobs"))) {
+        boolean isLayout = Files.isDirectory(path);
+        if (isLayout
+                && (!Files.isRegularFile(path.resolve("index.json")) || !Files.isDirectory(path.resolve("blobs")))) {
             throw new CommandFailedException(path + " is not an OCI layout: it lacks index.json or blobs");
         }
-        return out -> pack(path, out);
-    }
-
-    private static void copy(Path file, OutputStream out) throws IOException {
-        try (InputStream in = new BufferedInputStream(Files.newInputStream(file), BLOCK_BYTES)) {
-            in.transferTo(out);
+        try {
+            return new ImageClient.Archive(
+                    isLayout ? pack(path) : new FileInputStream(path.toFile()),
+                    Files.isRegularFile(path) ? Optional.of(path.toRealPath()) : Optional.empty());
+        } catch (IOException | UncheckedIOException e) {
+            throw new CommandFailedException("cannot read " + path + ": " + e.getMessage(), e);
         }
     }
 
-    private static void pack(Path layout, OutputStream out) throws IOException {
-        TarArchiveOutputStream tar = new TarArchiveOutputStream(out, BLOCK_BYTES);
-        tar.setBigNumberMode(TarArchiveOutputStream.BIGNUMBER_POSIX);
-        tar.setLongFileMode(TarArchiveOutputStream.LONGFILE_POSIX);
+    private static InputStream pack(Path layout) throws IOException {
+        List<Supplier<InputStream>> parts = new ArrayList<>();
         // Bazel links the blobs into its layouts.
         try (Stream<Path> blobs = Files.walk(layout.resolve("blobs"), 2, FileVisitOption.FOLLOW_LINKS)) {
             for (Path file : Stream.concat(Stream.of(layout.resolve("index.json")), blobs.filter(Files::isRegularFile))
@@ -60,11 +66,39 @@ final class ImageSource {
                 entry.setSize(Files.size(file));
                 // The same layout gives the same archive, so that its upload can resume.
                 entry.setModTime(0);
-                tar.putArchiveEntry(entry);
-                copy(file, tar);
-                tar.closeArchiveEntry();
+                byte[] header = new byte[RECORD_BYTES];
+                entry.writeEntryHeader(
+                        header, ZipEncodingHelper.getZipEncoding(StandardCharsets.UTF_8), /* starMode= */ true);
+                parts.add(() -> new ByteArrayInputStream(header));
+                parts.add(() -> open(file));
+                parts.add(() -> new ByteArrayInputStream(new byte[Math.floorMod(-entry.getSize(), RECORD_BYTES)]));
             }
         }
-        tar.finish();
+        parts.add(() -> new ByteArrayInputStream(new byte[2 * RECORD_BYTES]));
+        return concatenated(parts.iterator());
+    }
+
+    private static InputStream open(Path file) {
+        try {
+            return Files.newInputStream(file);
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot read " + file + " (" + e + ")", e);
+        }
+    }
+
+    /** Opens each part when it is reached, and closes it at its end. */
+    @SuppressWarnings("JdkObsolete") // SequenceInputStream takes nothing else
+    private static InputStream concatenated(Iterator<Supplier<InputStream>> parts) {
+        return new SequenceInputStream(new Enumeration<InputStream>() {
+            @Override
+            public boolean hasMoreElements() {
+                return parts.hasNext();
+            }
+
+            @Override
+            public InputStream nextElement() {
+                return parts.next().get();
+            }
+        });
     }
 }
