@@ -149,7 +149,8 @@ final class ChunkWrites {
         for (Map.Entry<Integer, ByteBuf> chunk : batch.entrySet()) {
             run.add(TransferFile.content(chunk.getValue()));
             int next = chunk.getKey() + 1;
-            if (!batch.containsKey(next)) {
+            // A directory records one chunk for each write.
+            if (!batch.containsKey(next) || header.kind().isDirectory()) {
                 file.storeRun(next - run.size(), run, pages::digests);
                 run.clear();
             }
