@@ -90,6 +90,6 @@ final class AdminPaths {
 
     static String all() {
         return "GET " + String.join(", ", PUBLIC) + ", " + readOnly() + ", " + String.join(", ", STREAMS)
-                + ", PUT /v1/send and POST " + String.join(", ", COMMANDS);
+                + ", PUT /v1/send, /v1/images/push and POST " + String.join(", ", COMMANDS);
     }
 }

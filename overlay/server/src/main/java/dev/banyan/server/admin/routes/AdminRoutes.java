@@ -298,7 +298,9 @@ final class AdminRoutes extends AllDirectives implements PortRoutes {
         return concat(
                 path(
                         segment("v1").slash("images").slash("push"),
-                        () -> get(() -> parameters(ImageRoutes.PARAMETERS, images::push))),
+                        () -> concat(
+                                put(() -> parameters(ImageRoutes.PARAMETERS, images::pushBody)),
+                                get(() -> parameters(ImageRoutes.PARAMETERS, images::push)))),
                 path(
                         segment("v1").slash("images").slash("remove"),
                         () -> post(() -> withoutParameters(() -> body(images::remove)))),
