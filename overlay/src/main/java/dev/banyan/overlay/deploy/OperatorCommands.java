@@ -282,7 +282,7 @@ final class OperatorCommands {
             source.requireParents(commands(request.key(), request.survey())
                     .sharing(options.shared(), options.unshared())
                     .shared());
-            String fingerprint = isDryRun ? "" : source.fingerprint();
+            source.startFingerprint();
             Content content = isDryRun
                     ? source.identify()
                     : source.store(
@@ -290,6 +290,7 @@ final class OperatorCommands {
                             directory(name),
                             name,
                             context.host().self());
+            String fingerprint = isDryRun ? "" : source.fingerprint();
             List<String> notes = new ArrayList<>(source.notes());
             notes.addAll(choice.notes(application, options));
             return new Build(content.with(application), fingerprint, source.contentBytes(), options.message(), notes);

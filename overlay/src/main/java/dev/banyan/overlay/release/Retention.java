@@ -33,11 +33,6 @@ public final class Retention {
         this.versions = versions;
     }
 
-    /** Like {@link #startCheck}, but waits for the result. */
-    public int check(String name, List<String> recipients, SendOptions options) {
-        return startCheck(name, recipients, options).getAsInt();
-    }
-
     /**
      * Starts to check a release. The result blocks until the recipients have responded. It returns the number of previous versions to retain:
      * the one in the options, or else the highest that a recipient has from its last release. It throws an {@link OverlayException} if omitted

@@ -156,8 +156,8 @@ final class DirectoryFinisher {
      * tree keeps other users out meanwhile. A later write changes the time, which {@link #finish} notices.
      */
     static void applyMetadataEarly(ManifestEntry file, Path path) throws IOException {
+        giveTime(file, path);
         if (isPlain(file, path)) {
-            giveTime(file, path);
             FileModes.set(path, file.mode());
         }
     }

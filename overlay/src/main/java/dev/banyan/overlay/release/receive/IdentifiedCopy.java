@@ -21,7 +21,7 @@ import java.util.concurrent.locks.ReentrantLock;
  * that arrive out of order wait in memory, and are read back only if there are too many. Blocking; several threads.
  */
 final class IdentifiedCopy implements DirectoryCopy {
-    /** Most chunks hashed during one write. More than one, so that the digest catches up after a gap is filled. */
+    /** Most chunks hashed for each written one. More than one, so that the digest catches up after a gap is filled. */
     private static final int CATCH_UP_CHUNKS = 8;
 
     /** Most bytes that wait in memory for an earlier chunk. */
@@ -59,10 +59,18 @@ final class IdentifiedCopy implements DirectoryCopy {
     @Override
     public void write(long position, ByteBuf bytes) throws IOException {
         tree.write(position, bytes);
-        int chunk = (int) (position / header.chunkBytes());
-        if (position != header.chunkOffset(chunk) || bytes.readableBytes() != header.chunkLength(chunk)) {
+        if (position % header.chunkBytes() != 0) {
             return;
         }
+        ByteBuf rest = bytes.slice();
+        for (int chunk = (int) (position / header.chunkBytes());
+                rest.isReadable() && rest.readableBytes() >= header.chunkLength(chunk);
+                chunk++) {
+            hash(chunk, rest.readSlice(header.chunkLength(chunk)));
+        }
+    }
+
+    private void hash(int chunk, ByteBuf bytes) throws IOException {
         if (!hashing.tryLock()) {
             hold(chunk, bytes);
             return;
@@ -87,7 +95,8 @@ final class IdentifiedCopy implements DirectoryCopy {
             if (!written.get(chunk) && !closed && waiting.size() < WAITING_BYTES_MAX / header.chunkBytes()) {
                 // A copy, because the caller may reuse its buffer.
                 waiting.put(
-                        chunk, BufferPools.FILES.directBuffer(bytes.readableBytes()).writeBytes(bytes.duplicate()));
+                        chunk,
+                        BufferPools.FILES.directBuffer(bytes.readableBytes()).writeBytes(bytes.duplicate()));
             }
             written.set(chunk);
         }
@@ -152,6 +161,11 @@ final class IdentifiedCopy implements DirectoryCopy {
     @Override
     public BitSet adoptFiles(Room room) throws IOException {
         return tree.adoptFiles(room);
+    }
+
+    @Override
+    public boolean isUntouched() {
+        return tree.isUntouched();
     }
 
     @Override

@@ -75,6 +75,7 @@ final class IncomingDirectory implements DirectoryCopy {
     private final Landing landing;
     private final FileOpener opener;
     private final RecursiveSync sync;
+    private final PartialFiles files;
     private final ReadWriteLock lock = new ReentrantReadWriteLock();
 
     /** Chunks that came before the manifest was whole. */
@@ -137,6 +138,7 @@ final class IncomingDirectory implements DirectoryCopy {
         this.landing = landing;
         this.opener = opener;
         this.sync = new RecursiveSync(root, opener);
+        this.files = new PartialFiles(opener);
         this.inStream = (BitSet) there.clone();
         this.stream = new SparseFile(streamFile, header.fileBytes());
         if (streamFile.size() > 0 && isManifestVerified()) {
@@ -152,7 +154,6 @@ final class IncomingDirectory implements DirectoryCopy {
 
     @Override
     public void write(long position, ByteBuf bytes) throws IOException {
-        int chunk = (int) (position / header.chunkBytes());
         boolean mayPlace = false;
         lock.readLock().lock();
         try {
@@ -162,8 +163,8 @@ final class IncomingDirectory implements DirectoryCopy {
                 place(known, position, bytes);
             } else {
                 stream.write(position, bytes);
+                mark(inStream, position, bytes.readableBytes());
                 synchronized (inStream) {
-                    inStream.set(chunk);
                     mayPlace = position < release.manifestBytes() && hasWholeManifest();
                 }
             }
@@ -345,27 +346,19 @@ final class IncomingDirectory implements DirectoryCopy {
             requireSameManifest(position, bytes.slice(bytes.readerIndex(), head));
         }
         known.pieces(position + head - release.manifestBytes(), length - head, (file, at, offset, count) -> {
-            if (adopted.getOrDefault(file.path(), false)) {
-                return;
-            }
-            Path path = pathOf(file);
-            try (FileChannel channel = PrivateFile.open(path, opener)) {
-                SparseFile content = new SparseFile(channel, file.sizeBytes());
-                ByteBuf piece = bytes.slice(bytes.readerIndex() + head + offset, count);
-                content.write(at, piece);
-                // Only a file that ends with a hole can be too short.
-                if (count == file.sizeBytes() && piece.getByte(count - 1) == 0) {
-                    content.complete();
-                }
-            }
-            if (at + count == file.sizeBytes()) {
-                DirectoryFinisher.applyMetadataEarly(file, path);
+            if (!adopted.getOrDefault(file.path(), false)) {
+                files.write(file, pathOf(file), at, bytes.slice(bytes.readerIndex() + head + offset, count));
             }
         });
-        synchronized (inFiles) {
-            inFiles.set((int) (position / header.chunkBytes()));
-        }
+        mark(inFiles, position, length);
         sync.wrote(length);
+    }
+
+    private void mark(BitSet chunks, long position, int length) {
+        synchronized (chunks) {
+            chunks.set(
+                    (int) (position / header.chunkBytes()), (int) ((position + length - 1) / header.chunkBytes()) + 1);
+        }
     }
 
     /** The paths in the manifest were checked: it must not become another one. */
@@ -423,7 +416,9 @@ final class IncomingDirectory implements DirectoryCopy {
             throw new FileNotFoundException(path + " no longer exists");
         }
         try (FileChannel channel = openToRead(path)) {
-            new SparseFile(channel, file.sizeBytes()).read(position, length, into);
+            synchronized (files.lockOf(file)) {
+                new SparseFile(channel, file.sizeBytes()).read(position, length, into);
+            }
         }
     }
 
@@ -436,6 +431,29 @@ final class IncomingDirectory implements DirectoryCopy {
             }
             // An earlier life was about to finish, and nobody may read the original.
             return PrivateFile.open(path, opener);
+        }
+    }
+
+    @Override
+    public boolean isUntouched() {
+        ManifestIndex known = index;
+        lock.readLock().lock();
+        try {
+            if (known == null || !isManifestVerified()) {
+                return false;
+            }
+            for (ManifestReader entries = known.read(); entries.hasNext(); ) {
+                ManifestEntry entry = entries.next();
+                boolean isWritten = entry.sizeBytes() > 0 && !adopted.getOrDefault(entry.path(), false);
+                if (isWritten && !files.isUntouched(entry, pathOf(entry))) {
+                    return false;
+                }
+            }
+            return true;
+        } catch (IOException e) {
+            return false; // Reading the copy back reports the cause.
+        } finally {
+            lock.readLock().unlock();
         }
     }
 

@@ -4,13 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.banyan.overlay.bulk.disk.CommitListener;
+import dev.banyan.overlay.bulk.disk.DirectFile;
 import dev.banyan.overlay.bulk.disk.FileOpener;
 import dev.banyan.overlay.bulk.disk.IncomingFile;
 import dev.banyan.overlay.bulk.transfer.UntrustedText;
+import dev.banyan.overlay.platform.FileStatus;
 import dev.banyan.overlay.release.SampleTree;
 import dev.banyan.overlay.release.store.ContentId;
 import dev.banyan.overlay.release.store.StoredVersion;
 import dev.banyan.overlay.release.store.Versions;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -18,13 +22,17 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Instant;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Contents that arrive before the table, as those of an update do. */
 class IncomingDirectoryTest {
@@ -95,6 +103,65 @@ class IncomingDirectoryTest {
         StoredVersion version =
                 new Versions(in.resolve("app"), FileOpener.SYSTEM).current().orElseThrow();
         assertThat(version.metadata().content()).isEqualTo(ContentId.of(version, FileOpener.SYSTEM));
+    }
+
+    @Test
+    void aLargeFileArrivesInRunsOfChunksThatAreNotAlignedWithIt() throws IOException {
+        byte[] large = new byte[(int) DirectFile.CACHED_BYTES + 3_000_001];
+        new Random(1).nextBytes(large);
+        Files.write(original.resolve("data5-large"), large);
+        Passage passage = Passage.of(original);
+        IncomingFile store = passage.open(in, FileOpener.SYSTEM);
+        int runBytes = 20 * Passage.CHUNK_BYTES;
+        int runs = (int) ((passage.header.fileBytes() - 1) / runBytes) + 1;
+
+        // The manifest comes third, and the other runs in reverse.
+        for (int run : IntStream.concat(IntStream.of(2, 1, 0), IntStream.iterate(runs - 1, n -> n > 2, n -> n - 1))
+                .toArray()) {
+            long position = (long) run * runBytes;
+            int length = (int) Math.min(runBytes, passage.header.fileBytes() - position);
+            ByteBuf bytes = Unpooled.buffer(length);
+            passage.sent.content().read(position, length, bytes);
+            store.write(position, bytes);
+        }
+
+        assertThat(store.isUntouched()).isTrue();
+        store.finish(passage.header.metadata(), CommitListener.UNHEARD);
+        store.close();
+        assertThat(Files.mismatch(in.resolve("app/data5-large"), original.resolve("data5-large")))
+                .isEqualTo(-1);
+        StoredVersion version =
+                new Versions(in.resolve("app"), FileOpener.SYSTEM).current().orElseThrow();
+        assertThat(version.metadata().content()).isEqualTo(ContentId.of(version, FileOpener.SYSTEM));
+    }
+
+    /** The first file is complete after the 40th chunk, and the second one is not. */
+    @ParameterizedTest
+    @CsvSource({"data0, false", "data0, true", "data1, false"})
+    void aFileThatAnotherProgramModifiesOrRemovesIsNoticed(String name, boolean removes) throws IOException {
+        Passage passage = Passage.of(original);
+        IncomingFile store = passage.open(in, FileOpener.SYSTEM);
+        for (int index = 0; index < passage.header.chunkCount(); index++) {
+            passage.bring(index, store);
+            if (index == 40) {
+                try (Stream<Path> files = Files.walk(in)) {
+                    tamper(files.filter(file -> file.endsWith(name)).findFirst().orElseThrow(), removes);
+                }
+            }
+        }
+
+        assertThat(store.isUntouched()).isFalse();
+        store.discard();
+    }
+
+    private static void tamper(Path file, boolean removes) throws IOException {
+        Instant before = FileStatus.changed(file);
+        do {
+            Files.write(file, new byte[] {1, 2, 3}, StandardOpenOption.WRITE);
+        } while (FileStatus.changed(file).equals(before)); // File times can be coarse.
+        if (removes) {
+            Files.delete(file);
+        }
     }
 
     @Test
