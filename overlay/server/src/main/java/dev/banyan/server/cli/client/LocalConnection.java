@@ -66,7 +66,13 @@ final class LocalConnection extends AdminConnection {
     @Override
     PlainHttp.Response put(String target, InputStream content) throws IOException {
         try {
-            return StreamingPut.send(uri(target), token(), content, RESPONSE_TIMEOUT);
+            // A node of 0.3.0 may ask for the body before it refuses the method, and a pipe cannot be read again. Other
+            // nodes refuse this probe for its unknown parameter.
+            PlainHttp.Response probe = StreamingPut.send(
+                    uri(target + "&probe="), token(), InputStream.nullInputStream(), RESPONSE_TIMEOUT);
+            return probe.status() == HttpURLConnection.HTTP_BAD_METHOD
+                    ? probe
+                    : StreamingPut.send(uri(target), token(), content, RESPONSE_TIMEOUT);
         } catch (IOException e) {
             requireReachable();
             throw e;
