@@ -63,11 +63,20 @@ class LauncherTest {
     }
 
     @Test
+    void onlyARemoteClientSendsWithTheOptimizingCompiler() throws Exception {
+        assertThat(checkout.run("send", "file").out()).contains("TieredStopAtLevel");
+
+        checkout.set("BANYAN_TOKEN", "token");
+
+        assertThat(checkout.run("send", "file").out()).doesNotContain("TieredStopAtLevel");
+    }
+
+    @Test
     void aNodeKeepsTheOptimizingCompilerForMethodsThatThisJdkHas() throws Exception {
         String options = checkout.run("node", "--config", "node.conf").out();
 
         assertThat(options).doesNotContain("TieredStopAtLevel");
-        List<MatchResult> named = Pattern.compile("CompileThresholdScaling,(sun[\\w.]+)::(\\w+),")
+        List<MatchResult> named = Pattern.compile("CompileThresholdScaling,((?:com\\.)?sun[\\w.]+)::(\\w+),")
                 .matcher(options)
                 .results()
                 .toList();

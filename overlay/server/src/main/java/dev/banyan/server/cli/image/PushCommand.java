@@ -45,7 +45,8 @@ import picocli.CommandLine.Spec;
             "banyan image push ./oci-layout --tag shop:1.2 --tag shop:latest --keep 30"
         })
 final class PushCommand implements Runnable {
-    private static final Duration POLL = Duration.ofMillis(250);
+    private static final long POLL_MILLIS_MIN = 20;
+    private static final long POLL_MILLIS_MAX = 250;
 
     private final Console console;
 
@@ -186,7 +187,7 @@ final class PushCommand implements Runnable {
     /** Returns the last report. */
     private PushReport follow(ImageClient client, String push, PushProgress progress, Optional<Duration> timeout) {
         long startNanos = System.nanoTime();
-        while (true) {
+        for (long pauseMillis = POLL_MILLIS_MIN; ; pauseMillis = Math.min(POLL_MILLIS_MAX, pauseMillis * 3 / 2)) {
             PushReport report = client.status(push, false);
             List<PushReport.Member> members = report.members();
             long nowNanos = System.nanoTime();
@@ -197,7 +198,7 @@ final class PushCommand implements Runnable {
                             .isPresent()) {
                 return report;
             }
-            Waiting.pause(POLL.plusMillis(members.size()));
+            Waiting.pause(Duration.ofMillis(pauseMillis + members.size()));
         }
     }
 }
