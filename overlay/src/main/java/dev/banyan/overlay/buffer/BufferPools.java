@@ -14,24 +14,34 @@ public final class BufferPools {
     private static final int CHUNK_ORDER = 6;
     private static final int CHUNK_BYTES = PAGE_BYTES << CHUNK_ORDER;
 
+    /** Gives chunks of 16 MiB. */
+    private static final int FILE_CHUNK_ORDER = 11;
+
     /**
      * For publishers, stream logs, and links that carry no files. Each thread that allocates makes one chunk resident, so this pool's chunks have
      * 512 KiB instead of the usual 4 MiB. It does not pool larger buffers.
      */
-    public static final ByteBufAllocator MESSAGES = new PooledByteBufAllocator(
-            PooledByteBufAllocator.defaultPreferDirect(),
-            PooledByteBufAllocator.defaultNumHeapArena(),
-            PooledByteBufAllocator.defaultNumDirectArena(),
-            PAGE_BYTES,
-            CHUNK_ORDER,
-            PooledByteBufAllocator.defaultSmallCacheSize(),
-            PooledByteBufAllocator.defaultNormalCacheSize(),
-            PooledByteBufAllocator.defaultUseCacheForAllThreads());
+    public static final ByteBufAllocator MESSAGES = pool(PooledByteBufAllocator.defaultNumDirectArena(), CHUNK_ORDER);
 
-    /** For the chunks of files, and other large buffers. */
-    public static final ByteBufAllocator FILES = PooledByteBufAllocator.DEFAULT;
+    /**
+     * For the chunks of files, and other large buffers. Netty frees a pool's chunk as soon as it is empty, and a new one
+     * must be mapped and zeroed. That is rare if all threads share a few chunks that each hold many buffers.
+     */
+    public static final ByteBufAllocator FILES = pool(1, FILE_CHUNK_ORDER);
 
     private BufferPools() {}
+
+    private static ByteBufAllocator pool(int arenas, int chunkOrder) {
+        return new PooledByteBufAllocator(
+                PooledByteBufAllocator.defaultPreferDirect(),
+                arenas,
+                arenas,
+                PAGE_BYTES,
+                chunkOrder,
+                PooledByteBufAllocator.defaultSmallCacheSize(),
+                PooledByteBufAllocator.defaultNormalCacheSize(),
+                PooledByteBufAllocator.defaultUseCacheForAllThreads());
+    }
 
     /** Returns the pool for a buffer that has the size of a message. */
     public static ByteBufAllocator forMessage(int bytes) {

@@ -49,7 +49,8 @@ import org.jspecify.annotations.Nullable;
  * passed to the stage.
  */
 final class Connection extends ChannelInboundHandlerAdapter {
-    private static final int FILE_WRAP_BYTES = 256 << 10;
+    /** The bytes of a file that TLS encrypts into one buffer. */
+    static final int FILE_WRAP_BYTES = 1 << 20;
 
     /** The round trips of a handshake with TLS, plus one as a margin. */
     private static final int HANDSHAKE_ROUND_TRIPS = 4;

@@ -4,7 +4,6 @@ import dev.banyan.overlay.buffer.BufferPools;
 import dev.banyan.overlay.threads.Shared;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
-import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
@@ -25,12 +24,6 @@ import java.util.stream.StreamSupport;
 
 /** The socket factories and event loops of a node, using epoll or NIO. */
 final class LinkTransport {
-    private static final int MIN_READ_BYTES = 2048;
-    private static final int FIRST_READ_BYTES = 16_384;
-    private static final int MAX_READ_BYTES = 131_072;
-    /** The maximum number of consecutive reads from one socket before the loop serves the others. */
-    private static final int READS_PER_TURN = 4;
-
     private static final int BACKLOG = 1024;
 
     private final LinkSettings settings;
@@ -143,7 +136,7 @@ final class LinkTransport {
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childOption(ChannelOption.ALLOCATOR, BufferPools.MESSAGES)
                 .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, waterMark())
-                .childOption(ChannelOption.RCVBUF_ALLOCATOR, reads());
+                .childOption(ChannelOption.RCVBUF_ALLOCATOR, new ReadBuffers());
         if (epoll) {
             bootstrap.childOption(EpollChannelOption.TCP_NOTSENT_LOWAT, (long) settings.unsentLimit());
         }
@@ -160,7 +153,7 @@ final class LinkTransport {
                 .option(ChannelOption.TCP_NODELAY, true)
                 .option(ChannelOption.ALLOCATOR, BufferPools.MESSAGES)
                 .option(ChannelOption.WRITE_BUFFER_WATER_MARK, waterMark())
-                .option(ChannelOption.RCVBUF_ALLOCATOR, reads());
+                .option(ChannelOption.RCVBUF_ALLOCATOR, new ReadBuffers());
         if (epoll) {
             bootstrap.option(EpollChannelOption.TCP_NOTSENT_LOWAT, (long) settings.unsentLimit());
         }
@@ -169,14 +162,5 @@ final class LinkTransport {
 
     private WriteBufferWaterMark waterMark() {
         return new WriteBufferWaterMark(settings.unsentLimit() / 2, settings.unsentLimit());
-    }
-
-    private static AdaptiveRecvByteBufAllocator reads() {
-        AdaptiveRecvByteBufAllocator reads =
-                new AdaptiveRecvByteBufAllocator(MIN_READ_BYTES, FIRST_READ_BYTES, MAX_READ_BYTES);
-        // Netty sets its default number of reads only on the allocator that it creates itself. Without this call, a
-        // custom allocator would read just once per iteration of the event loop.
-        reads.maxMessagesPerRead(READS_PER_TURN);
-        return reads;
     }
 }

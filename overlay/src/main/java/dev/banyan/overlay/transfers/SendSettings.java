@@ -18,8 +18,11 @@ public record SendSettings(SpoolSettings spool, int chunkBytesMax, int stripes, 
     /** Target number of chunks of a delta transfer, unless that would make them smaller than the minimum. */
     private static final int DELTA_CHUNKS_MAX = 16_384;
 
-    /** The chunk size of a small group on a LAN. A fresh node needs a quarter less CPU time than with 64 KiB. */
-    private static final int LAN_CHUNK_BYTES = 256 * 1024;
+    /** The least chunk size of a small group on a LAN. A fresh node needs a quarter less CPU time than with 64 KiB. */
+    private static final int LAN_CHUNK_BYTES_MIN = 256 * 1024;
+
+    /** Twice this size would save a little more CPU time, but double the memory that every recipient needs. */
+    private static final int LAN_CHUNK_BYTES_MAX = 2 << 20;
 
     /** With these bounds, four stripes have two levels, and filling them takes at most 5 % of the transfer. */
     private static final int LAN_CHUNKS_MIN = 160;
@@ -59,21 +62,27 @@ public record SendSettings(SpoolSettings spool, int chunkBytesMax, int stripes, 
 
     /** A chunk size that is small enough to pipeline through a tree and large enough to have little overhead. */
     public int preferredChunkBytes(long fileBytes, int stripes) {
+        return powerOfTwo(pipelinedBytes(fileBytes, stripes), chunkBytesMax);
+    }
+
+    private long pipelinedBytes(long fileBytes, int stripes) {
         // depth x fan-out x chunk <= file / 10, for four levels. A quarter of that with stripes, which together take
         // only as long as one copy.
-        long most = fileBytes / (stripes == 1 ? 10L * 4 * Math.max(1, fanOut) : 40L * 4 * stripes);
-        long wanted = Math.max(16 * 1024, Math.min(chunkBytesMax, most));
-        return (int) Long.highestOneBit(wanted);
+        return fileBytes / (stripes == 1 ? 10L * 4 * Math.max(1, fanOut) : 40L * 4 * stripes);
+    }
+
+    private static int powerOfTwo(long bytes, int bytesMax) {
+        return (int) Long.highestOneBit(Math.max(TransferHeader.CHUNK_BYTES_MIN, Math.min(bytesMax, bytes)));
     }
 
     /**
-     * The chunk size on a LAN, where the CPU time per chunk limits a transfer sooner than pipelining does. On unequal links, these chunks would
+     * The chunk size on a fast LAN, where the CPU time per chunk limits a transfer sooner than pipelining does. On unequal links, these chunks would
      * cost up to a third more time.
      */
     int preferredChunkBytesOnLan(long fileBytes, int stripes, int recipients) {
-        boolean isShallow = stripes > 1 && recipients <= LAN_RECIPIENTS_MAX;
-        int usual = preferredChunkBytes(fileBytes, stripes);
-        return isShallow && fileBytes / LAN_CHUNK_BYTES >= LAN_CHUNKS_MIN ? Math.max(usual, LAN_CHUNK_BYTES) : usual;
+        long shallow = fileBytes / LAN_CHUNKS_MIN;
+        boolean isShallow = recipients <= (stripes > 1 ? LAN_RECIPIENTS_MAX : 1) && shallow >= LAN_CHUNK_BYTES_MIN;
+        return powerOfTwo(Math.max(isShallow ? shallow : 0, pipelinedBytes(fileBytes, stripes)), LAN_CHUNK_BYTES_MAX);
     }
 
     /**

@@ -15,8 +15,16 @@ class SendSettingsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"40, 2, 2, 256", "64, 4, 8, 256", "64, 4, 20, 256", "320, 4, 8, 512", "1024, 4, 8, 1024"})
-    void aSmallGroupOnALanGetsChunksOfAtLeast256KiB(long fileMib, int stripes, int recipients, int chunkKib) {
+    @CsvSource({
+        "40, 2, 2, 256",
+        "64, 4, 8, 256",
+        "64, 4, 20, 256",
+        "320, 4, 8, 2048",
+        "9000, 4, 8, 2048",
+        "320, 1, 1, 2048",
+        "2048, 4, 500, 2048"
+    })
+    void aSmallGroupOrALargeFileOnALanGetsLargerChunks(long fileMib, int stripes, int recipients, int chunkKib) {
         assertThat(settings().preferredChunkBytesOnLan(fileMib * MIB, stripes, recipients))
                 .isEqualTo(chunkKib * 1024);
     }

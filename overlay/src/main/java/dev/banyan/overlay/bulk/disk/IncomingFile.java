@@ -1,6 +1,7 @@
 package dev.banyan.overlay.bulk.disk;
 
 import dev.banyan.overlay.bulk.disk.StoreException.Kind;
+import dev.banyan.overlay.bulk.transfer.Distribution;
 import dev.banyan.overlay.bulk.transfer.FileMetadata;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferKind;
@@ -122,7 +123,8 @@ public final class IncomingFile implements ChunkFile {
             Optional<ExistingFile> existing,
             @Nullable DirectoryCopy tree,
             FileOpener opener,
-            Claim room)
+            Claim room,
+            boolean isReadAtOnce)
             throws IOException {
         this.room = room;
         this.target = target;
@@ -142,7 +144,10 @@ public final class IncomingFile implements ChunkFile {
         }
         this.hasPrevious = replaces;
         if (tree == null) {
-            DirectFile direct = DirectFile.open(temporary, channel, sizeBytes, opener);
+            // A client that follows the download would otherwise read every chunk back from the disk.
+            DirectFile direct = isReadAtOnce
+                    ? DirectFile.buffered(channel)
+                    : DirectFile.open(temporary, channel, sizeBytes, opener);
             part.closeWith(direct);
             this.sparse = new SparseFile(direct, sizeBytes);
             this.content = sizeBytes > DirectFile.CACHED_BYTES ? new ChangeWatch(temporary, sparse) : sparse;
@@ -194,7 +199,17 @@ public final class IncomingFile implements ChunkFile {
             part.channel().truncate(0);
             room.require(roomBytes);
             return new IncomingFile(
-                    target, temporary, sizeBytes, part, null, Optional.empty(), Optional.empty(), null, opener, room);
+                    target,
+                    temporary,
+                    sizeBytes,
+                    part,
+                    null,
+                    Optional.empty(),
+                    Optional.empty(),
+                    null,
+                    opener,
+                    room,
+                    false);
         } catch (IOException e) {
             room.close();
             throw part.closing(deleting(temporary, StoreException.of("prepare", temporary, e)));
@@ -283,7 +298,8 @@ public final class IncomingFile implements ChunkFile {
                     existing,
                     tree,
                     opener,
-                    room);
+                    room,
+                    header.kind().distribution() == Distribution.ON_DEMAND);
             // Reserve no space for piped input, whose size is only an upper bound. Also reserve none for a rollback to
             // a stored version of a directory, which transfers no content and must work on a full disk.
             if (header.bytesMin() > 0 && header.kind().sendsChunks()) {

@@ -26,6 +26,11 @@ final class Credit {
 
     private static final int REMOTE_CREDIT_CHUNKS_MIN = 2;
 
+    /** Only a source on a fast LAN chooses such chunks, or one whose file has more than a terabyte. */
+    private static final int LAN_CHUNK_BYTES_MIN = 2 << 20;
+
+    private static final int AHEAD_CHUNKS_MAX = 4;
+
     private final TransferState state;
     private final HoldBack holdBack;
 
@@ -78,6 +83,9 @@ final class Credit {
         }
         long share =
                 (state.windowBytes() / 4 * 3 - state.chunks.unstoredBytes()) / state.stripeCount() * stripes.size();
+        if (runsAhead(stripes)) {
+            share = state.chunks.unstoredBytes() > 0 ? 0 : Math.min(share, state.header.chunkBytes());
+        }
         long credit = upstream.creditBytes();
         long extension = Math.min(share - credit, state.freeBytes());
         if (isWorthAFrame(extension, credit, stripes)) {
@@ -96,6 +104,25 @@ final class Credit {
             }
             grant(upstream, extension);
         }
+    }
+
+    /**
+     * Whether these stripes are far ahead of another one in a transfer on a fast LAN. If the recipients are the
+     * bottleneck, the relay of a leading stripe would soon have to serve its children from its disk instead of from
+     * memory. Such a stripe therefore gets credit for one chunk at a time, and only while this node has nothing else to store.
+     */
+    private boolean runsAhead(StripeSet stripes) {
+        if (state.header.chunkBytes() < LAN_CHUNK_BYTES_MIN) {
+            return false;
+        }
+        int own = 0;
+        int most = 0;
+        for (int stripe = 0; stripe < state.stripeCount(); stripe++) {
+            int lacking = state.chunks.lackingCountOf(stripe);
+            own = stripes.has(stripe) ? Math.max(own, lacking) : own;
+            most = Math.max(most, lacking);
+        }
+        return most - own > AHEAD_CHUNKS_MAX;
     }
 
     /**

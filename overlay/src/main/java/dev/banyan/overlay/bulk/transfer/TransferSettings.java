@@ -13,6 +13,7 @@ import java.time.Duration;
  *
  * @param windowBytes maximum bytes of one transfer that are received but not yet stored, over all its links; 1 MiB..1
  *     GiB. The transfer raises the value if it is less than four chunks, or less than two chunks per stripe
+ * @param largeWindowBytesMax the limit up to which the window grows in proportion to chunks that exceed 1 MiB
  * @param upstreamIdle how long a stripe's upstream may send nothing before a neighbour with more chunks replaces it;
  *     positive
  * @param requestWindow maximum number of outstanding chunk requests, over all links
@@ -37,6 +38,7 @@ import java.time.Duration;
  */
 public record TransferSettings(
         long windowBytes,
+        long largeWindowBytesMax,
         Duration upstreamIdle,
         int requestWindow,
         Duration requestTimeout,
@@ -60,6 +62,9 @@ public record TransferSettings(
 
     private static final long WINDOW_BYTES_MIN = 1L << 20;
 
+    /** A window grows only so far that this many fit into the JVM's direct memory. */
+    private static final int MEMORY_WINDOWS = 32;
+
     private static final int REQUEST_WINDOW = 16;
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(2);
     private static final int UNSENT_CHUNKS_LIMIT = 4;
@@ -68,12 +73,18 @@ public record TransferSettings(
 
     /** Reads {@code banyan.bulk}; errors name the full key. */
     public static TransferSettings from(Section bulk) {
+        return from(bulk, Long.MAX_VALUE);
+    }
+
+    /** As {@link #from(Section)}, for a JVM with this much direct memory. */
+    public static TransferSettings from(Section bulk, long memoryBytes) {
         double sourceCopiesMax = bulk.doubleBetween(0, 1_000_000, "max-source-copies", 0);
         if (sourceCopiesMax > 0 && sourceCopiesMax < 1) {
             throw bulk.bad("max-source-copies", "must be at least 1, or 0 for no limit, was " + sourceCopiesMax);
         }
         return new TransferSettings(
                 bulk.bytesBetween(WINDOW_BYTES_MIN, WINDOW_BYTES_MAX, "window"),
+                Math.min(WINDOW_BYTES_MAX, memoryBytes / MEMORY_WINDOWS),
                 // A shorter timeout replaces a failed upstream sooner. The timeout should exceed the round trip, to
                 // avoid needless changes of upstream.
                 bulk.positiveDuration("upstream-idle", Duration.ofMillis(500)),

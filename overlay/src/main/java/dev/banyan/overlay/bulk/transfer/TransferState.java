@@ -346,7 +346,8 @@ final class TransferState {
      * upstream's share of the window has room for a chunk.
      */
     long windowBytes() {
-        return Math.max(settings.windowBytes(), Math.max(4L, 2L * stripesMost) * header.chunkBytes());
+        long scaled = Math.min(settings.windowBytes() * (header.chunkBytes() >> 20), settings.largeWindowBytesMax());
+        return Math.max(Math.max(settings.windowBytes(), scaled), Math.max(4L, 2L * stripesMost) * header.chunkBytes());
     }
 
     /** Returns the bytes of the window that are neither occupied nor reserved for credit or pulls. */

@@ -22,6 +22,7 @@ import dev.banyan.overlay.storage.StorageSettings;
 import dev.banyan.overlay.transfers.SendSettings;
 import dev.banyan.tree.config.Names;
 import dev.banyan.tree.config.Section;
+import io.netty.util.internal.PlatformDependent;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -128,7 +129,7 @@ public record NodeSettings(
                 group,
                 SendSettings.from(bulk, group.fanOut()),
                 BulkSettings.from(bulk),
-                TransferSettings.from(bulk),
+                TransferSettings.from(bulk, PlatformDependent.maxDirectMemory()),
                 DiskPoolSettings.from(bulk.section("disk"), banyan.flag("light")),
                 OriginSettings.from(banyan.section("origin"), banyan.optionalPath("state-directory")),
                 StorageSettings.from(banyan.section("storage")),

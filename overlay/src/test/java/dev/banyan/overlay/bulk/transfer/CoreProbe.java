@@ -75,6 +75,7 @@ final class CoreProbe {
         TransferSettings d = Fixtures.settings();
         return new TransferSettings(
                 bytes,
+                d.largeWindowBytesMax(),
                 d.upstreamIdle(),
                 d.requestWindow(),
                 d.requestTimeout(),
