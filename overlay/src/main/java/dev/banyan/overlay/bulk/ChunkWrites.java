@@ -149,8 +149,7 @@ final class ChunkWrites {
         for (Map.Entry<Integer, ByteBuf> chunk : batch.entrySet()) {
             run.add(TransferFile.content(chunk.getValue()));
             int next = chunk.getKey() + 1;
-            // A directory records one chunk for each write.
-            if (!batch.containsKey(next) || header.kind().isDirectory()) {
+            if (!batch.containsKey(next)) {
                 file.storeRun(next - run.size(), run, pages::digests);
                 run.clear();
             }
