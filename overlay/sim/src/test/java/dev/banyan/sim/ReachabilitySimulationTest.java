@@ -41,19 +41,17 @@ class ReachabilitySimulationTest {
 
     @ParameterizedTest
     @ValueSource(ints = {3, 4, 5, 8, 12, 24})
-    void membersThatReachOnlyTheHubWaitForNoDialAfterTheFirstSend(int members) {
+    void membersThatReachOnlyTheHubWaitForOneDialTimeoutInAll(int members) {
         SimGroup group = SimGroups.withNice(members, 4);
         group.useEdgeNodes(List.of(0));
         group.restrict((from, to) -> from == 0 || to == 0);
         IntStream.rangeClosed(0, members).forEach(index -> group.join(index, 0));
         SimGroups.becomesOneTree(group, Duration.ofMinutes(5));
-        group.send(0, BYTES, BranchOffices.CHUNK, StripePlanner.stripesFor(members, 4), RecipientSet.ALL);
-        group.simulation().runFor(Duration.ofSeconds(30));
 
         for (int send = 0; send < 3; send++) {
             TransferId id =
                     group.send(0, BYTES, BranchOffices.CHUNK, StripePlanner.stripesFor(members, 4), RecipientSet.ALL);
-            group.simulation().runFor(Duration.ofSeconds(3));
+            group.simulation().runFor(Duration.ofSeconds(send == 0 ? 6 : 2));
             TransferOutcome outcome =
                     group.node(0).orElseThrow().transfers().outcome(id).orElseThrow();
             assertThat(outcome.verifiedCount()).as("send %d", send).isEqualTo(members);

@@ -38,14 +38,19 @@ final class DialReports {
     void failed(TransferRecord transfer, NodeId peer, long nowNanos) {
         int count = transfer.failedDials.merge(peer, 1, Integer::sum);
         if ((count == 1 && !transfer.reachedPeers.contains(peer)) || count % FAILURES_PER_REPORT == 0) {
-            boolean isolated = neighbourhood.peers().containsAll(transfer.reachedPeers);
-            access.tell(new TransferMessage.Reachability(neighbourhood.self, peer, false, Optional.of(isolated)));
+            access.tell(new TransferMessage.Reachability(
+                    neighbourhood.self, peer, false, Optional.of(isIsolated(transfer))));
             reportedNanos.remove(peer);
             reportedNanos.put(peer, nowNanos);
             if (reportedNanos.size() > PEERS_MAX) {
                 reportedNanos.remove(reportedNanos.keySet().iterator().next());
             }
         }
+    }
+
+    /** See {@link TransferMessage.Reachability#isolated}. */
+    boolean isIsolated(TransferRecord transfer) {
+        return neighbourhood.peers().containsAll(transfer.reachedPeers);
     }
 
     void succeeded(TransferRecord transfer, NodeId peer) {

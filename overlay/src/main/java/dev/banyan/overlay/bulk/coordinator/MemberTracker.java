@@ -488,7 +488,7 @@ final class MemberTracker {
                 && peer != null
                 && failedDials.reported(member, peer, report.reachable(), isolated, nowNanos)) {
             for (TransferRecord transfer : transfers.all()) {
-                transfer.schedule.rosterChanged();
+                transfer.schedule.dialsChanged(nowNanos);
                 transfer.markDirty();
             }
         }

@@ -51,6 +51,7 @@ final class PlanSchedule {
 
     private long lookedNanos = NEVER_YET;
     private long plannedNanos = NEVER_YET;
+    private long gatheredNanos = NEVER_YET;
 
     /**
      * When the next check is due, if the last job needed a new plan but deferred it until {@link PlanJob#patience}
@@ -80,6 +81,17 @@ final class PlanSchedule {
         rosterChanged = true;
     }
 
+    /**
+     * Like {@link #rosterChanged}, but first waits for half the configured interval. The dials of one plan time out
+     * together, and a plan for only the first report would contain connections that the others rule out.
+     */
+    void dialsChanged(long nowNanos) {
+        if (!rosterChanged) {
+            gatheredNanos = nowNanos + leastIntervalNanos / 2;
+        }
+        rosterChanged = true;
+    }
+
     void ratesChanged() {
         ratesChanged = true;
     }
@@ -100,7 +112,9 @@ final class PlanSchedule {
         long roster =
                 Math.max(after(plannedNanos, intervalNanos), after(lookedNanos, intervalNanos / LOOKS_PER_INTERVAL));
         long rates = after(lookedNanos, intervalNanos);
-        long next = Math.min(rosterChanged ? roster : TreeProtocol.NEVER, ratesChanged ? rates : TreeProtocol.NEVER);
+        long next = Math.min(
+                rosterChanged ? Math.max(roster, gatheredNanos) : TreeProtocol.NEVER,
+                ratesChanged ? rates : TreeProtocol.NEVER);
         return Math.min(next, neededNanos);
     }
 

@@ -98,7 +98,10 @@ final class Upstreams {
         boolean isOnlyForPulls =
                 transfer.pullPeers.stream().anyMatch(other -> other.node().equals(peer))
                         && !transfer.upstreams.contains(Optional.of(peer));
-        if (transfer.plannedParents.containsKey(peer) && !isOnlyForPulls) {
+        // An isolated member also reports the dials that the plan does not need, or no longer needs because another
+        // member's report has changed it. The root would otherwise try those connections again.
+        boolean suggestsFirewall = reports.isIsolated(transfer) && neighbourhood.role(peer) == null;
+        if (suggestsFirewall || (transfer.plannedParents.containsKey(peer) && !isOnlyForPulls)) {
             reports.failed(transfer, peer, nowNanos);
         }
         if (!transfer.openLinks.containsKey(peer)) {
