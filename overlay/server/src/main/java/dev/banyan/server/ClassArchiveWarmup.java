@@ -50,6 +50,9 @@ final class ClassArchiveWarmup {
             List.of("status", "member list", "tree", "transfer list", "limits", "journal");
     private static final int FILE_BYTES = 3 << 20;
 
+    /** A file of this size has a plan, and is written with direct I/O. */
+    private static final int LARGE_FILE_BYTES = 20 << 20;
+
     private ClassArchiveWarmup() {}
 
     /** Exits with 0 if all went as it should. */
@@ -104,6 +107,9 @@ final class ClassArchiveWarmup {
             new SplittableRandom(0).nextBytes(content);
             Path file = Files.write(directory.resolve("file"), content);
             await(issuer.group().send(file).completion());
+            byte[] large = new byte[LARGE_FILE_BYTES];
+            new SplittableRandom(1).nextBytes(large);
+            await(issuer.group().send(Files.write(home.resolve("large"), large)).completion());
             await(issuer.group().topic("news", TopicCodec.text()).publisher().publish("hello"));
             for (String command : COMMANDS) {
                 command(core, command.split(" "));

@@ -51,13 +51,14 @@ final class BulkSocket {
     private volatile boolean lossLimited;
 
     /**
+     * @param paced whether a rate limit applies to the link
      * @param sampled called after each sample that the timer triggers, because a sample may change {@link #roomBytes()}
      */
-    BulkSocket(LinkSettings settings, Channel channel, TcpInfo first, Runnable sampled) {
+    BulkSocket(LinkSettings settings, Channel channel, TcpInfo first, boolean paced, Runnable sampled) {
         this.channel = channel;
         this.unsentLimit = settings.unsentLimit();
         this.ahead = new SendAhead(settings.ahead().toNanos(), unsentLimit, now());
-        if (first.isLocal()) {
+        if (first.isLocal() && !paced) {
             ahead.startQuickly();
         }
         this.delay = new OneWayDelay(now() - settings.handshakeTimeout().toNanos());

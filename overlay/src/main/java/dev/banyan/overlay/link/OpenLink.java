@@ -119,7 +119,7 @@ final class OpenLink implements Link, Stage {
         TcpInfo info = bulk ? TcpOptions.info(connection.channel()) : null;
         this.socket = info == null || info.sentBytes() == 0
                 ? null
-                : new BulkSocket(settings, connection.channel(), info, this::reportDrained);
+                : new BulkSocket(settings, connection.channel(), info, outbound.isLimited(), this::reportDrained);
         if (bulk && socket == null) {
             settings.congestionControl().ifPresent(name -> TcpOptions.congestionControl(connection.channel(), name));
         }

@@ -70,6 +70,11 @@ abstract class Outbound {
      */
     abstract void discard();
 
+    /** Whether any pacer has a limit. */
+    boolean isLimited() {
+        return false;
+    }
+
     /** Whether bytes that the socket would accept are waiting for a pacer. Any thread. */
     boolean waitsForPacer() {
         return false;
@@ -187,7 +192,8 @@ abstract class Outbound {
             return queuedBytes.get() > 0 && channel().isWritable();
         }
 
-        private boolean isLimited() {
+        @Override
+        boolean isLimited() {
             for (Turn turn : turns) {
                 if (turn.pacer.rate() > 0) {
                     return true;

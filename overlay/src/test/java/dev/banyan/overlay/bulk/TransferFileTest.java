@@ -3,6 +3,7 @@ package dev.banyan.overlay.bulk;
 import static dev.banyan.overlay.FileAssertions.assertSameContent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.banyan.overlay.bulk.disk.CommitListener;
 import dev.banyan.overlay.bulk.disk.DirectoryStore;
@@ -15,6 +16,7 @@ import dev.banyan.overlay.bulk.transfer.RecipientSet;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.overlay.bulk.transfer.TransferKind;
+import dev.banyan.overlay.platform.FileStatus;
 import dev.banyan.tree.protocol.NodeId;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -22,7 +24,9 @@ import io.netty.buffer.UnpooledByteBufAllocator;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -127,5 +131,43 @@ class TransferFileTest {
         assertThatThrownBy(() -> direct.check(pages))
                 .hasMessageContaining("corrupted in the chunk at offset " + CHUNK_BYTES);
         direct.close();
+    }
+
+    @Test
+    void aLargeCopyThatAnotherProgramHasModifiedIsReadBackAndRefused() throws IOException {
+        int chunkBytes = 1 << 20;
+        TransferHeader large = new TransferHeader(
+                header.id(),
+                header.source(),
+                "large",
+                20L * chunkBytes,
+                FileMetadata.UNKNOWN,
+                chunkBytes,
+                1,
+                RecipientSet.ALL,
+                TransferKind.File.UNORDERED);
+        Path zeros = Files.write(root.resolve("zeros"), new byte[20 * chunkBytes]);
+        TransferFile from = TransferFile.original(large, SourceFile.open(zeros, FileOpener.SYSTEM), allocator);
+        Pages digests = new Pages(large);
+        digests.keep(0, digests.build(0, new PageHasher(large, from, 0).hash()));
+        from.close();
+        Path directory = Files.createDirectory(root.resolve("large"));
+        TransferFile to = TransferFile.copy(
+                large, directory, PartialCopyCleaner.NONE, DirectoryStore.NONE, FileOpener.SYSTEM, allocator);
+        ByteBuf chunk = Unpooled.wrappedBuffer(new byte[chunkBytes]);
+        to.storeContent(18, chunk, () -> digests.digests(0));
+        try (Stream<Path> files = Files.list(directory)) {
+            Path part = files.filter(file -> file.toString().endsWith(".part"))
+                    .findAny()
+                    .orElseThrow();
+            Instant before = FileStatus.changed(part);
+            // The change time may be coarse.
+            await().until(() ->
+                    FileStatus.changed(Files.write(part, new byte[] {1})).isAfter(before));
+        }
+        to.storeContent(19, chunk, () -> digests.digests(0));
+
+        assertThatThrownBy(() -> to.check(digests)).hasMessageContaining("corrupted in the chunk at offset 0");
+        to.close();
     }
 }

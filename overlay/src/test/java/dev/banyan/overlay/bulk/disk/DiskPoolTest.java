@@ -57,8 +57,8 @@ class DiskPoolTest {
         var defaults = ConfigFactory.load();
         assertThat(DiskPoolSettings.from(Section.at(defaults, "banyan.bulk.disk"), false)
                         .threads())
-                .isEqualTo(2);
-        var wrong = ConfigFactory.parseString("banyan.bulk.disk.threads = 0").withFallback(defaults);
+                .isEqualTo(Math.max(4, Math.min(16, Runtime.getRuntime().availableProcessors())));
+        var wrong = ConfigFactory.parseString("banyan.bulk.disk.threads = 65").withFallback(defaults);
         assertThatThrownBy(() -> DiskPoolSettings.from(Section.at(wrong, "banyan.bulk.disk"), false))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining("banyan.bulk.disk.threads");
