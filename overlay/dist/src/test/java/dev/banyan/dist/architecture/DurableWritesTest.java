@@ -62,7 +62,6 @@ class DurableWritesTest {
                         // Temporary files of the cache.
                         "ContentCache",
                         // Temporary files of a push.
-                        "ImageUpload",
                         "ArchiveFiles",
                         "VerifiedImage",
                         "BlobUpload",

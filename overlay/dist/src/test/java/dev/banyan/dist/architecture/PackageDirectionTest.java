@@ -520,6 +520,7 @@ class PackageDirectionTest {
                         "overlay.fetch.."),
                 Part.of(
                         "server.image",
+                        "server.upload",
                         "overlay",
                         "overlay.bulk.disk",
                         "overlay.deploy..",
@@ -608,6 +609,7 @@ class PackageDirectionTest {
                         "tree.config"),
                 Part.of(
                         "server.admin.routes",
+                        "overlay.listener",
                         "server.access..",
                         "server.mirror.pushed",
                         "server.admin.request",
