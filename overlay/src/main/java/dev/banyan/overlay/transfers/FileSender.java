@@ -27,6 +27,7 @@ import dev.banyan.overlay.release.ReleaseStamps;
 import dev.banyan.overlay.release.Retention;
 import dev.banyan.overlay.release.Rollback;
 import dev.banyan.overlay.release.core.RollbackPlan;
+import dev.banyan.overlay.release.manifest.DirectoryContent;
 import dev.banyan.overlay.release.scan.AttributeCheck;
 import dev.banyan.overlay.release.scan.EmptyContent;
 import dev.banyan.overlay.release.scan.SecretCheck;
@@ -55,10 +56,13 @@ import org.apache.pekko.util.ByteString;
 /** Opens the content that the application sends, builds its header and submits it to the group. Any thread. */
 public final class FileSender implements ReleaseSender {
     /**
-     * A chunk of a directory spans many files, and the first byte waits for a page of chunk digests. With 20,000 files and 8 members, chunks of
+     * A chunk of a directory of small files spans many of them, and the first byte waits for a page of chunk digests. With 20,000 files and 8 members, chunks of
      * 1 MiB took 8 % longer.
      */
     private static final int DIRECTORY_CHUNK_BYTES_MAX = 256 * 1024;
+
+    /** From this many bytes of content for each byte of its manifest, the files of a directory average about 1 MiB. */
+    private static final int LARGE_FILES_RATIO = 32_768;
 
     /** The names of recipients may fill a quarter of an announcement, which may also contain a small file. */
     private static final int RECIPIENTS_SHARE = 4;
@@ -557,6 +561,11 @@ public final class FileSender implements ReleaseSender {
                 && wiring.factory().isSmall(fileBytes, settings.fanOut());
     }
 
+    /** The whole size if the content has no separate manifest, as an upload. */
+    private static long manifestBytes(SourceContent source) {
+        return source instanceof DirectoryContent directory ? directory.manifestBytes() : source.sizeBytes();
+    }
+
     private int firstChunkBytes(long fileBytes, int stripes, RecipientSet recipients) {
         return members.areOnLan()
                 ? settings.preferredChunkBytesOnLan(
@@ -602,9 +611,10 @@ public final class FileSender implements ReleaseSender {
                     : isSmall
                             ? SmallFiles.chunkBytes(source.sizeBytes())
                             : firstChunkBytes(source.sizeBytes(), stripes, recipients);
+            boolean isCapped =
+                    kind.isDirectory() && (isAgain || source.sizeBytes() / LARGE_FILES_RATIO < manifestBytes(source));
             int chunk = TransferHeader.chunkBytesFor(
-                    source.sizeBytes(),
-                    kind.isDirectory() ? Math.min(preferred, DIRECTORY_CHUNK_BYTES_MAX) : preferred);
+                    source.sizeBytes(), isCapped ? Math.min(preferred, DIRECTORY_CHUNK_BYTES_MAX) : preferred);
             TransferHeader header = new TransferHeader(
                     id, wiring.self(), fileName, source.sizeBytes(), traits, chunk, stripes, recipients, kind);
             return dryRun.map(run -> run.headerFor(header)).orElse(header);
