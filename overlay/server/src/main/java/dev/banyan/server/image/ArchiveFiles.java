@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.banyan.overlay.digest.Sha256;
 import dev.banyan.overlay.platform.Scratch;
 import dev.banyan.overlay.storage.Claim;
+import dev.banyan.server.upload.GzipMembers;
 import dev.banyan.server.upload.UploadLimits;
 import java.io.BufferedInputStream;
 import java.io.EOFException;
@@ -24,7 +25,6 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
-import java.util.zip.GZIPInputStream;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 import org.jspecify.annotations.Nullable;
@@ -108,7 +108,7 @@ final class ArchiveFiles {
                     "it is compressed with " + compression + "; pipe it through '" + compression + " -dc'");
         }
         return new LimitedInput(
-                compression.isEmpty() ? in : new GZIPInputStream(in, BUFFER_BYTES),
+                compression.isEmpty() ? in : GzipMembers.open(in, BUFFER_BYTES),
                 bytesMax,
                 "it unpacks to more than " + bytesMax + " bytes (" + UploadLimits.SETTING + ")");
     }

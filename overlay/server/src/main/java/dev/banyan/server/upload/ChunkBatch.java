@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.zip.Deflater;
-import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 
 /** The body of a request that carries chunks: a gzip stream in which each chunk follows its number, as four big-endian bytes. */
@@ -94,7 +93,7 @@ public final class ChunkBatch {
     }
 
     private static ByteBuffer gunzip(InputStream body, int bytesMax) {
-        try (InputStream in = new GZIPInputStream(body, OVERHEAD_BYTES)) {
+        try (InputStream in = GzipMembers.open(body, OVERHEAD_BYTES)) {
             byte[] plain = new byte[bytesMax];
             int length = in.readNBytes(plain, 0, bytesMax);
             if (in.read() >= 0) {

@@ -63,6 +63,10 @@ final class ImageSource {
                     .toList()) {
                 TarArchiveEntry entry =
                         new TarArchiveEntry(layout.relativize(file).toString());
+                if (entry.getName().getBytes(StandardCharsets.UTF_8).length > TarConstants.NAMELEN) {
+                    // The header has no room for it. It is not a SHA-256 blob, and a node uses no others.
+                    continue;
+                }
                 entry.setSize(Files.size(file));
                 // The same layout gives the same archive, so that its upload can resume.
                 entry.setModTime(0);
