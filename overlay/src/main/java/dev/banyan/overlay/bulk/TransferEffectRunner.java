@@ -138,20 +138,20 @@ final class TransferEffectRunner implements TransferEffect.Visitor {
     public void finish(TransferEffect.Finish effect) {
         SourceCheck source = wiring.listener().sourceCheck();
         CompletableFuture<?> ready = source.ready();
+        Runnable commit = () -> recovery.whenInPlace(() -> intake.whenWritten(() -> commit(source)));
         if (ready.isDone()) {
-            commit(source);
+            commit.run();
         } else {
-            var unused = ready.thenRun(() -> driver.execute(() -> {
-                if (!driver.isOver()) {
-                    commit(source);
-                }
-            }));
+            var unused = ready.thenRun(() -> driver.execute(commit));
         }
     }
 
     private void commit(SourceCheck source) {
+        if (driver.isOver()) {
+            return;
+        }
         TransferHeader exact = driver.header();
-        recovery.whenInPlace(() -> intake.whenWritten(() -> disk.run(
+        disk.run(
                 () -> {
                     file.check(pages);
                     source.commit(exact, pages.fileDigest(), () -> {
@@ -166,7 +166,7 @@ final class TransferEffectRunner implements TransferEffect.Visitor {
                         // as a relay. The transfer therefore keeps running here, and relays chunks from memory instead
                         // of from the copy.
                         ? core.storeFailed(now, String.valueOf(e.getMessage()))
-                        : core.finishFailed(now, String.valueOf(e.getMessage()))))));
+                        : core.finishFailed(now, String.valueOf(e.getMessage()))));
     }
 
     @Override

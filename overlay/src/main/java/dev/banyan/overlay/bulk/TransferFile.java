@@ -478,12 +478,11 @@ final class TransferFile {
         if (store.existing().filter(ExistingFile::isWhole).isPresent()) {
             return; // The identical content at the target is kept, and this copy is not committed.
         }
-        if (header.fileBytes() > DirectFile.CACHED_BYTES && store.isUntouched()) {
-            return;
-        }
+        // The metadata can miss a program that has emptied or overwritten a file, but its first chunk cannot.
+        int count = header.fileBytes() > DirectFile.CACHED_BYTES && store.isUntouched() ? 1 : header.chunkCount();
         ByteBuf chunk = allocator.directBuffer(header.chunkBytes(), header.chunkBytes());
         try {
-            for (int index = 0; index < header.chunkCount(); index++) {
+            for (int index = 0; index < count; index++) {
                 readBack(store, index, chunk.clear(), pages);
             }
         } finally {

@@ -244,6 +244,16 @@ final class OpenLink implements Link, Stage {
 
     @Override
     public boolean writable() {
+        if (hasRoom()) {
+            return true;
+        }
+        // The caller now waits for a notification. Ask for one, and test again in case the link's loop has just made
+        // room without seeing the request.
+        owesDrained = true;
+        return hasRoom();
+    }
+
+    private boolean hasRoom() {
         return !ended && !broken && unsent.get() < roomBytes();
     }
 
@@ -517,7 +527,7 @@ final class OpenLink implements Link, Stage {
         if (left >= roomBytes()) {
             // The send queue's limit can shrink, so the link can become full without a send.
             owesDrained = true;
-        } else if (owesDrained && left < runtime.settings().unsentLimit() / 2 && writable()) {
+        } else if (owesDrained && left < runtime.settings().unsentLimit() / 2 && hasRoom()) {
             owesDrained = false;
             call(() -> listener.drained(this));
         }

@@ -46,7 +46,7 @@ class LargeFileTest extends TransferNodes {
     }
 
     @Test
-    void aLeafWritesEachByteOnceAndReadsNoneBack() throws Exception {
+    void aLeafWritesEachByteOnceAndReadsBackOnlyOneChunk() throws Exception {
         AtomicLong written = new AtomicLong();
         AtomicLong read = new AtomicLong();
         TransferNode relay = receive("relay", source, FileOpener.SYSTEM);
@@ -73,7 +73,30 @@ class LargeFileTest extends TransferNodes {
         assertSameContent(relay.file(), original);
         assertSameContent(leaf.file(), original);
         assertThat(written).hasValue(FILE_BYTES);
-        assertThat(read).hasValue(0);
+        assertThat(read).hasValue(header.chunkBytes());
+    }
+
+    @Test
+    void aCopyThatIsTruncatedDuringAWriteIsNotCommitted() throws Exception {
+        AtomicBoolean truncated = new AtomicBoolean();
+        TransferNode member = receive(
+                "member",
+                source,
+                (path, options, attributes) -> new ForwardingChannel(FileChannel.open(path, options, attributes)) {
+                    @Override
+                    public int write(ByteBuffer bytes, long position) throws IOException {
+                        int count = super.write(bytes, position);
+                        if (position > FILE_BYTES / 2 && !bytes.hasRemaining() && !truncated.getAndSet(true)) {
+                            truncate(0);
+                        }
+                        return count;
+                    }
+                });
+
+        await().until(() -> member.snapshot().state().isFinal());
+
+        assertThat(member.snapshot().state()).isInstanceOf(MemberState.Failed.class);
+        assertThat(member.file()).doesNotExist();
     }
 
     @Test

@@ -9,17 +9,17 @@ import java.util.Optional;
 
 /**
  * Notices that another program has modified a large file between two of this node's writes, by the file's change time.
- * Reading the whole file back instead would double the disk's work. A modification that coincides with a write goes
- * unnoticed. Blocking and thread-safe.
+ * Reading the whole file back instead would double the disk's work. A modification during a write goes unnoticed unless
+ * it shortens the file, and a busy disk is nearly always in a write. Blocking and thread-safe.
  */
 final class ChangeWatch implements CopyContent {
     private final Path path;
-    private final CopyContent content;
+    private final SparseFile content;
 
     /** The change time after the last write; empty once it has differed from that, or could not be read. */
     private Optional<Instant> expected;
 
-    ChangeWatch(Path path, CopyContent content) {
+    ChangeWatch(Path path, SparseFile content) {
         this.path = path;
         this.content = content;
         this.expected = changed();
@@ -27,6 +27,7 @@ final class ChangeWatch implements CopyContent {
 
     @Override
     public synchronized void write(long position, ByteBuf bytes) throws IOException {
+        content.requireUncut();
         boolean untouched = isUntouched();
         expected = Optional.empty();
         content.write(position, bytes);

@@ -32,7 +32,7 @@ public final class DirectFile implements Closeable {
 
     private static final Logger LOG = LoggerFactory.getLogger(DirectFile.class);
 
-    /** Of offsets, lengths and addresses. The JDK refuses it if the file system has larger blocks, as NFS and ZFS do. */
+    /** Of offsets, lengths and addresses. The JDK refuses most calls if the file system has larger blocks, as NFS and ZFS do. */
     private static final int ALIGNMENT = 4096;
 
     /** A direct write waits for the disk, so smaller ones are left to the kernel, which merges them. */
@@ -112,10 +112,7 @@ public final class DirectFile implements Closeable {
             }
             inUse = true;
         } catch (IOException e) {
-            // If the cause is a full or failing disk, the buffered write or the sync reports it.
-            LOG.debug("a direct write has failed; continuing with buffered writes", e);
-            refused = true;
-            inUse = false;
+            refuse(e);
             Positional.write(buffered, position, bytes);
         } finally {
             memory.release();
@@ -128,9 +125,25 @@ public final class DirectFile implements Closeable {
      * @return the number of bytes read
      */
     public int read(long position, int length, ByteBuf into) throws IOException {
-        if (direct == null || !inUse) {
-            return Positional.readUpToEnd(buffered, position, length, into);
+        int begin = into.writerIndex();
+        try {
+            if (direct != null && inUse) {
+                return readDirect(direct, position, length, into);
+            }
+        } catch (IOException e) {
+            refuse(e);
         }
+        return Positional.readUpToEnd(buffered, position, length, into.writerIndex(begin));
+    }
+
+    /** Stops using direct I/O. If the cause is a full or failing disk, the buffered call or the sync reports it. */
+    private synchronized void refuse(IOException cause) {
+        LOG.debug("direct I/O has failed; continuing with buffered I/O", cause);
+        refused = true;
+        inUse = false;
+    }
+
+    private static int readDirect(FileChannel direct, long position, int length, ByteBuf into) throws IOException {
         long end = position + length;
         long at = position;
         ByteBuf memory = allocate((int) Math.min(PIECE_BYTES, roundUp(end) - roundDown(position)));

@@ -518,7 +518,9 @@ public final class IncomingFile implements ChunkFile {
      */
     public void writeBack() throws StoreException {
         try {
-            channel.force(false);
+            if (tree == null) {
+                channel.force(false);
+            }
         } catch (IOException e) {
             throw StoreException.of("sync", temporary, e);
         }

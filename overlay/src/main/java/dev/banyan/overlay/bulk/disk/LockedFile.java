@@ -16,7 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * A temporary file that is open for exclusive writing. Thread-safe.
  *
  * <p>A file lock excludes other processes. Under POSIX, a process loses the lock as soon as it closes any channel of
- * the file, so this class also tracks the paths that this JVM has open, and never opens a path twice.
+ * the file, so this class also tracks the paths that this JVM has open, and admits only one writer for each.
  */
 public final class LockedFile implements Closeable {
     private static final Set<Path> NAMES_IN_USE = ConcurrentHashMap.newKeySet();

@@ -163,7 +163,8 @@ public final class SparseFile implements CopyContent {
         }
     }
 
-    private void requireUncut() throws IOException {
+    /** Fails if another process has truncated the file. */
+    void requireUncut() throws IOException {
         // Read writtenBytes before the file's size, because a concurrent write extends the file before it raises
         // writtenBytes.
         long written = writtenBytes.get();
