@@ -194,7 +194,7 @@ public final class FileSender implements ReleaseSender {
         }
         transfer.note(notes);
         // It shortens the next upload on any network, and no application can overwrite it.
-        var unused = transfer.completion().thenRun(transfer::retain);
+        transfer.retain();
         return transfer;
     }
 
@@ -555,10 +555,14 @@ public final class FileSender implements ReleaseSender {
 
     /** See {@link SmallFiles}. */
     private boolean isSmall(long fileBytes, RecipientSet recipients, SendOptions options) {
-        return recipients.areAll()
-                && options.limitBitsPerSecond() == 0
+        return recipients.areAll() && isFastLan(options) && wiring.factory().isSmall(fileBytes, settings.fanOut());
+    }
+
+    /** Whether the members are on a LAN that is neither limited nor known to be slow. */
+    private boolean isFastLan(SendOptions options) {
+        return options.limitBitsPerSecond() == 0
                 && members.areOnLan()
-                && wiring.factory().isSmall(fileBytes, settings.fanOut());
+                && wiring.factory().isSmall(0, settings.fanOut());
     }
 
     /** The whole size if the content has no separate manifest, as an upload. */
@@ -566,8 +570,8 @@ public final class FileSender implements ReleaseSender {
         return source instanceof DirectoryContent directory ? directory.manifestBytes() : source.sizeBytes();
     }
 
-    private int firstChunkBytes(long fileBytes, int stripes, RecipientSet recipients) {
-        return members.areOnLan()
+    private int firstChunkBytes(long fileBytes, int stripes, RecipientSet recipients, SendOptions options) {
+        return isFastLan(options)
                 ? settings.preferredChunkBytesOnLan(
                         fileBytes, stripes, recipients.areAll() ? members.count() - 1 : recipients.size())
                 : settings.preferredChunkBytes(fileBytes, stripes);
@@ -610,7 +614,7 @@ public final class FileSender implements ReleaseSender {
                     ? settings.preferredChunkBytesAgain(source.sizeBytes(), stripes)
                     : isSmall
                             ? SmallFiles.chunkBytes(source.sizeBytes())
-                            : firstChunkBytes(source.sizeBytes(), stripes, recipients);
+                            : firstChunkBytes(source.sizeBytes(), stripes, recipients, options);
             boolean isCapped =
                     kind.isDirectory() && (isAgain || source.sizeBytes() / LARGE_FILES_RATIO < manifestBytes(source));
             int chunk = TransferHeader.chunkBytesFor(
