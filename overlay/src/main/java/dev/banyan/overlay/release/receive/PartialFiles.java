@@ -8,8 +8,10 @@ import dev.banyan.overlay.platform.PrivateFile;
 import dev.banyan.overlay.release.manifest.DirectoryContent;
 import dev.banyan.overlay.release.manifest.ManifestEntry;
 import io.netty.buffer.ByteBuf;
+import io.netty.util.ByteProcessor;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Map;
@@ -28,10 +30,13 @@ final class PartialFiles {
     /** The state of one file, and its lock. */
     private static final class Progress {
         private long writtenBytes;
+        /** The end of the written data, without holes. It reveals a truncation that waited for a write, which the time does not. */
+        private long endBytes;
+
         private @Nullable Instant changed;
 
         boolean isUnchanged(Path path) throws IOException {
-            return changed == null || changed.equals(FileStatus.changed(path));
+            return changed == null || (changed.equals(FileStatus.changed(path)) && Files.size(path) >= endBytes);
         }
     }
 
@@ -55,6 +60,10 @@ final class PartialFiles {
             boolean isLast = progress.writtenBytes + bytes.readableBytes() >= file.sizeBytes();
             write(file, path, position, bytes, isLast);
             progress.writtenBytes += bytes.readableBytes();
+            int last = bytes.forEachByteDesc(ByteProcessor.FIND_NON_NUL);
+            if (last >= 0) {
+                progress.endBytes = Math.max(progress.endBytes, position + last - bytes.readerIndex() + 1);
+            }
             if (isLast) {
                 DirectoryFinisher.applyMetadataEarly(file, path);
                 incomplete.remove(file.path());

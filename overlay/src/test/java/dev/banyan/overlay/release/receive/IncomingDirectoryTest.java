@@ -154,6 +154,26 @@ class IncomingDirectoryTest {
         store.discard();
     }
 
+    @Test
+    void aTruncationThatCoincidesWithAWriteIsNoticed() throws IOException {
+        AtomicBoolean truncated = new AtomicBoolean();
+        FileOpener losingOneWrite = (path, options, attributes) -> {
+            if (path.endsWith("data3") && !truncated.getAndSet(true)) {
+                Files.createFile(path);
+                return FileOpener.SYSTEM.open(temp.resolve("lost"), options, attributes);
+            }
+            return FileOpener.SYSTEM.open(path, options, attributes);
+        };
+        Passage passage = Passage.of(original);
+        IncomingFile store = passage.open(in, losingOneWrite);
+        for (int index = 0; index < passage.header.chunkCount(); index++) {
+            passage.bring(index, store);
+        }
+
+        assertThat(store.isUntouched()).isFalse();
+        store.discard();
+    }
+
     private static void tamper(Path file, boolean removes) throws IOException {
         Instant before = FileStatus.changed(file);
         do {
