@@ -27,6 +27,9 @@ public record SendSettings(SpoolSettings spool, int chunkBytesMax, int stripes, 
     /** With these bounds, four stripes have two levels, and filling them takes at most 5 % of the transfer. */
     private static final int LAN_CHUNKS_MIN = 160;
 
+    /** Filling the stripes with such chunks takes about 20 ms at 1 Gbit/s, which a smaller file does not regain. */
+    private static final int LAN_FILE_BYTES_MIN = 8 << 20;
+
     private static final int LAN_RECIPIENTS_MAX = 20;
 
     /** A chunk of this size occupies a link of 100 Mbit/s for 84 ms. */
@@ -80,8 +83,8 @@ public record SendSettings(SpoolSettings spool, int chunkBytesMax, int stripes, 
      * cost up to a third more time.
      */
     int preferredChunkBytesOnLan(long fileBytes, int stripes, int recipients) {
-        long shallow = fileBytes / LAN_CHUNKS_MIN;
-        boolean isShallow = recipients <= (stripes > 1 ? LAN_RECIPIENTS_MAX : 1) && shallow >= LAN_CHUNK_BYTES_MIN;
+        boolean isShallow = recipients <= (stripes > 1 ? LAN_RECIPIENTS_MAX : 1) && fileBytes >= LAN_FILE_BYTES_MIN;
+        long shallow = Math.max(fileBytes / LAN_CHUNKS_MIN, LAN_CHUNK_BYTES_MIN);
         return powerOfTwo(Math.max(isShallow ? shallow : 0, pipelinedBytes(fileBytes, stripes)), LAN_CHUNK_BYTES_MAX);
     }
 

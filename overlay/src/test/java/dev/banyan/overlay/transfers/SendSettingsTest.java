@@ -16,7 +16,7 @@ class SendSettingsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "40, 2, 2, 256",
+        "8, 2, 2, 256",
         "64, 4, 8, 256",
         "64, 4, 20, 256",
         "320, 4, 8, 2048",
@@ -30,7 +30,7 @@ class SendSettingsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"39, 4, 8", "64, 4, 21", "40, 1, 8"})
+    @CsvSource({"7, 4, 8", "64, 4, 21", "40, 1, 8"})
     void aSmallFileOrADeepTreeKeepsTheUsualChunks(long fileMib, int stripes, int recipients) {
         SendSettings settings = settings();
 
