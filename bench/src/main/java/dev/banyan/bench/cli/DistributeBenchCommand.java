@@ -10,14 +10,14 @@ import dev.banyan.server.cli.DurationConverter;
 import dev.banyan.server.cli.text.Columns;
 import dev.banyan.server.cli.text.Format;
 import dev.banyan.tree.config.BitRate;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.nio.file.Path;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -129,7 +129,8 @@ final class DistributeBenchCommand extends BenchmarkCommand<DistributeOptions, D
             names = "--contestants",
             paramLabel = "NAME",
             split = ",",
-            description = "Systems to measure, in this order (default: banyan,chain,star and, if present, aria2,libtorrent).")
+            description =
+                    "Systems to measure, in this order (default: banyan,chain,star and, if present, aria2,libtorrent).")
     private List<String> contestants = List.of();
 
     @Option(

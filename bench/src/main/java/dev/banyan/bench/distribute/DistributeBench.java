@@ -3,12 +3,12 @@ package dev.banyan.bench.distribute;
 import dev.banyan.bench.live.BenchException;
 import dev.banyan.bench.live.PartFleet;
 import dev.banyan.bench.live.Watcher;
+import dev.banyan.bench.live.node.Installation;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
-import dev.banyan.bench.live.node.Installation;
 import java.util.EnumMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -26,7 +26,8 @@ public final class DistributeBench {
     public DistributeBench(DistributeOptions options, Watcher watcher) {
         this.options = options;
         this.watcher = watcher;
-        options.baseline().ifPresent(directory -> installations.put(Contestant.BASELINE, NetworksBench.prepared(directory)));
+        options.baseline()
+                .ifPresent(directory -> installations.put(Contestant.BASELINE, NetworksBench.prepared(directory)));
         if (options.contestants().contains(Contestant.INSTALLED)) {
             installations.put(Contestant.INSTALLED, NetworksBench.present());
         }
@@ -63,7 +64,9 @@ public final class DistributeBench {
                 freshTurns.put(contestant, contestant.isStandalone() ? List.of() : fresh);
                 turns.put(
                         contestant,
-                        contestant.isStandalone() || (contestant.isBanyan() && options.warmUpsMax() == 0) ? fresh : turns(contestant, crew, file));
+                        contestant.isStandalone() || (contestant.isBanyan() && options.warmUpsMax() == 0)
+                                ? fresh
+                                : turns(contestant, crew, file));
                 if (crew instanceof GroupCrew group && contestant.runsWithKills() && options.killed() > 0) {
                     killTurns.put(contestant, killTurns(group, turns.get(contestant), file));
                 }

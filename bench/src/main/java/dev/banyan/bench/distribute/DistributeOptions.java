@@ -2,8 +2,8 @@ package dev.banyan.bench.distribute;
 
 import dev.banyan.bench.live.Bounds;
 import dev.banyan.tree.config.BitRate;
-import java.time.Duration;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -60,8 +60,9 @@ public record DistributeOptions(
                             + " Ubuntu: apt-get install aria2) or omit it");
         }
         if (contestants.contains(Contestant.LIBTORRENT) && !SwarmPart.isInstalled(Contestant.LIBTORRENT)) {
-            throw new IllegalArgumentException("--contestants includes libtorrent, but /usr/bin/python3 cannot import it; install it (Debian,"
-                    + " Ubuntu: apt-get install python3-libtorrent) or omit it");
+            throw new IllegalArgumentException(
+                    "--contestants includes libtorrent, but /usr/bin/python3 cannot import it; install it (Debian,"
+                            + " Ubuntu: apt-get install python3-libtorrent) or omit it");
         }
         if (contestants.contains(Contestant.BASELINE) != baseline.isPresent()) {
             throw new IllegalArgumentException("--baseline and the contestant 'baseline' require each other");

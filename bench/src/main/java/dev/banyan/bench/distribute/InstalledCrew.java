@@ -55,7 +55,13 @@ final class InstalledCrew extends Crew {
         int port = FIRST_PORT + PORT_STEP * host;
         String home = state(host).toString();
         List<String> command = new ArrayList<>(installation.banyan(setup));
-        command.addAll(List.of("--name", StandaloneGroup.name(host), "--address", network.address(host) + ":" + port, "--directory", home));
+        command.addAll(List.of(
+                "--name",
+                StandaloneGroup.name(host),
+                "--address",
+                network.address(host) + ":" + port,
+                "--directory",
+                home));
         network.site(host).ifPresent(site -> command.addAll(List.of("--label", "site=" + site)));
         network.run(host, command);
         List<String> node = installation.banyan("node", "--config", config(host), "--set", "banyan.admin.port=0");

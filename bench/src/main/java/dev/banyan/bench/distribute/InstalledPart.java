@@ -46,20 +46,34 @@ public final class InstalledPart implements Part {
             case "start" -> {
                 Node setup = Wire.as(details, Node.class);
                 home = Path.of(setup.directory());
-                node = ChildProcess.start("the node", ChildProcess.withoutProxies(ChildProcess.tethered(setup.command())), home.resolve("node.log"));
+                node = ChildProcess.start(
+                        "the node",
+                        ChildProcess.withoutProxies(ChildProcess.tethered(setup.command())),
+                        home.resolve("node.log"));
             }
             case "tree" ->
                 Objects.requireNonNull(node)
-                        .awaitReady(Crew.PATIENCE, TREE_POLL, () -> Files.exists(home.resolve("state/admin.address"))
-                                && call("tree", Optional.empty()).path("nodes").size() == details.path("size").asInt());
+                        .awaitReady(
+                                Crew.PATIENCE,
+                                TREE_POLL,
+                                () -> Files.exists(home.resolve("state/admin.address"))
+                                        && call("tree", Optional.empty())
+                                                        .path("nodes")
+                                                        .size()
+                                                == details.path("size").asInt());
             case "send" -> {
                 call("send", Optional.of(details));
                 return Wire.object().put("atNanos", startNanos);
             }
             case "received" -> {
-                Path copy = home.resolve("received").resolve(details.path("name").asText());
+                Path copy =
+                        home.resolve("received").resolve(details.path("name").asText());
                 Objects.requireNonNull(node)
-                        .await("did not receive " + copy, Crew.TRANSFER_TIME, FILE_POLL, () -> Optional.of(copy).filter(Files::exists));
+                        .await(
+                                "did not receive " + copy,
+                                Crew.TRANSFER_TIME,
+                                FILE_POLL,
+                                () -> Optional.of(copy).filter(Files::exists));
                 return Wire.object().put("atNanos", System.nanoTime());
             }
             case "stop" -> close();
@@ -71,7 +85,8 @@ public final class InstalledPart implements Part {
     private JsonNode call(String path, Optional<JsonNode> body) throws IOException {
         String address = Files.readString(home.resolve("state/admin.address")).strip();
         String token = Files.readString(home.resolve("state/admin.token")).strip();
-        URLConnection request = URI.create("http://" + address + "/v1/" + path).toURL().openConnection(Proxy.NO_PROXY);
+        URLConnection request =
+                URI.create("http://" + address + "/v1/" + path).toURL().openConnection(Proxy.NO_PROXY);
         request.setRequestProperty("Authorization", "Bearer " + token);
         if (body.isPresent()) {
             request.setDoOutput(true);

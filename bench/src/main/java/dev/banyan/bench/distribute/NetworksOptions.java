@@ -58,7 +58,9 @@ public record NetworksOptions(
         /** Returns the tools that can run on this machine. */
         public static List<Tool> available(boolean hasBaseline) {
             return Stream.of(values())
-                    .filter(tool -> tool == ARIA2 ? SwarmPart.isInstalled(Contestant.ARIA2) : hasBaseline || !tool.needsBaseline())
+                    .filter(tool -> tool == ARIA2
+                            ? SwarmPart.isInstalled(Contestant.ARIA2)
+                            : hasBaseline || !tool.needsBaseline())
                     .toList();
         }
     }

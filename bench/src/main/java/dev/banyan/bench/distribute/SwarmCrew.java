@@ -25,7 +25,10 @@ final class SwarmCrew extends Crew {
     /** All are told at once what to ask for, when the source offers it. */
     @Override
     long send(Path file) {
-        ObjectNode offer = Wire.object().put("client", contestant.label()).put("path", file.toString()).put("address", network.address(0));
+        ObjectNode offer = Wire.object()
+                .put("client", contestant.label())
+                .put("path", file.toString())
+                .put("address", network.address(0));
         String torrent = source().await("seed", offer, PATIENCE)
                 .details()
                 .path("torrent")
@@ -33,7 +36,8 @@ final class SwarmCrew extends Crew {
         long begin = System.nanoTime();
         List<CompletableFuture<Reading>> asked = new ArrayList<>();
         for (int i = 1; i < hosts.size(); i++) {
-            ObjectNode wish = Wire.object().put("client", contestant.label())
+            ObjectNode wish = Wire.object()
+                    .put("client", contestant.label())
                     .put("torrent", torrent)
                     .put("directory", directory(i).toString());
             asked.add(hosts.get(i).ask("fetch", wish));

@@ -3,9 +3,9 @@ package dev.banyan.bench.distribute;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.banyan.bench.live.BenchException;
 import dev.banyan.bench.live.ChildProcess;
-import dev.banyan.bench.live.Shell;
 import dev.banyan.bench.live.Part;
 import dev.banyan.bench.live.Pause;
+import dev.banyan.bench.live.Shell;
 import dev.banyan.bench.live.Wire;
 import java.io.File;
 import java.io.IOException;
@@ -111,7 +111,8 @@ public final class SwarmPart implements Part {
         directory = file.resolveSibling("");
         run(torrent.toString(), true);
         if (!meeting.awaitFirst(SEED_SECONDS)) {
-            throw new IOException(client.label() + " did not contact the tracker within " + SEED_SECONDS + " s: " + log());
+            throw new IOException(
+                    client.label() + " did not contact the tracker within " + SEED_SECONDS + " s: " + log());
         }
         return Wire.object().put("torrent", torrent.toString());
     }

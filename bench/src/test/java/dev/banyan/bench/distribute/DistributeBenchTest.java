@@ -49,7 +49,8 @@ class DistributeBenchTest {
                 BYTES,
                 1,
                 0,
-                1, Optional.empty());
+                1,
+                Optional.empty());
         DistributeReport report = new DistributeBench(options, SILENT).run();
         assertThat(report.own()).isNull();
         DistributeReport.Figures star = report.peers().get("star");
@@ -72,7 +73,17 @@ class DistributeBenchTest {
     void peersGetTheFileFromEachOther(Contestant contestant) {
         assumeTrue(contestant.isStandalone() || SwarmPart.isInstalled(contestant), contestant + " is installed");
         DistributeOptions options = new DistributeOptions(
-                List.of(contestant), 3, new BitRate(100_000_000), 0, false, Duration.ZERO, 8 * BYTES, 1, 0, 1, Optional.empty());
+                List.of(contestant),
+                3,
+                new BitRate(100_000_000),
+                0,
+                false,
+                Duration.ZERO,
+                8 * BYTES,
+                1,
+                0,
+                1,
+                Optional.empty());
         DistributeReport.Figures figures =
                 new DistributeBench(options, SILENT).run().peers().get(contestant.label());
         assertThat(figures).isNotNull();
@@ -85,7 +96,17 @@ class DistributeBenchTest {
     @Tag("benchmark")
     void theSlowQuarterTakesLongerThanTheOthersAndIsMeasuredByItself() {
         DistributeOptions options = new DistributeOptions(
-                List.of(Contestant.STAR), 4, new BitRate(100_000_000), 0, true, Duration.ZERO, BYTES, 1, 0, 1, Optional.empty());
+                List.of(Contestant.STAR),
+                4,
+                new BitRate(100_000_000),
+                0,
+                true,
+                Duration.ZERO,
+                BYTES,
+                1,
+                0,
+                1,
+                Optional.empty());
         DistributeReport.Figures star =
                 new DistributeBench(options, SILENT).run().peers().get("star");
         assertThat(star).isNotNull();

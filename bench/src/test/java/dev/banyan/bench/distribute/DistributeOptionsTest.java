@@ -27,8 +27,8 @@ class DistributeOptionsTest {
 
     @Test
     void aQuarterOfTheReceiversHasAQuarterOfTheRate() {
-        DistributeOptions options =
-                new DistributeOptions(List.of(Contestant.CHAIN), 9, RATE, 0, true, Duration.ZERO, 50_000_000, 1, 0, 1, Optional.empty());
+        DistributeOptions options = new DistributeOptions(
+                List.of(Contestant.CHAIN), 9, RATE, 0, true, Duration.ZERO, 50_000_000, 1, 0, 1, Optional.empty());
         assertThat(options.slowMembers()).isEqualTo(2);
         assertThat(options.rateOf(0)).isEqualTo(RATE);
         assertThat(options.rateOf(7)).isEqualTo(RATE);
@@ -49,22 +49,36 @@ class DistributeOptionsTest {
         refuses(() -> of(1, RATE, Duration.ZERO, 1, 1, -1), "--warm-ups must be 0 to 100, was -1");
         refuses(
                 () -> new DistributeOptions(
-                        List.of(Contestant.STAR, Contestant.STAR), 1, RATE, 0, false, Duration.ZERO, 1, 1, 0, 1, Optional.empty()),
+                        List.of(Contestant.STAR, Contestant.STAR),
+                        1,
+                        RATE,
+                        0,
+                        false,
+                        Duration.ZERO,
+                        1,
+                        1,
+                        0,
+                        1,
+                        Optional.empty()),
                 "--contestants must name at least one system, without duplicates");
         refuses(
-                () -> new DistributeOptions(List.of(Contestant.STAR), 3, RATE, 0, true, Duration.ZERO, 1, 1, 0, 1, Optional.empty()),
+                () -> new DistributeOptions(
+                        List.of(Contestant.STAR), 3, RATE, 0, true, Duration.ZERO, 1, 1, 0, 1, Optional.empty()),
                 "--slow-quarter requires at least 4 --members, was 3");
         refuses(
-                () -> new DistributeOptions(List.of(Contestant.BANYAN), 3, RATE, 3, false, Duration.ZERO, 1, 1, 0, 1, Optional.empty()),
+                () -> new DistributeOptions(
+                        List.of(Contestant.BANYAN), 3, RATE, 3, false, Duration.ZERO, 1, 1, 0, 1, Optional.empty()),
                 "--kill must be 0 to 2, was 3");
         refuses(
-                () -> new DistributeOptions(List.of(Contestant.STAR), 3, RATE, 1, false, Duration.ZERO, 1, 1, 0, 1, Optional.empty()),
+                () -> new DistributeOptions(
+                        List.of(Contestant.STAR), 3, RATE, 1, false, Duration.ZERO, 1, 1, 0, 1, Optional.empty()),
                 "--kill requires banyan or edge in --contestants");
         refuses(
                 () -> Contestant.of("ftp"),
                 "--contestants must be chosen from banyan, edge, edge-tls, installed, baseline, chain, hashing-chain, star, aria2, libtorrent, was ftp");
         refuses(
-                () -> new DistributeOptions(List.of(Contestant.BASELINE), 3, RATE, 0, false, Duration.ZERO, 1, 1, 0, 1, Optional.empty()),
+                () -> new DistributeOptions(
+                        List.of(Contestant.BASELINE), 3, RATE, 0, false, Duration.ZERO, 1, 1, 0, 1, Optional.empty()),
                 "--baseline and the contestant 'baseline' require each other");
     }
 

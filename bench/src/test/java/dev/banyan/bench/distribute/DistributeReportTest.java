@@ -5,15 +5,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.banyan.tree.config.BitRate;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class DistributeReportTest {
     private static DistributeReport report(
             Map<Contestant, List<DistributeTurn>> turns, Map<Contestant, List<KillTurn>> killTurns) {
         DistributeOptions options = new DistributeOptions(
-                List.copyOf(turns.keySet()), 2, new BitRate(8_000_000), 1, false, Duration.ZERO, 1_000_000, 1, 0, 1, Optional.empty());
+                List.copyOf(turns.keySet()),
+                2,
+                new BitRate(8_000_000),
+                1,
+                false,
+                Duration.ZERO,
+                1_000_000,
+                1,
+                0,
+                1,
+                Optional.empty());
         return DistributeReport.of(options, Map.of(Contestant.BANYAN, taking(7)), turns, killTurns);
     }
 

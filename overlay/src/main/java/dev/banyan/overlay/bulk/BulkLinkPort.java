@@ -14,12 +14,14 @@ import dev.banyan.tree.protocol.Site;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,6 +48,9 @@ final class BulkLinkPort implements LinkListener {
 
     /** From this size, a chunk's encryption costs far more than its hand-off between threads. */
     private static final int SPREAD_CHUNK_BYTES_MIN = 512 << 10;
+
+    /** A node with fewer loops has no idle processor for them, so the hand-offs would only cost time. */
+    private static final int SPREAD_LOOPS_MIN = 3;
 
     private static final ByteBuf EMPTY = Unpooled.EMPTY_BUFFER;
 
@@ -76,9 +81,10 @@ final class BulkLinkPort implements LinkListener {
         this.remote = remote;
         this.links = links;
         this.driver = parts.driver();
-        this.loop = driver.header().chunkBytes() < SPREAD_CHUNK_BYTES_MIN
-                ? wiring.loop()
-                : wiring.loop().parent().next();
+        EventLoopGroup loops = wiring.loop().parent();
+        boolean spreads = driver.header().chunkBytes() >= SPREAD_CHUNK_BYTES_MIN
+                && StreamSupport.stream(loops.spliterator(), false).count() >= SPREAD_LOOPS_MIN;
+        this.loop = spreads ? loops.next() : wiring.loop();
         this.sharesLoop = loop == wiring.loop();
         this.peer = peer;
         this.role = role;
@@ -91,7 +97,7 @@ final class BulkLinkPort implements LinkListener {
 
     /**
      * Returns the transfer's event loop if its chunks are small, which avoids hand-offs between threads. Links that carry
-     * large chunks are spread over all loops, so that several processors encrypt and copy them.
+     * large chunks are spread over all loops if the node has enough, so that several processors encrypt and copy them.
      */
     @Override
     public Optional<EventLoop> loop() {

@@ -163,7 +163,7 @@ public record LinkSettings(
 
     private static int threads(Section section) {
         int threads = section.intBetween(0, 256, "threads");
-        int half = Runtime.getRuntime().availableProcessors() / 2;
+        int half = Runtime.getRuntime().availableProcessors() / 2 + 1;
         return threads > 0 ? threads : Math.max(2, Math.min(half, AUTOMATIC_THREADS_MAX));
     }
 

@@ -67,7 +67,9 @@ final class PatchOffers implements PatchHandler.Offers {
             bases.addAll(Math.min(bases.size(), Offer.BASES_MAX - 1), received);
             transfer.onRetention(() -> resources.sent.ifPresent(versions -> versions.retain(name, target, content)));
             offer(new Subject(header, name, target, Optional.of(content)), bases.stream(), limitBitsPerSecond)
-                    .ifPresent(job -> { var unused = job.chosen.thenRun(transfer::retain); });
+                    .ifPresent(job -> {
+                        var unused = job.chosen.thenRun(transfer::retain);
+                    });
             retainIfSlow(transfer, describeSelf(limitBitsPerSecond));
         });
     }

@@ -555,14 +555,14 @@ public final class FileSender implements ReleaseSender {
 
     /** See {@link SmallFiles}. */
     private boolean isSmall(long fileBytes, RecipientSet recipients, SendOptions options) {
-        return recipients.areAll() && isFastLan(options) && wiring.factory().isSmall(fileBytes, settings.fanOut());
+        return recipients.areAll() && isFastLan(options) && SmallFiles.includes(fileBytes, settings.fanOut());
     }
 
     /** Whether the members are on a LAN that is neither limited nor known to be slow. */
     private boolean isFastLan(SendOptions options) {
         return options.limitBitsPerSecond() == 0
                 && members.areOnLan()
-                && wiring.factory().isSmall(0, settings.fanOut());
+                && wiring.factory().sendsFast();
     }
 
     /** The whole size if the content has no separate manifest, as an upload. */

@@ -39,10 +39,14 @@ final class SmallFiles {
         }
     }
 
-    /** Whether a file of this size is small, if it goes to all members without a rate limit. */
-    boolean includes(long fileBytes, int fanOut) {
-        return fileBytes <= UPLOAD_BYTES_MAX / Math.max(FAN_OUT_MIN, fanOut)
-                && nanoClock.getAsLong() - slowUntilNanos >= 0;
+    /** Whether no recent transfer has shown the LAN to be slow. */
+    boolean isLanFast() {
+        return nanoClock.getAsLong() - slowUntilNanos >= 0;
+    }
+
+    /** Whether a file of this size is small, if it goes to all members of a fast LAN without a rate limit. */
+    static boolean includes(long fileBytes, int fanOut) {
+        return fileBytes <= UPLOAD_BYTES_MAX / Math.max(FAN_OUT_MIN, fanOut);
     }
 
     /** The chunk size of a small file: a power of two from 16 to 256 KiB. */

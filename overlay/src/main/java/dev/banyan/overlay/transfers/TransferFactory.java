@@ -106,9 +106,9 @@ public final class TransferFactory {
         return sourceLimit.rate();
     }
 
-    /** Whether {@link SmallFiles} includes a file of this size, and this node has no limit on its sending. */
-    boolean isSmall(long fileBytes, int fanOut) {
-        return sourceLimit.rate() == 0 && links.upLimitBitsPerSecond() == 0 && smallFiles.includes(fileBytes, fanOut);
+    /** Whether this node has no limit on its sending, and its uplink is not known to be slow. */
+    boolean sendsFast() {
+        return sourceLimit.rate() == 0 && links.upLimitBitsPerSecond() == 0 && smallFiles.isLanFast();
     }
 
     SmallFiles smallFiles() {

@@ -4,10 +4,13 @@ import static dev.banyan.overlay.FileAssertions.assertSameContent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import dev.banyan.overlay.bulk.disk.FileOpener;
 import dev.banyan.overlay.bulk.disk.ForwardingChannel;
 import dev.banyan.overlay.bulk.transfer.MemberState;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.link.emulation.EmulatedNetwork;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -24,6 +27,8 @@ import org.junit.jupiter.api.Test;
 @Tag("long")
 class LargeFileTest extends TransferNodes {
     private static final int FILE_BYTES = (80 << 20) + 77;
+    private static final Config SPREADING =
+            ConfigFactory.parseString("banyan.link.threads = 3").withFallback(TransferNode.CONFIG);
 
     private Path original;
     private TransferNode source;
@@ -34,12 +39,12 @@ class LargeFileTest extends TransferNodes {
         byte[] content = new byte[FILE_BYTES];
         new SplittableRandom(1).nextBytes(content);
         original = Files.write(root.resolve("file"), content);
-        source = node("source");
+        source = node("source", SPREADING, EmulatedNetwork.NONE);
         header = source.send(original, 2 << 20);
     }
 
     private TransferNode receive(String name, TransferNode parent, FileOpener opener) throws Exception {
-        TransferNode node = node(name);
+        TransferNode node = node(name, SPREADING, EmulatedNetwork.NONE);
         node.receive(header, node.directory, parent.id, opener);
         node.dial(parent);
         return node;

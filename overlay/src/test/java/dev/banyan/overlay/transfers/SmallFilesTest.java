@@ -13,22 +13,22 @@ class SmallFilesTest {
 
     @Test
     void theLimitFallsAsTheFanOutRisesAboveFour() {
-        assertThat(files.includes(5_000_000, 4)).isTrue();
-        assertThat(files.includes(5_000_001, 1)).isFalse();
-        assertThat(files.includes(5_000_000, 8)).isFalse();
+        assertThat(SmallFiles.includes(5_000_000, 4)).isTrue();
+        assertThat(SmallFiles.includes(5_000_001, 1)).isFalse();
+        assertThat(SmallFiles.includes(5_000_000, 8)).isFalse();
     }
 
     @Test
     void aSaturatedSlowUplinkExcludesAllFilesForAnHour() {
         files.measured(new AccessRate(0, 90_000_000, false));
-        assertThat(files.includes(2_000_000, 4)).isTrue();
+        assertThat(files.isLanFast()).isTrue();
 
         files.measured(new AccessRate(0, 90_000_000, true));
         nowNanos += Duration.ofMinutes(59).toNanos();
-        assertThat(files.includes(2_000_000, 4)).isFalse();
+        assertThat(files.isLanFast()).isFalse();
 
         nowNanos += Duration.ofMinutes(1).toNanos();
-        assertThat(files.includes(2_000_000, 4)).isTrue();
+        assertThat(files.isLanFast()).isTrue();
     }
 
     @Test
@@ -36,7 +36,7 @@ class SmallFilesTest {
         files.measured(new AccessRate(0, 90_000_000, true));
         files.measured(new AccessRate(0, 900_000_000, true));
 
-        assertThat(files.includes(2_000_000, 4)).isTrue();
+        assertThat(files.isLanFast()).isTrue();
     }
 
     @Test
