@@ -1,6 +1,7 @@
 package dev.banyan.overlay.bulk;
 
 import dev.banyan.overlay.bulk.disk.CpuDemand;
+import dev.banyan.overlay.bulk.disk.Fingerprints;
 import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.transfer.TransferCore;
 import dev.banyan.overlay.bulk.transfer.TransferEffect;
@@ -121,17 +122,30 @@ final class TransferEffectRunner implements TransferEffect.Visitor {
             growing.await(page);
             return;
         }
-        new PageHasher(driver.header(), file, page)
-                .start(
-                        disk,
-                        chunks -> {
-                            pages.keep(page, pages.build(page, chunks));
-                            if (page == driver.header().pageCount() - 1) {
-                                wiring.listener().digested(driver.header(), pages.claimedFileDigest());
-                            }
-                            driver.handle((core, now) -> core.pageReady(now, page));
-                        },
-                        e -> driver.handle((core, now) -> core.sourceFailed(now, String.valueOf(e.getMessage()))));
+        new PageHasher(driver.header(), file, page).start(disk, chunks -> pageMade(page, chunks), this::sourceFailed);
+    }
+
+    private void pageMade(int page, Fingerprints chunks) {
+        pages.keep(page, pages.build(page, chunks));
+        if (page < driver.header().pageCount() - 1) {
+            driver.handle((core, now) -> core.pageReady(now, page));
+            return;
+        }
+        // No recipient can commit without the last page. Any later change contradicts the digests.
+        disk.run(
+                () -> {
+                    file.checkOriginal(pages);
+                    return true;
+                },
+                done -> {
+                    wiring.listener().digested(driver.header(), pages.claimedFileDigest());
+                    driver.handle((core, now) -> core.pageReady(now, page));
+                },
+                this::sourceFailed);
+    }
+
+    private void sourceFailed(StoreException e) {
+        driver.handle((core, now) -> core.sourceFailed(now, String.valueOf(e.getMessage())));
     }
 
     @Override

@@ -454,6 +454,29 @@ final class TransferFile {
     }
 
     /**
+     * Checks that the chunks of the original belong to one version of it, by hashing them again if it may have changed.
+     *
+     * @param pages must hold all pages
+     */
+    void checkOriginal(Pages pages) throws StoreException {
+        if (source instanceof SourceContent original && original.isTouched()) {
+            for (int index = 0; index < header.chunkCount(); index++) {
+                ByteBuf frame = read(index);
+                try {
+                    if (!pages.checkOf(index).matches(frame)) {
+                        throw new StoreException(
+                                StoreException.Kind.SOURCE_CHANGED,
+                                original.path()
+                                        + " changed while it was being sent; send it again when it is no longer being modified");
+                    }
+                } finally {
+                    frame.release();
+                }
+            }
+        }
+    }
+
+    /**
      * Checks the digest of the whole copy. Then checks that no other program has changed it: by reading it back
      * if it is small enough to be in the page cache, and otherwise only if its metadata leaves a doubt.
      *

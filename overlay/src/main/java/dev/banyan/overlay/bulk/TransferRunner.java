@@ -2,6 +2,7 @@ package dev.banyan.overlay.bulk;
 
 import dev.banyan.overlay.bulk.coordinator.InlineContent;
 import dev.banyan.overlay.bulk.disk.Destination;
+import dev.banyan.overlay.bulk.disk.DirectFile;
 import dev.banyan.overlay.bulk.disk.DirectoryStore;
 import dev.banyan.overlay.bulk.disk.DiskPool;
 import dev.banyan.overlay.bulk.disk.FileOpener;
@@ -165,6 +166,8 @@ public final class TransferRunner {
         TransferRunner runner = new TransferRunner(wiring, core, file);
         if (header.pageCount() == 0) {
             runner.driver.execute(() -> wiring.listener().digested(header, new byte[0]));
+        } else if (header.fileBytes() > DirectFile.CACHED_BYTES) {
+            var unused = wiring.disk().offer(source::flush);
         }
         runner.driver.submit(TransferCore::tick);
         return runner;

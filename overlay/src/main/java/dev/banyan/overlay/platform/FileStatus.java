@@ -77,8 +77,17 @@ public record FileStatus(
 
     /** When the file was last written, renamed or given other attributes; where that is not recorded, when it was last written. */
     public static Instant changed(Path file) throws IOException {
+        return changed(file, LinkOption.NOFOLLOW_LINKS);
+    }
+
+    /** As {@link #changed(Path)}, but follows symbolic links. */
+    public static Instant targetChanged(Path file) throws IOException {
+        return changed(file, new LinkOption[0]);
+    }
+
+    private static Instant changed(Path file, LinkOption... options) throws IOException {
         String attribute = UnixAttributes.exist(file) ? "unix:ctime" : "lastModifiedTime";
-        return ((FileTime) Files.getAttribute(file, attribute, LinkOption.NOFOLLOW_LINKS)).toInstant();
+        return ((FileTime) Files.getAttribute(file, attribute, options)).toInstant();
     }
 
     private static <T> T value(Map<String, Object> attributes, String name, Class<T> type) {

@@ -611,7 +611,7 @@ public final class FileSender implements ReleaseSender {
             boolean isAgain = isSentAgain(fileName, dryRun.isPresent())
                     || (source.sizeBytes() >= TransferHeader.REUSE_BYTES_MIN && patches.hasSent(fileName));
             int preferred = isAgain
-                    ? settings.preferredChunkBytesAgain(source.sizeBytes(), stripes)
+                    ? settings.preferredChunkBytesAgain(source.sizeBytes(), stripes, isFastLan(options))
                     : isSmall
                             ? SmallFiles.chunkBytes(source.sizeBytes())
                             : firstChunkBytes(source.sizeBytes(), stripes, recipients, options);

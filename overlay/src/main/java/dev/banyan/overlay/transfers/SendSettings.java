@@ -30,6 +30,9 @@ public record SendSettings(SpoolSettings spool, int chunkBytesMax, int stripes, 
     /** Filling the stripes with such chunks takes about 20 ms at 1 Gbit/s, which a smaller file does not regain. */
     private static final int LAN_FILE_BYTES_MIN = 8 << 20;
 
+    /** From this size, fine chunks take seconds more on a fast LAN if the content is new, and save only milliseconds if it is not. */
+    private static final int LAN_DELTA_FILE_BYTES_MIN = 160 << 20;
+
     private static final int LAN_RECIPIENTS_MAX = 20;
 
     /** A chunk of this size occupies a link of 100 Mbit/s for 84 ms. */
@@ -92,8 +95,11 @@ public record SendSettings(SpoolSettings spool, int chunkBytesMax, int stripes, 
      * The chunk size for recipients that may have a previous version. Each change costs a whole chunk, so chunks are small; but small chunks cost
      * CPU, 1.6 times as much for a file of 1 GB.
      */
-    int preferredChunkBytesAgain(long fileBytes, int stripes) {
-        long fine = Math.max(TransferHeader.CHUNK_BYTES_MIN, Long.highestOneBit(fileBytes / DELTA_CHUNKS_MAX) * 2);
+    int preferredChunkBytesAgain(long fileBytes, int stripes, boolean onFastLan) {
+        long least = onFastLan && fileBytes >= LAN_DELTA_FILE_BYTES_MIN
+                ? LAN_CHUNK_BYTES_MIN
+                : TransferHeader.CHUNK_BYTES_MIN;
+        long fine = Math.max(least, Long.highestOneBit(fileBytes / DELTA_CHUNKS_MAX) * 2);
         return (int) Math.min(fine, preferredChunkBytes(fileBytes, stripes));
     }
 }

@@ -24,12 +24,15 @@ import io.netty.buffer.UnpooledByteBufAllocator;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("long")
@@ -169,5 +172,24 @@ class TransferFileTest {
 
         assertThatThrownBy(() -> to.check(digests)).hasMessageContaining("corrupted in the chunk at offset 0");
         to.close();
+    }
+
+    private void rewriteOriginal(byte[] content) throws IOException {
+        FileTime modified = Files.getLastModifiedTime(original);
+        Instant before = FileStatus.changed(original);
+        await().until(() -> FileStatus.changed(Files.write(original, content)).isAfter(before));
+        Files.setLastModifiedTime(original, modified);
+    }
+
+    @Test
+    @DisabledOnOs(OS.WINDOWS)
+    void anOriginalThatWasRewrittenWithItsOldTimeFailsOnlyIfItsContentDiffers() throws IOException {
+        byte[] content = Files.readAllBytes(original);
+        rewriteOriginal(content);
+        source.checkOriginal(pages);
+
+        content[0] ^= 1;
+        rewriteOriginal(content);
+        assertThatThrownBy(() -> source.checkOriginal(pages)).hasMessageContaining("changed while it was being sent");
     }
 }

@@ -37,4 +37,11 @@ class SendSettingsTest {
         assertThat(settings.preferredChunkBytesOnLan(fileMib * MIB, stripes, recipients))
                 .isEqualTo(settings.preferredChunkBytes(fileMib * MIB, stripes));
     }
+
+    @ParameterizedTest
+    @CsvSource({"200, true, 256", "200, false, 16", "100, true, 16"})
+    void aLargeFileThatIsSentAgainOnAFastLanHasCoarseChunks(long fileMib, boolean onFastLan, int chunkKib) {
+        assertThat(settings().preferredChunkBytesAgain(fileMib * MIB, 4, onFastLan))
+                .isEqualTo(chunkKib * 1024);
+    }
 }

@@ -28,6 +28,20 @@ public interface SourceContent extends ChunkFile {
     }
 
     /**
+     * Whether the content may have changed since it was opened, although its reads succeed. A writer can restore a
+     * file's modification time, but not its change time.
+     */
+    default boolean isTouched() {
+        return false;
+    }
+
+    /**
+     * Writes cached changes to the disk, if possible. A store through a memory mapping updates the file's times only if
+     * its page is clean, so later stores are then noticed.
+     */
+    default void flush() {}
+
+    /**
      * Keeps this content as the result of an incoming transfer, because the two are identical. If the content is a
      * single file, applies the given metadata to the file and syncs it to disk. An entry of the node's download cache
      * is left unchanged.

@@ -2,6 +2,7 @@ package dev.banyan.overlay.bulk.disk;
 
 import dev.banyan.overlay.bulk.disk.StoreException.Kind;
 import dev.banyan.overlay.bulk.transfer.FileMetadata;
+import dev.banyan.overlay.platform.FileStatus;
 import dev.banyan.overlay.platform.Replacement;
 import io.netty.buffer.ByteBuf;
 import java.io.Closeable;
@@ -14,6 +15,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
+import java.time.Instant;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +38,9 @@ public final class SourceFile implements SourceContent {
     private volatile FileTime modified;
     private volatile FileMetadata metadata;
     private final @Nullable Object fileKey;
+
+    /** The change time when the file was opened for sending; null if no other program can write it. */
+    private volatile @Nullable Instant changed;
 
     private SourceFile(
             Path path,
@@ -71,14 +76,10 @@ public final class SourceFile implements SourceContent {
                         return nameless(path, GeneratedContent.copyOf(path, generated), metadata);
                     }
                 }
-                return new SourceFile(
-                                path,
-                                channel,
-                                channel.size(),
-                                metadata,
-                                attributes.lastModifiedTime(),
-                                attributes.fileKey())
-                        .named(opener.replacement());
+                SourceFile file = new SourceFile(
+                        path, channel, channel.size(), metadata, attributes.lastModifiedTime(), attributes.fileKey());
+                file.changed = FileStatus.targetChanged(path);
+                return file.named(opener.replacement());
             } catch (IOException e) {
                 channel.close();
                 throw e;
@@ -261,6 +262,25 @@ public final class SourceFile implements SourceContent {
             channel.force(true);
         } catch (IOException e) {
             throw StoreException.of("sync", path, e);
+        }
+    }
+
+    @Override
+    public boolean isTouched() {
+        try {
+            Instant before = changed;
+            return before != null && !before.equals(FileStatus.targetChanged(path));
+        } catch (IOException e) {
+            return true;
+        }
+    }
+
+    @Override
+    public void flush() {
+        try {
+            channel.force(false);
+        } catch (IOException e) {
+            // Some systems sync only files that are open for writing. The other checks still apply.
         }
     }
 

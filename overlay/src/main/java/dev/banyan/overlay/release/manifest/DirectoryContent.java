@@ -6,6 +6,7 @@ import dev.banyan.overlay.bulk.disk.SourceContent;
 import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.disk.StoreException.Kind;
 import dev.banyan.overlay.bulk.transfer.FileMetadata;
+import dev.banyan.overlay.platform.FileStatus;
 import dev.banyan.overlay.platform.RawNames;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
@@ -47,6 +48,7 @@ public final class DirectoryContent implements SourceContent {
     private UnaryOperator<Path> locator;
 
     private boolean checksTimes = true;
+    private final Instant opened = Instant.now();
 
     /** What happens when a directory that was received before is what was sent again. */
     @FunctionalInterface
@@ -173,6 +175,23 @@ public final class DirectoryContent implements SourceContent {
         }
         if (checksTimes && !isTimeOf(file.modified(), now.lastModifiedTime().toInstant())) {
             throw changed(file, "it was modified at " + now.lastModifiedTime());
+        }
+    }
+
+    @Override
+    public boolean isTouched() {
+        try {
+            for (ManifestReader entries = index.read(); checksTimes && entries.hasNext(); ) {
+                ManifestEntry entry = entries.next();
+                if (entry.sizeBytes() > 0
+                        && FileStatus.changed(locator.apply(RawNames.toPath(entry.path())))
+                                .isAfter(opened)) {
+                    return true;
+                }
+            }
+            return false;
+        } catch (IOException e) {
+            return true;
         }
     }
 

@@ -98,7 +98,7 @@ class NodeConfigTest {
                 "banyan.receive.hook = [/none/deploy]")) {
             assertThatThrownBy(() -> check(line)).isInstanceOf(UnavailableSettingException.class);
         }
-        assertThatThrownBy(() -> check("banyan.link.threads = 0")).isNotInstanceOf(UnavailableSettingException.class);
+        assertThatThrownBy(() -> check("banyan.link.threads = -1")).isNotInstanceOf(UnavailableSettingException.class);
     }
 
     @Test
