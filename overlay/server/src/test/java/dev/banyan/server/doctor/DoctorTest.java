@@ -157,7 +157,7 @@ class DoctorTest {
 
     @Test
     void namesAWrongSetting() {
-        onlyProblem(settings().with("banyan.link.threads", 0), "configuration").contains("banyan.link.threads", "0");
+        onlyProblem(settings().with("banyan.link.threads", -1), "configuration").contains("banyan.link.threads", "-1");
     }
 
     /** The address is one for examples; nothing is sent to it. */

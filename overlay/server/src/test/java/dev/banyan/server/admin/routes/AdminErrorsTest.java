@@ -156,7 +156,7 @@ class AdminErrorsTest {
         "POST, /v1/journal, GET",
         "DELETE, /v1/transfers/node-1/1/1, GET",
         "PUT, /v1/limits, 'GET, POST'",
-        "DELETE, /v1/send, 'POST, GET'",
+        "DELETE, /v1/send, 'POST, PUT, GET'",
         "GET, /v1/transfers/node-1/1/1/limit, POST",
         "DELETE, /v1/transfers/node-1/1/1/cancel, POST",
         "GET, /v1/leave, POST",
