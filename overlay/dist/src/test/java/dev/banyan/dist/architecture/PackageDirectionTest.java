@@ -176,6 +176,7 @@ class PackageDirectionTest {
                 Part.of("overlay.bulk.patch"),
                 Part.of(
                         "overlay.bulk.disk",
+                        "overlay.buffer",
                         "overlay.bulk.delta",
                         "overlay.bulk.transfer",
                         "tree.protocol",
@@ -446,6 +447,7 @@ class PackageDirectionTest {
                         "tree.config"),
                 Part.of(
                         "overlay.topic",
+                        "overlay.text",
                         "overlay.state",
                         "overlay.topicsigning",
                         "overlay.security",

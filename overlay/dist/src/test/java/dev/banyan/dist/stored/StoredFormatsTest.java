@@ -271,8 +271,12 @@ class StoredFormatsTest {
         assertThat(received(WEB, "file")).hasBinaryContent(content("file", 2 * MIB));
     }
 
+    /** A limit keeps the chunks small. Some of these partial copies do not cover one of the larger chunks of a fast LAN. */
     private void partialCopy() throws Exception {
-        run(HUB, "send --allow-unreachable", Files.write(root.resolve("partial"), content("partial", 4 * MIB)));
+        run(
+                HUB,
+                "send --allow-unreachable --limit 10gbit",
+                Files.write(root.resolve("partial"), content("partial", 4 * MIB)));
         assertResumed("partial");
     }
 
