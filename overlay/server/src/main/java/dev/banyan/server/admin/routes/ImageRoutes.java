@@ -1,7 +1,6 @@
 package dev.banyan.server.admin.routes;
 
 import dev.banyan.overlay.DeployOptions;
-import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.Selector;
 import dev.banyan.overlay.deploy.core.ImageCatalog;
 import dev.banyan.overlay.listener.ListenerThreads;
@@ -9,13 +8,11 @@ import dev.banyan.server.admin.AdminBackend;
 import dev.banyan.server.admin.ImageBackend;
 import dev.banyan.server.admin.json.ImageRequest;
 import dev.banyan.server.admin.json.PushReport;
-import dev.banyan.server.admin.json.UploadReport;
 import dev.banyan.server.admin.request.BadRequestException;
 import dev.banyan.server.admin.request.RemoveImageRequest;
 import dev.banyan.server.admin.request.RequestReader;
 import dev.banyan.server.admin.request.RequestValues;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -29,13 +26,10 @@ import java.util.function.UnaryOperator;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
-import org.apache.pekko.http.javadsl.model.ws.Message;
-import org.apache.pekko.http.javadsl.model.ws.TextMessage;
 import org.apache.pekko.http.javadsl.server.AllDirectives;
 import org.apache.pekko.http.javadsl.server.Route;
 import org.apache.pekko.japi.pf.PFBuilder;
 import org.apache.pekko.stream.javadsl.Flow;
-import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.stream.javadsl.StreamConverters;
 import org.apache.pekko.util.ByteString;
@@ -65,16 +59,7 @@ final class ImageRoutes extends AllDirectives {
 
     /** Pushes the archive in the body of the request. */
     Route pushBody(Map<String, List<String>> parameters) {
-        Function<InputStream, PushReport> push = unrestricted(parameters);
-        return streams.ifBelowLimit(() ->
-                withoutRequestTimeout(() -> extractRequestEntity(entity -> completeWithFuture(entity.withoutSizeLimit()
-                        .getDataBytes()
-                        .mapError(Throwable.class, failure -> new OverlayException("the upload has broken off"))
-                        .via(pushing(push))
-                        .watchTermination(streams::counted)
-                        .runWith(Sink.head(), system)
-                        .thenApply(report -> Responses.json(StatusCodes.OK, report))
-                        .exceptionally(ErrorResponses::ofFailure)))));
+        return streams.bodyUpload(pushing(unrestricted(parameters)), StatusCodes.OK);
     }
 
     private Function<InputStream, PushReport> unrestricted(Map<String, List<String>> parameters) {
@@ -91,13 +76,7 @@ final class ImageRoutes extends AllDirectives {
      * @param wrapper applied to the flow from the parts of the archive to the result
      */
     Route push(Function<InputStream, PushReport> push, UnaryOperator<Flow<ByteString, PushReport, NotUsed>> wrapper) {
-        Flow<Message, Message, NotUsed> flow = streams.wholeMessages(SendRoutes::checked)
-                .via(wrapper.apply(pushing(push)))
-                .<Object>map(report -> Map.of("pushed", report))
-                .recover(OpenStreams.<Object>failed(UploadReport::error))
-                .<Message>map(report -> TextMessage.create(new String(Responses.bytes(report), StandardCharsets.UTF_8)))
-                .watchTermination(streams::counted);
-        return streams.ifBelowLimit(() -> handleWebSocketMessages(flow));
+        return streams.socketUpload(wrapper.apply(pushing(push)).map(report -> Map.of("pushed", report)));
     }
 
     /** A pipe may pause for hours, so each push has its own thread. The limit on streams bounds them. */

@@ -4,7 +4,10 @@ import dev.banyan.overlay.OverlayException;
 import dev.banyan.server.access.ForbiddenException;
 import dev.banyan.server.access.UnauthenticatedException;
 import dev.banyan.server.admin.AdminSettings;
+import dev.banyan.server.admin.console.SessionKey;
+import dev.banyan.server.admin.json.UploadReport;
 import dev.banyan.server.admin.request.BadRequestException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -19,6 +22,7 @@ import java.util.function.UnaryOperator;
 import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.http.javadsl.model.StatusCode;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.model.headers.Connection;
 import org.apache.pekko.http.javadsl.model.ws.BinaryMessage;
@@ -29,16 +33,20 @@ import org.apache.pekko.http.javadsl.server.Route;
 import org.apache.pekko.japi.pf.PFBuilder;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.javadsl.Flow;
+import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import scala.PartialFunction;
 
-/** Limits the long-lived requests of the admin API, and reads the messages of WebSockets. */
+/** Limits the long-lived requests of the admin API, and reads uploads and the messages of WebSockets. */
 final class OpenStreams extends AllDirectives {
     private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
     private static final String END = "{\"end\":true}";
+
+    /** Maximum size of one message of an upload; several may be buffered while the disk is busy. */
+    private static final int PART_BYTES_MAX = 1 << 20;
 
     /** Time for the end of a stream to reach its socket. */
     private static final Duration LINGER = Duration.ofMillis(250);
@@ -102,12 +110,43 @@ final class OpenStreams extends AllDirectives {
         return incoming().map(Optional::of).via(values(checked));
     }
 
-    /** Like {@link #messages}, but fails if the connection closes before the end marker. */
-    Flow<Message, ByteString, NotUsed> wholeMessages(UnaryOperator<ByteString> checked) {
-        return incoming()
+    /** Passes the body of the request through {@code upload}, and responds with the result. There is no time limit. */
+    Route bodyUpload(Flow<ByteString, ?, NotUsed> upload, StatusCode success) {
+        return ifBelowLimit(() ->
+                withoutRequestTimeout(() -> extractRequestEntity(entity -> completeWithFuture(entity.withoutSizeLimit()
+                        .getDataBytes()
+                        .mapError(Throwable.class, failure -> new OverlayException("the upload has broken off"))
+                        .via(upload.<Object>map(result -> result))
+                        .watchTermination(this::counted)
+                        .runWith(Sink.head(), materializer)
+                        .thenApply(result -> Responses.json(success, result))
+                        .exceptionally(ErrorResponses::ofFailure)))));
+    }
+
+    /**
+     * Upgrades to a WebSocket, passes its binary messages through {@code upload}, and reports the result or the failure. The upload fails if the
+     * connection closes before the end marker.
+     */
+    Route socketUpload(Flow<ByteString, Object, NotUsed> upload) {
+        Flow<Message, Message, NotUsed> flow = incoming()
                 .map(Optional::of)
                 .concat(Source.single(Optional.<Message>empty()))
-                .via(values(checked));
+                .via(values(OpenStreams::checkedPart))
+                .via(upload)
+                .recover(OpenStreams.<Object>failed(UploadReport::error))
+                .<Message>map(report -> TextMessage.create(new String(Responses.bytes(report), StandardCharsets.UTF_8)))
+                .watchTermination(this::counted);
+        return ifBelowLimit(() -> extractOfferedWsProtocols(offered -> offered.contains(SessionKey.PROTOCOL)
+                ? handleWebSocketMessagesForProtocol(flow, SessionKey.PROTOCOL)
+                : handleWebSocketMessages(flow)));
+    }
+
+    private static ByteString checkedPart(ByteString part) {
+        if (part.size() > PART_BYTES_MAX) {
+            throw new BadRequestException(
+                    "a message exceeds " + PART_BYTES_MAX + " bytes; split the content into smaller messages");
+        }
+        return part;
     }
 
     private Flow<Message, Message, NotUsed> incoming() {

@@ -1,41 +1,32 @@
 package dev.banyan.server.admin.routes;
 
-import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.SendOptions;
 import dev.banyan.server.admin.AdminBackend;
-import dev.banyan.server.admin.console.SessionKey;
 import dev.banyan.server.admin.json.SendReport;
 import dev.banyan.server.admin.json.UploadReport;
 import dev.banyan.server.admin.request.AllowField;
 import dev.banyan.server.admin.request.BadRequestException;
 import dev.banyan.server.admin.request.RequestValues;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
-import org.apache.pekko.http.javadsl.model.ws.Message;
-import org.apache.pekko.http.javadsl.model.ws.TextMessage;
-import org.apache.pekko.http.javadsl.server.AllDirectives;
 import org.apache.pekko.http.javadsl.server.Route;
 import org.apache.pekko.stream.javadsl.Flow;
-import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.util.ByteString;
 
 /**
  * Accepts uploads, so that the node needs no access to the file. They have no time limit, because piped input can pause for
  * hours. A request body takes a fraction of the CPU time of a WebSocket, but browsers cannot stream one.
  */
-final class SendRoutes extends AllDirectives {
+final class SendRoutes {
     static final String NAME = "name";
     private static final String LIMIT = "limit";
     private static final String TO = "to";
     private static final String ALLOW = "allow";
     private static final String MODE = "mode";
     static final List<String> PARAMETERS = List.of(NAME, LIMIT, TO, RequestValues.WHERE, ALLOW, MODE);
-    /** Maximum size of one message; several may be buffered while the disk is busy. */
-    private static final int PART_BYTES_MAX = 1 << 20;
 
     private final AdminBackend backend;
     private final OpenStreams streams;
@@ -52,17 +43,8 @@ final class SendRoutes extends AllDirectives {
 
     /** Sends the body of the request as a file. */
     Route body(Map<String, List<String>> parameters) {
-        Flow<ByteString, SendReport, NotUsed> transfer =
-                backend.transfers().send(name(parameters), options(parameters));
-        return streams.ifBelowLimit(() -> withoutRequestTimeout(() -> extractRequestEntity(entity ->
-                extractMaterializer(materializer -> completeWithFuture(entity.withoutSizeLimit()
-                        .getDataBytes()
-                        .mapError(Throwable.class, failure -> new OverlayException("the upload has broken off"))
-                        .via(transfer)
-                        .watchTermination(streams::counted)
-                        .runWith(Sink.head(), materializer)
-                        .thenApply(sent -> Responses.json(StatusCodes.ACCEPTED, sent))
-                        .exceptionally(ErrorResponses::ofFailure))))));
+        return streams.bodyUpload(
+                backend.transfers().send(name(parameters), options(parameters)), StatusCodes.ACCEPTED);
     }
 
     static String name(Map<String, List<String>> parameters) {
@@ -103,23 +85,6 @@ final class SendRoutes extends AllDirectives {
 
     /** Upgrades to a WebSocket whose messages are the input of a transfer. */
     Route socket(Flow<ByteString, SendReport, NotUsed> transfer) {
-        Flow<Message, Message, NotUsed> flow = streams.wholeMessages(SendRoutes::checked)
-                .via(transfer)
-                .map(UploadReport::sent)
-                .recover(OpenStreams.failed(UploadReport::error))
-                .<Message>map(report -> TextMessage.create(new String(Responses.bytes(report), StandardCharsets.UTF_8)))
-                .watchTermination(streams::counted);
-
-        return streams.ifBelowLimit(() -> extractOfferedWsProtocols(offered -> offered.contains(SessionKey.PROTOCOL)
-                ? handleWebSocketMessagesForProtocol(flow, SessionKey.PROTOCOL)
-                : handleWebSocketMessages(flow)));
-    }
-
-    static ByteString checked(ByteString part) {
-        if (part.size() > PART_BYTES_MAX) {
-            throw new BadRequestException(
-                    "a message exceeds " + PART_BYTES_MAX + " bytes; split the content into smaller messages");
-        }
-        return part;
+        return streams.socketUpload(transfer.<Object>map(UploadReport::sent));
     }
 }

@@ -131,8 +131,12 @@ abstract class AdminConnection {
         throw localOnly();
     }
 
-    /** Uploads content of unknown length, and returns the response whatever its status. */
-    PlainHttp.Response put(String target, InputStream content) throws IOException {
+    /**
+     * Uploads content of unknown length, and returns the node's report.
+     *
+     * @param errorPrefix the start of the error message if the upload fails
+     */
+    <T> T upload(String target, InputStream content, Class<T> type, String errorPrefix) {
         throw localOnly();
     }
 

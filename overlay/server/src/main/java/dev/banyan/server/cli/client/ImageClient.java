@@ -5,24 +5,17 @@ import dev.banyan.server.admin.json.ImageRequest;
 import dev.banyan.server.admin.json.PushReport;
 import dev.banyan.server.admin.request.PushUploadRequest;
 import dev.banyan.server.admin.request.RemoveImageRequest;
-import dev.banyan.server.cli.CommandFailedException;
-import dev.banyan.server.cli.Json;
 import dev.banyan.server.mirror.pushed.PushedName;
 import dev.banyan.server.upload.UploadDescription;
-import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.net.HttpURLConnection;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /** The admin API calls for pushed images. See {@link AdminClient} for threads and errors. */
 public final class ImageClient {
-    private static final int PART_BYTES = 256 * 1024;
-
     private final AdminConnection connection;
 
     /**
@@ -34,8 +27,6 @@ public final class ImageClient {
     public record Archive(InputStream content, Optional<Path> file) {}
 
     record Listed(List<ImageLine> images) {}
-
-    record Uploaded(@Nullable PushReport pushed, @Nullable String error) {}
 
     ImageClient(AdminConnection connection) {
         this.connection = connection;
@@ -57,28 +48,7 @@ public final class ImageClient {
                 + (request.allMembers() ? "&allMembers=true" : "")
                 + (request.keep().isPresent() ? "&keep=" + request.keep().getAsInt() : "")
                 + (request.maxFailures() > 0 ? "&maxFailures=" + request.maxFailures() : "");
-        try {
-            PlainHttp.Response response = connection.put(target, archive.content());
-            return switch (response.status()) {
-                case HttpURLConnection.HTTP_BAD_METHOD -> pushToPreviousRelease(target, archive.content(), name);
-                case HttpURLConnection.HTTP_CONFLICT ->
-                    throw new IOException(Json.read(response.body(), AdminConnection.ErrorBody.class)
-                            .error());
-                default -> connection.read(response, PushReport.class);
-            };
-        } catch (IOException e) {
-            throw new CommandFailedException("cannot push " + name + ": " + e.getMessage(), e);
-        }
-    }
-
-    /** A node of 0.3.0, which has not been restarted since the upgrade, accepts only a WebSocket. */
-    private PushReport pushToPreviousRelease(String target, InputStream content, String name) {
-        MessageSocket.Messages parts = sink -> {
-            for (byte[] part = content.readNBytes(PART_BYTES); part.length > 0; part = content.readNBytes(PART_BYTES)) {
-                sink.accept(part);
-            }
-        };
-        return MessageSocket.send(connection, target, parts, ImageClient::result, "cannot push " + name);
+        return connection.upload(target, archive.content(), PushReport.class, "cannot push " + name);
     }
 
     private PushReport pushRemotely(Archive archive, String name, ImageRequest request) {
@@ -102,14 +72,6 @@ public final class ImageClient {
 
     private static String parameter(String name, String value) {
         return value.isEmpty() ? "" : "&" + name + "=" + UrlText.encoded(value);
-    }
-
-    private static @Nullable PushReport result(String json) throws IOException {
-        Uploaded report = Json.read(json, Uploaded.class);
-        if (report.error() != null) {
-            throw new IOException(report.error());
-        }
-        return report.pushed();
     }
 
     /** The name under which the node knows an image. */

@@ -1,5 +1,7 @@
 package dev.banyan.server.cli.client;
 
+import dev.banyan.server.admin.json.PushReport;
+import dev.banyan.server.admin.json.SendReport;
 import dev.banyan.server.admin.request.RequestWriter;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Json;
@@ -29,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 /** The admin API of a node on this machine. Not thread-safe. */
 final class LocalConnection extends AdminConnection {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
+    private static final int PART_BYTES = 128 * 1024;
 
     private final NodeAddress address;
     private final PlainHttp http = new PlainHttp(CONNECT_TIMEOUT, RESPONSE_TIMEOUT);
@@ -64,6 +67,43 @@ final class LocalConnection extends AdminConnection {
     }
 
     @Override
+    <T> T upload(String target, InputStream content, Class<T> type, String errorPrefix) {
+        try {
+            PlainHttp.Response response = put(target, content);
+            return switch (response.status()) {
+                case HttpURLConnection.HTTP_BAD_METHOD ->
+                    type.cast(uploadToPreviousRelease(target, content, errorPrefix));
+                case HttpURLConnection.HTTP_CONFLICT ->
+                    throw new IOException(
+                            Json.read(response.body(), ErrorBody.class).error());
+                default -> read(response, type);
+            };
+        } catch (IOException e) {
+            throw new CommandFailedException(errorPrefix + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** A node of 0.3.0 runs on between the installation of a package and its restart, and accepts only a WebSocket. */
+    private Object uploadToPreviousRelease(String target, InputStream content, String errorPrefix) {
+        record Result(
+                @Nullable SendReport sent,
+                @Nullable PushReport pushed,
+                @Nullable String error) {}
+        MessageSocket.Messages parts = sink -> {
+            for (byte[] part = content.readNBytes(PART_BYTES); part.length > 0; part = content.readNBytes(PART_BYTES)) {
+                sink.accept(part);
+            }
+        };
+        MessageSocket.ReportParser<Object> parser = json -> {
+            Result result = Json.read(json, Result.class);
+            if (result.error() != null) {
+                throw new IOException(result.error());
+            }
+            return result.sent() != null ? result.sent() : result.pushed();
+        };
+        return MessageSocket.send(this, target, parts, parser, errorPrefix);
+    }
+
     PlainHttp.Response put(String target, InputStream content) throws IOException {
         try {
             // A node of 0.3.0 may ask for the body before it refuses the method, and a pipe cannot be read again. Other

@@ -7,7 +7,6 @@ import dev.banyan.server.admin.json.SendReport;
 import dev.banyan.server.admin.json.TransferLinks;
 import dev.banyan.server.admin.json.TransferMembers;
 import dev.banyan.server.admin.json.TransferReport;
-import dev.banyan.server.admin.json.UploadReport;
 import dev.banyan.server.admin.request.AllowField;
 import dev.banyan.server.admin.request.EmptyRequest;
 import dev.banyan.server.admin.request.RecipientFields;
@@ -16,9 +15,7 @@ import dev.banyan.server.admin.request.SendRequest;
 import dev.banyan.server.admin.request.SendUploadRequest;
 import dev.banyan.server.admin.request.TransferLimitRequest;
 import dev.banyan.server.cli.CommandFailedException;
-import dev.banyan.server.cli.Json;
 import dev.banyan.server.cli.Waiting;
-import dev.banyan.server.cli.client.MessageSocket.Messages;
 import dev.banyan.server.upload.UploadDescription;
 import dev.banyan.tree.config.BitRate;
 import java.io.IOException;
@@ -28,7 +25,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /** The admin API calls for transfers and releases. See {@link AdminClient} for threads and errors. */
 public final class TransferClient {
@@ -36,7 +32,6 @@ public final class TransferClient {
     private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(5);
 
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(200);
-    private static final int UPLOAD_PART_BYTES = 1 << 17;
 
     private final AdminConnection connection;
 
@@ -116,38 +111,7 @@ public final class TransferClient {
                 + (options.streamMode().isEmpty()
                         ? ""
                         : "&mode=" + Integer.toOctalString(options.streamMode().getAsInt()));
-        try {
-            PlainHttp.Response response = connection.put(target, content);
-            return switch (response.status()) {
-                case HttpURLConnection.HTTP_BAD_METHOD -> sendToPreviousRelease(target, content);
-                case HttpURLConnection.HTTP_CONFLICT ->
-                    throw new IOException(Json.read(response.body(), AdminConnection.ErrorBody.class)
-                            .error());
-                default -> connection.read(response, SendReport.class);
-            };
-        } catch (IOException e) {
-            throw new CommandFailedException("the transfer failed: " + e.getMessage(), e);
-        }
-    }
-
-    /** A node of 0.3.0, which has not been restarted since the upgrade, accepts only a WebSocket. */
-    private SendReport sendToPreviousRelease(String target, InputStream content) {
-        Messages parts = sink -> {
-            for (byte[] part = content.readNBytes(UPLOAD_PART_BYTES);
-                    part.length > 0;
-                    part = content.readNBytes(UPLOAD_PART_BYTES)) {
-                sink.accept(part);
-            }
-        };
-        return MessageSocket.send(connection, target, parts, TransferClient::uploadResult, "the transfer failed");
-    }
-
-    private static @Nullable SendReport uploadResult(String json) throws IOException {
-        UploadReport report = Json.read(json, UploadReport.class);
-        if (report.error() != null) {
-            throw new IOException(report.error());
-        }
-        return report.sent();
+        return connection.upload(target, content, SendReport.class, "the transfer failed");
     }
 
     /** Returns the progress of a transfer whose source is this node. Retries for a few seconds if the node is unavailable. */
