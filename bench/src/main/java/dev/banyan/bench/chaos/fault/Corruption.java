@@ -33,7 +33,7 @@ import java.util.stream.Collectors;
 /** Flips bits of stored content, partial copies, metadata and durable messages. */
 final class Corruption {
     /** Smaller files count as metadata. */
-    private static final int CONTENT_BYTES_MIN = 64 << 10;
+    static final int CONTENT_BYTES_MIN = 64 << 10;
 
     /** Of content and of metadata each. The newest files are the most likely to be read again. */
     private static final int CANDIDATES_MAX = 24;
@@ -57,7 +57,7 @@ final class Corruption {
     private static final long PAUSE_MILLIS_MIN = 1_000;
 
     private static final int MESSAGES_MAX = 8;
-    private static final int FILE_BYTES_MAX = 16 << 20;
+    private static final int FILE_BYTES_MAX = 32 << 20;
 
     private record Candidate(Path file, BasicFileAttributes attributes, long changedMillis) {}
 
@@ -120,11 +120,11 @@ final class Corruption {
         return count;
     }
 
-    /** Returns whether a node has stored a part of a file that it is still receiving. */
-    static boolean hasPartialCopy(Node node) {
+    /** Returns whether a node has stored so many bytes of a file that it is still receiving. */
+    static boolean hasPartialCopy(Node node, long bytes) {
         File[] copies = node.received()
                 .toFile()
-                .listFiles(file -> isPartialCopy(file.toPath()) && file.length() >= CONTENT_BYTES_MIN);
+                .listFiles(file -> isPartialCopy(file.toPath()) && file.length() >= bytes);
         return copies != null && copies.length > 0;
     }
 

@@ -24,8 +24,11 @@ public final class FaultInjector {
     private static final List<Duration> CLOCK_OFFSETS =
             List.of(Duration.ofSeconds(10), Duration.ofMinutes(2), Duration.ofHours(1));
 
-    /** How long a corruption waits for a transfer to be in progress. */
+    /** How long a corruption or a power loss waits for a transfer to be in progress. */
     private static final Duration TRANSFER_WAIT_MAX = Duration.ofSeconds(10);
+
+    /** Recipients write the bytes beyond 16 MiB with direct I/O. */
+    private static final long DIRECT_COPY_BYTES = 18 << 20;
 
     private static final Duration POLL = Duration.ofMillis(100);
 
@@ -105,11 +108,19 @@ public final class FaultInjector {
     }
 
     private String corruptDuringTransfer(List<Node> nodes, Random random) throws IOException {
-        long deadline = recorder.now() + TRANSFER_WAIT_MAX.toMillis();
-        while (nodes.stream().noneMatch(Corruption::hasPartialCopy) && recorder.now() < deadline && !period.ended()) {
-            hold(POLL);
-        }
+        awaitPartialCopy(nodes, Corruption.CONTENT_BYTES_MIN);
         return new Corruption(recorder, random).damage(nodes, cluster.issuer());
+    }
+
+    /** Returns whether one of the nodes has got a partial copy of this size in time. */
+    private boolean awaitPartialCopy(List<Node> nodes, long bytes) {
+        long deadline = recorder.now() + TRANSFER_WAIT_MAX.toMillis();
+        while (nodes.stream().noneMatch(node -> Corruption.hasPartialCopy(node, bytes))) {
+            if (recorder.now() >= deadline || !period.continuesAfter(POLL)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private String kill(List<Node> nodes, Duration length, Random random) throws IOException {
@@ -117,9 +128,10 @@ public final class FaultInjector {
     }
 
     private String losePower(List<Node> nodes, Duration length, Random random) throws IOException {
+        String moment = awaitPartialCopy(nodes, DIRECT_COPY_BYTES) ? ", during a large file" : "";
         // All stop before the first disk does, so that none can act on another's failure.
         Parallel.forEach(nodes, node -> node.signal("STOP"));
-        return restart(nodes, length, random, Node::losePower, "unsynced writes are lost");
+        return restart(nodes, length, random, Node::losePower, "unsynced writes are lost" + moment);
     }
 
     private String restart(List<Node> nodes, Duration length, Random random, Parallel.Action<Node> stop, String detail)

@@ -8,6 +8,7 @@ import dev.banyan.bench.chaos.cluster.Reply;
 import dev.banyan.bench.chaos.history.Feature;
 import dev.banyan.bench.chaos.history.Observation;
 import dev.banyan.bench.chaos.history.Operation;
+import dev.banyan.bench.live.Pause;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -20,6 +21,9 @@ final class Administrator implements Workload {
     private static final Duration STAY = Duration.ofSeconds(10);
     private static final Duration RETRY = Duration.ofSeconds(5);
     private static final Duration BETWEEN_GUESTS = Duration.ofSeconds(60);
+
+    /** Enough for the issuer to restart after the last fault. */
+    private static final int LATE_RETRIES_MAX = 48;
 
     private final Clients clients;
     private int guests;
@@ -52,10 +56,10 @@ final class Administrator implements Workload {
         if (joined.result().succeeded()) {
             guest.start();
             period.continuesAfter(STAY);
-            boolean revoked;
-            do {
-                revoked = revoke(guest);
-            } while (!revoked && period.continuesAfter(RETRY));
+            // Also after the faults, because every send fails while a lost member is not revoked.
+            for (int late = 0; !revoke(guest) && late < LATE_RETRIES_MAX; late += period.ended() ? 1 : 0) {
+                Pause.of(RETRY);
+            }
             period.continuesAfter(STAY);
         }
         cluster.dismiss(guest);

@@ -31,6 +31,9 @@ record Content(String name, int bytes, boolean directory) {
     /** Smaller content gets no patch. */
     static final int PATCHED_BYTES = 1_050 << 10;
 
+    /** Recipients write a file of this size with direct I/O. Its versions share nothing, so that every byte is sent. */
+    static final int DIRECT_BYTES = 28 << 20;
+
     private static final Pattern LABEL = Pattern.compile("\\S+ v(\\d{1,9})\\b");
     private static final String LABEL_FILE = "VERSION";
     private static final int LABEL_BYTES_MAX = 64;
@@ -53,7 +56,7 @@ record Content(String name, int bytes, boolean directory) {
     /** Returns the bytes of a version of the file. */
     byte[] file(int version) {
         byte[] data = new byte[bytes];
-        new SplittableRandom(name.hashCode()).nextBytes(data);
+        new SplittableRandom(name.hashCode() + (bytes < DIRECT_BYTES ? 0 : version)).nextBytes(data);
         SplittableRandom edits = new SplittableRandom(version);
         byte[] edit = new byte[bytes / 100];
         for (int i = 0; i < EDITS; i++) {

@@ -22,6 +22,8 @@ final class Sender implements Workload {
 
     private static final Content LARGE = new Content("model", 1_500 << 10, false);
 
+    private static final Content HUGE = new Content("weights", Content.DIRECT_BYTES, false);
+
     private static final int INBOX_BYTES = 1_000 << 10;
     /** They are watched for as long as their transfers can be on offer. */
     private static final int INBOX_FILES_MAX = 40;
@@ -29,32 +31,45 @@ final class Sender implements Workload {
     /** Stretches a transfer to seconds, so that faults interrupt it. */
     private static final String SLOW = "2mbit";
 
+    private static final String SLOW_FOR_HUGE = "48mbit";
+
     private final Clients clients;
+    private final boolean sendsHuge;
     private final Deque<Content> inbox = new ArrayDeque<>();
     private final Sources sources;
 
     private int version;
 
-    Sender(Clients clients) {
+    /** @param sendsHuge whether it sends only a file that recipients write with direct I/O, or all other content */
+    Sender(Clients clients, boolean sendsHuge) {
         this.clients = clients;
+        this.sendsHuge = sendsHuge;
         sources = new Sources(clients.cluster().scratch());
-        List.of(SMALL, DIRECTORY, LARGE).forEach(clients.files()::watch);
+        names().forEach(clients.files()::watch);
+    }
+
+    private List<Content> names() {
+        return sendsHuge ? List.of(HUGE) : List.of(SMALL, DIRECTORY, LARGE);
     }
 
     @Override
     public List<Feature> features() {
-        return List.of(Feature.SEND, Feature.PATCH);
+        return sendsHuge ? List.of() : List.of(Feature.SEND, Feature.PATCH);
     }
 
     @Override
     public Duration pause() {
-        return Duration.ofSeconds(2);
+        return Duration.ofSeconds(sendsHuge ? 6 : 2);
     }
 
     @Override
     public void step() throws IOException {
         Optional<Node> source = clients.any(clients.cluster().writers());
         if (source.isEmpty()) {
+            return;
+        }
+        if (sendsHuge) {
+            send(source.get(), HUGE);
             return;
         }
         // After the faults, the run only waits for a first patch.
@@ -90,8 +105,8 @@ final class Sender implements Workload {
         Path path = sources.add(content.write(sources.directory(), ++version));
         clients.files().sent(content, version);
         List<String> words = new ArrayList<>(List.of("send", path.toString(), "--name", content.name(), "--json"));
-        if (clients.oneIn(2)) {
-            words.addAll(List.of("--limit", SLOW));
+        if (sendsHuge || clients.oneIn(2)) {
+            words.addAll(List.of("--limit", sendsHuge ? SLOW_FOR_HUGE : SLOW));
         }
         long start = clients.recorder().now();
         Reply reply = clients.command(source, words.toArray(String[]::new));
@@ -135,7 +150,7 @@ final class Sender implements Workload {
 
     @Override
     public void finish() throws IOException {
-        for (Content content : List.of(SMALL, DIRECTORY, LARGE)) {
+        for (Content content : names()) {
             send(clients.oneOf(clients.cluster().writers()), content);
         }
     }

@@ -10,6 +10,9 @@ final class Sources {
     /** A node reads a source for as long as it offers it. At the workloads' pace, these outlast any offer. */
     private static final int KEPT_MAX = 300;
 
+    /** A later version has ended the offer of such a file. */
+    private static final int KEPT_HUGE_MAX = 16;
+
     private final Path directory;
     private final Deque<Path> kept = new ArrayDeque<>();
 
@@ -24,7 +27,7 @@ final class Sources {
     /** Takes ownership of a new source, and deletes the oldest one if there are too many. Returns the argument. */
     Path add(Path source) {
         kept.add(source);
-        if (kept.size() > KEPT_MAX) {
+        if (kept.size() > (source.toFile().length() < Content.DIRECT_BYTES ? KEPT_MAX : KEPT_HUGE_MAX)) {
             Shell.run("rm", "-rf", kept.remove().toString());
         }
         return source;
