@@ -22,6 +22,9 @@ final class StoreSpace {
 
     private static final long STEP_BYTES_MIN = 64 << 10;
 
+    /** Half of what a migration takes at any size: 19 pages for its tables and indexes, and 43 pages of log. */
+    private static final long MIGRATION_BASE_BYTES = 512 << 10;
+
     /** What a migration adds for each chunk and each stream. */
     private static final int MIGRATION_ROW_BYTES = 72;
 
@@ -81,8 +84,9 @@ final class StoreSpace {
 
     /** Makes room for a migration, or fails. */
     void prepareMigration(Sqlite sql) throws SQLException {
-        long added =
-                migrationRowBytes * sql.number("SELECT (SELECT count(*) FROM chunks) + (SELECT count(*) FROM streams)");
+        long added = MIGRATION_BASE_BYTES
+                + migrationRowBytes
+                        * sql.number("SELECT (SELECT count(*) FROM chunks) + (SELECT count(*) FROM streams)");
         // The log of the migration is temporary, so it may use the reserve.
         long wanted = added + Math.max(headroomBytes(room()), added - room().reserveBytes());
         if (room().spareBytes() >= wanted) {

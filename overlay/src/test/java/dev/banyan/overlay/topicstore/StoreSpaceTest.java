@@ -169,16 +169,22 @@ class StoreSpaceTest {
 
     @Test
     void aFileOfAnEarlierReleaseThatHasTakenTheReserveIsMigratedWhole() throws Exception {
-        storeAsEarlierRelease(146);
-        assertThat(node.freeBytes()).isLessThan(RESERVE_BYTES);
+        storeAsEarlierRelease(155);
+        long freeBytes = node.freeBytes();
+        assertThat(freeBytes).isLessThan(RESERVE_BYTES / 2);
+        node.start();
+        assertThat(node.freeBytes()).isEqualTo(freeBytes);
+        String needed = node.store.status().failure().replaceFirst(".*migration needs (\\d+) bytes.*", "$1");
 
+        node.diskBytes += Long.parseLong(needed) - freeBytes;
         start();
+        node.file.connection().checkpoint();
 
-        assertThat(node.numbers()).startsWith(3L).endsWith(146L).hasSize(144);
+        assertThat(node.numbers()).startsWith(3L).endsWith(155L).hasSize(153);
         assertThat(node.freeBytes()).isPositive();
-        assertThat(node.write(147, 170)).isFalse();
+        assertThat(node.write(156, 170)).isFalse();
         assertThat(node.store.status().failure()).contains("disk is full");
-        assertThat(node.numbers()).startsWith(3L).hasSize(144);
+        assertThat(node.numbers()).startsWith(3L).hasSize(153);
 
         node.diskBytes += 12 * MIB;
         node.pass(Duration.ofSeconds(1));
@@ -194,20 +200,22 @@ class StoreSpaceTest {
         node.start();
         assertThat(node.store.status().failure()).contains("migration needs", "free some space");
 
-        node.foreignBytes -= RESERVE_BYTES / 2;
+        node.foreignBytes -= RESERVE_BYTES + RESERVE_BYTES / 8;
         node.pass(Duration.ofSeconds(5));
 
         assertThat(node.numbers()).hasSize(97).startsWith(4L);
+        assertThat(node.freeBytes()).isPositive();
     }
 
     @Test
     void aLoweredLimitMakesRoomForAMigration() throws Exception {
         storeAsEarlierRelease(100);
         node.foreignBytes = node.freeBytes();
-        node.maxBytes = 4 * MIB;
+        node.maxBytes = 7 * MIB / 2;
 
         start();
 
-        assertThat(node.numbers()).endsWith(100L).hasSizeBetween(80, 84);
+        assertThat(node.numbers()).endsWith(100L).hasSizeBetween(69, 73);
+        assertThat(node.freeBytes()).isPositive();
     }
 }
