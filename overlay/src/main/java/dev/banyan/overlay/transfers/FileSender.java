@@ -555,7 +555,11 @@ public final class FileSender implements ReleaseSender {
 
     /** See {@link SmallFiles}. */
     private boolean isSmall(long fileBytes, RecipientSet recipients, SendOptions options) {
-        return recipients.areAll() && isFastLan(options) && SmallFiles.includes(fileBytes, settings.fanOut());
+        return recipients.areAll()
+                && isFastLan(options)
+                && (wiring.group().host().isOnLoopback()
+                        || wiring.factory().smallFiles().isUplinkFast())
+                && SmallFiles.includes(fileBytes, settings.fanOut());
     }
 
     /** Whether the members are on a LAN that is neither limited nor known to be slow. */

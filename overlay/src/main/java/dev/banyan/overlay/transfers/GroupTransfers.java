@@ -524,9 +524,7 @@ public final class GroupTransfers implements TransferFeature, Announcer {
         @Override
         public void measured(AccessRate rate) {
             boolean busy = cpuWait.wasBusy();
-            if (!busy) {
-                wiring.factory().smallFiles().measured(rate);
-            }
+            wiring.factory().smallFiles().measured(rate, busy);
             pass((coordinator, now) -> coordinator.measured(now, id, rate, busy));
             group.later(() -> patches.measured(rate));
         }

@@ -7,8 +7,8 @@ import java.util.function.LongSupplier;
 
 /**
  * Decides which files a source on a LAN sends along the group's tree in a few large chunks. Stripes would spare each
- * uplink a few copies, but cost every recipient a plan and four more connections, which takes longer. The LAN is
- * presumed to carry 1 Gbit/s until a transfer shows otherwise. Thread-safe.
+ * uplink a few copies, but cost every recipient a plan and four more connections, which takes longer. On a slow LAN,
+ * those copies would take up to four times as long, so the uplink must be known to be fast. Thread-safe.
  */
 final class SmallFiles {
     /** The most that a member sends to all its children together; 160 ms at 1 Gbit/s. */
@@ -24,17 +24,20 @@ final class SmallFiles {
 
     private final LongSupplier nanoClock;
     private volatile long slowUntilNanos;
+    private volatile boolean wasFast;
 
     SmallFiles(LongSupplier nanoClock) {
         this.nanoClock = nanoClock;
         this.slowUntilNanos = nanoClock.getAsLong();
     }
 
-    /** Records this node's rates in one window of any transfer, during which it did not wait for a CPU. */
-    void measured(AccessRate rate) {
+    /** Records this node's rates in one window of any transfer. A low rate proves nothing if the node was waiting for a CPU. */
+    void measured(AccessRate rate, boolean isBusy) {
         if (rate.up() >= SLOW_BITS_PER_SECOND) {
+            wasFast = true;
             slowUntilNanos = nanoClock.getAsLong();
-        } else if (rate.upFull()) {
+        } else if (rate.upFull() && !isBusy) {
+            wasFast = false;
             slowUntilNanos = nanoClock.getAsLong() + SLOW_KEEP.toNanos();
         }
     }
@@ -42,6 +45,11 @@ final class SmallFiles {
     /** Whether no recent transfer has shown the LAN to be slow. */
     boolean isLanFast() {
         return nanoClock.getAsLong() - slowUntilNanos >= 0;
+    }
+
+    /** Whether a transfer has shown the uplink to be fast, and no later one that it is slow. */
+    boolean isUplinkFast() {
+        return wasFast;
     }
 
     /** Whether a file of this size is small, if it goes to all members of a fast LAN without a rate limit. */

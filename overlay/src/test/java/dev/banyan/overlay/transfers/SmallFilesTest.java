@@ -20,10 +20,10 @@ class SmallFilesTest {
 
     @Test
     void aSaturatedSlowUplinkExcludesAllFilesForAnHour() {
-        files.measured(new AccessRate(0, 90_000_000, false));
+        files.measured(new AccessRate(0, 90_000_000, false), false);
         assertThat(files.isLanFast()).isTrue();
 
-        files.measured(new AccessRate(0, 90_000_000, true));
+        files.measured(new AccessRate(0, 90_000_000, true), false);
         nowNanos += Duration.ofMinutes(59).toNanos();
         assertThat(files.isLanFast()).isFalse();
 
@@ -33,10 +33,24 @@ class SmallFilesTest {
 
     @Test
     void aFastMeasurementOverridesASlowOne() {
-        files.measured(new AccessRate(0, 90_000_000, true));
-        files.measured(new AccessRate(0, 900_000_000, true));
+        files.measured(new AccessRate(0, 90_000_000, true), false);
+        files.measured(new AccessRate(0, 900_000_000, true), false);
 
         assertThat(files.isLanFast()).isTrue();
+    }
+
+    @Test
+    void anUplinkCountsAsFastOnlyFromAFastMeasurementToTheNextSlowOne() {
+        files.measured(new AccessRate(0, 90_000_000, false), false);
+        assertThat(files.isUplinkFast()).isFalse();
+
+        files.measured(new AccessRate(0, 900_000_000, false), true);
+        files.measured(new AccessRate(0, 90_000_000, true), true);
+        assertThat(files.isUplinkFast()).isTrue();
+
+        files.measured(new AccessRate(0, 90_000_000, true), false);
+        nowNanos += Duration.ofHours(2).toNanos();
+        assertThat(files.isUplinkFast()).isFalse();
     }
 
     @Test
