@@ -3,6 +3,7 @@ package dev.banyan.overlay.transfers;
 import com.fasterxml.jackson.databind.util.ClassUtil;
 import dev.banyan.overlay.Await;
 import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.bulk.disk.ScratchFile;
 import dev.banyan.overlay.bulk.disk.SourceFile;
 import dev.banyan.overlay.bulk.disk.StreamedFile;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
@@ -17,10 +18,13 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.stream.ActorAttributes;
+import org.apache.pekko.stream.Attributes;
 import org.apache.pekko.stream.KillSwitches;
 import org.apache.pekko.stream.SharedKillSwitch;
 import org.apache.pekko.stream.StreamLimitReachedException;
@@ -40,6 +44,12 @@ final class Spool {
     private static final long TRANSFER_BYTES_MAX = (long) TransferHeader.CHUNKS_MAX * TransferHeader.CHUNK_BYTES_MAX;
 
     private static final int READ_BYTES = 64 * 1024;
+
+    /** Input is gathered up to these limits, because only large writes bypass the page cache. */
+    private static final long WRITE_BYTES = 2 << 20;
+
+    private static final int WRITE_PARTS_MAX = 1024;
+    private static final Duration WRITE_DELAY = Duration.ofMillis(50);
 
     /** How long a transfer that has closed its file may take to report why. */
     private static final Duration FAILURE_TIMEOUT = Duration.ofSeconds(30);
@@ -85,19 +95,20 @@ final class Spool {
      */
     CompletionStage<OutgoingTransfer> take(
             String name, Source<ByteString, ?> content, ControlSystem system, Sender sender) {
-        FileChannel file;
+        Upload upload;
         try {
-            file = file(name);
+            upload = new Upload(name, sender);
         } catch (OverlayException e) {
             return CompletableFuture.failedStage(e);
         }
-        Upload upload = new Upload(name, new StreamedFile(Path.of(name), file, chunkBytes), sender);
         return content.limitWeighted(bytesMax, bytes -> (long) bytes.size())
+                .groupedWeightedWithin(WRITE_BYTES, WRITE_PARTS_MAX, bytes -> (long) bytes.size(), WRITE_DELAY)
                 .via(upload.ending.flow())
                 .runWith(
-                        Sink.<Upload, ByteString>fold(upload, Upload::write)
+                        Sink.<Upload, List<ByteString>>fold(upload, Upload::write)
                                 .withAttributes(ActorAttributes.dispatcher(
-                                        ActorAttributes.IODispatcher().dispatcher())),
+                                                ActorAttributes.IODispatcher().dispatcher())
+                                        .and(Attributes.inputBuffer(1, 1))),
                         system.system())
                 .handle((written, failure) ->
                         failure == null ? CompletableFuture.completedStage(upload.end()) : upload.fail(failure))
@@ -110,7 +121,7 @@ final class Spool {
      * @throws OverlayException if the input or its transfer fails
      */
     OutgoingTransfer take(String name, InputStream content, Sender sender) {
-        Upload upload = new Upload(name, new StreamedFile(Path.of(name), file(name), chunkBytes), sender);
+        Upload upload = new Upload(name, sender);
         try {
             byte[] buffer = new byte[READ_BYTES];
             long total = 0;
@@ -119,7 +130,7 @@ final class Spool {
                 if (total > bytesMax) {
                     throw new StreamLimitReachedException(bytesMax);
                 }
-                upload.write(ByteString.fromArrayUnsafe(buffer, 0, count));
+                upload.write(List.of(ByteString.fromArrayUnsafe(buffer, 0, count)));
             }
         } catch (Throwable e) {
             return Await.result(upload.fail(e), FAILURE_TIMEOUT);
@@ -134,13 +145,19 @@ final class Spool {
      * @throws OverlayException if it cannot be created
      */
     FileChannel file(String name) {
+        return create(name, 0).channel();
+    }
+
+    private ScratchFile create(String name, long directBytesMax) {
         try {
-            return settings.directory().isPresent()
-                    ? Scratch.open(settings.directory().get(), "banyan-", ".spool")
-                    : Scratch.open("banyan-", ".spool");
+            return ScratchFile.create(directory(), ".spool", directBytesMax);
         } catch (IOException e) {
             throw cannot(name, "cannot create a spool file (banyan.bulk.spool.directory): " + e, e);
         }
+    }
+
+    private Path directory() {
+        return settings.directory().orElseGet(Scratch::directory);
     }
 
     /** One stream, from its first byte to its end. */
@@ -156,23 +173,19 @@ final class Spool {
         /** Why no transfer could begin. */
         private @Nullable OverlayException refusal;
 
-        Upload(String name, StreamedFile file, Sender sender) {
+        Upload(String name, Sender sender) {
             this.name = name;
-            this.file = file;
+            this.file = new StreamedFile(Path.of(name), create(name, bytesMax), chunkBytes);
             this.sender = sender;
             this.ending = KillSwitches.shared(name);
-            this.room = budget.claim(
-                    settings.directory()
-                            .orElseGet(Scratch::directory)
-                            .resolve(UUID.randomUUID().toString()),
-                    "the spool of " + name);
+            this.room = budget.claim(directory().resolve(UUID.randomUUID().toString()), "the spool of " + name);
         }
 
-        Upload write(ByteString bytes) throws IOException {
-            room.write(bytes.size());
-            for (ByteBuffer part : bytes.getByteBuffers()) {
-                file.append(part);
-            }
+        Upload write(List<ByteString> parts) throws IOException {
+            List<ByteBuffer> buffers = new ArrayList<>();
+            parts.forEach(part -> part.getByteBuffers().forEach(buffers::add));
+            room.write(parts.stream().mapToInt(ByteString::size).sum());
+            file.append(buffers.toArray(ByteBuffer[]::new));
             if (transfer == null && file.hasChunk()) {
                 OutgoingTransfer begun = begin();
                 transfer = begun;

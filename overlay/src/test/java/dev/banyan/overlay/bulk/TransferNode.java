@@ -12,6 +12,7 @@ import dev.banyan.overlay.bulk.disk.DiskPool;
 import dev.banyan.overlay.bulk.disk.DiskPoolSettings;
 import dev.banyan.overlay.bulk.disk.FileOpener;
 import dev.banyan.overlay.bulk.disk.PartialCopyCleaner;
+import dev.banyan.overlay.bulk.disk.ScratchFile;
 import dev.banyan.overlay.bulk.disk.SourceFile;
 import dev.banyan.overlay.bulk.disk.StreamedFile;
 import dev.banyan.overlay.bulk.transfer.AccessRate;
@@ -41,10 +42,8 @@ import dev.banyan.tree.protocol.NodeId;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -133,15 +132,7 @@ final class TransferNode implements TransferListener {
      */
     Streamed stream(String fileName, int chunkBytes, long mostBytes, int number) throws IOException {
         Path path = directory.resolve("spool");
-        StreamedFile file = new StreamedFile(
-                path,
-                FileChannel.open(
-                        path,
-                        StandardOpenOption.CREATE,
-                        StandardOpenOption.READ,
-                        StandardOpenOption.WRITE,
-                        StandardOpenOption.DELETE_ON_CLOSE),
-                chunkBytes);
+        StreamedFile file = new StreamedFile(path, ScratchFile.create(directory, ".spool", mostBytes), chunkBytes);
         TransferHeader header = new TransferHeader(
                 new TransferId(id.name(), 1, number),
                 id,

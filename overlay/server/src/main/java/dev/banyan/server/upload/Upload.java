@@ -1,7 +1,7 @@
 package dev.banyan.server.upload;
 
 import dev.banyan.overlay.OverlayException;
-import dev.banyan.overlay.bulk.disk.Positional;
+import dev.banyan.overlay.bulk.disk.ScratchFile;
 import dev.banyan.overlay.bulk.disk.SourceContent;
 import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.transfer.FileMetadata;
@@ -11,9 +11,10 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.BitSet;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -29,7 +30,7 @@ public final class Upload {
     private final String id;
     private final Owner owner;
     private final UploadDescription description;
-    private final FileChannel file;
+    private final ScratchFile file;
     private final Claim room;
     private final LongSupplier nanoClock;
     private final long createdNanos;
@@ -45,7 +46,7 @@ public final class Upload {
             String id,
             Owner owner,
             UploadDescription description,
-            FileChannel file,
+            ScratchFile file,
             Claim room,
             LongSupplier nanoClock) {
         this.id = id;
@@ -96,12 +97,23 @@ public final class Upload {
      */
     public void append(InputStream batch) {
         try {
-            ChunkBatch.decode(batch, description.index(), (chunk, data, from) -> {
-                if (!offer(chunk, data, from)) {
+            ChunkIndex index = description.index();
+            NavigableMap<Integer, ByteBuf> run = new TreeMap<>();
+            ChunkBatch.decode(batch, index, (chunk, data, from) -> {
+                boolean matches = index.matches(chunk, data, from);
+                if (!run.isEmpty() && (!matches || chunk != run.lastKey() + 1)) {
+                    store(run.firstKey(), run.values().toArray(ByteBuf[]::new));
+                    run.clear();
+                }
+                if (!matches) {
                     throw UploadException.invalid("chunk " + chunk + " of " + description.label()
                             + " does not match its digest; upload it again when it is no longer being modified");
                 }
+                run.put(chunk, Unpooled.wrappedBuffer(data, from, index.length(chunk)));
             });
+            if (!run.isEmpty()) {
+                store(run.firstKey(), run.values().toArray(ByteBuf[]::new));
+            }
         } catch (NoSpaceException e) {
             throw new UploadException(UploadException.Reason.NO_SPACE, String.valueOf(e.getMessage()));
         } catch (IOException e) {
@@ -115,18 +127,24 @@ public final class Upload {
         if (!index.matches(chunk, data, from)) {
             return false;
         }
-        synchronized (this) {
-            if (isDiscarded) {
-                throw UploadException.unknown();
-            }
-            if (missing.get(chunk)) {
-                room.write(index.length(chunk));
-                Positional.write(file, index.offset(chunk), Unpooled.wrappedBuffer(data, from, index.length(chunk)));
-                missing.clear(chunk);
-                touch();
-            }
-        }
+        store(chunk, Unpooled.wrappedBuffer(data, from, index.length(chunk)));
         return true;
+    }
+
+    /** Writes consecutive verified chunks at once, unless the file has them all. */
+    private synchronized void store(int first, ByteBuf... chunks) throws IOException {
+        if (isDiscarded) {
+            throw UploadException.unknown();
+        }
+        int newBytes = missing.get(first, first + chunks.length).stream()
+                .map(chunk -> chunks[chunk].readableBytes())
+                .sum();
+        if (newBytes > 0) {
+            room.write(newBytes);
+            file.write(description.index().offset(first), Unpooled.wrappedBuffer(chunks));
+            missing.clear(first, first + chunks.length);
+            touch();
+        }
     }
 
     /**
@@ -148,7 +166,7 @@ public final class Upload {
 
     /** Opens the chunks that have arrived, as a base for another upload. The gaps read as zeros. */
     synchronized SourceContent openPartial() throws IOException {
-        return new Content(isDiscarded ? 0 : file.size());
+        return new Content(isDiscarded ? 0 : file.channel().size());
     }
 
     /** Frees the disk space, as soon as no reader needs it. Idempotent. */
@@ -200,7 +218,7 @@ public final class Upload {
         @Override
         public void read(long position, int length, ByteBuf into) throws StoreException {
             try {
-                Positional.read(file, position, length, into);
+                file.read(position, length, into);
             } catch (IOException e) {
                 throw StoreException.of("read the upload of", path(), e);
             }

@@ -1,14 +1,13 @@
 package dev.banyan.server.upload;
 
 import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.bulk.disk.ScratchFile;
 import dev.banyan.overlay.bulk.disk.SourceContent;
-import dev.banyan.overlay.platform.Scratch;
 import dev.banyan.overlay.storage.Claim;
 import dev.banyan.overlay.storage.DiskBudget;
 import dev.banyan.overlay.storage.NoSpaceException;
 import dev.banyan.tree.config.Durations;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -147,7 +146,10 @@ public final class UploadStore implements AutoCloseable {
         Claim room = budget.claim(directory.resolve(id), "the upload of " + description.label());
         try {
             room.require(description.index().bytes());
-            FileChannel file = Scratch.open(directory, "upload-", ".part");
+            // A transfer reads whole chunks, but archives and deployments are read file by file.
+            boolean isTransfer = description.purpose() == UploadDescription.Purpose.SEND;
+            ScratchFile file = ScratchFile.create(
+                    directory, ".upload", isTransfer ? description.index().bytes() : 0);
             return new Upload(id, owner, description, file, room, nanoClock);
         } catch (NoSpaceException e) {
             room.close();

@@ -3,9 +3,9 @@ package dev.banyan.overlay.bulk.disk;
 import dev.banyan.overlay.bulk.transfer.BulkFrame;
 import dev.banyan.overlay.digest.Sha256;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.util.ArrayList;
@@ -38,7 +38,7 @@ public final class StreamedFile implements ChunkFile {
     }
 
     private final Path previousPath;
-    private final FileChannel channel;
+    private final ScratchFile file;
     private final int chunkBytes;
     private final MessageDigest chunk = Sha256.create();
     private final MessageDigest all = Sha256.create();
@@ -56,11 +56,11 @@ public final class StreamedFile implements ChunkFile {
      * Wraps an empty spool file.
      *
      * @param previousPath the path that the file had before it was unlinked
-     * @param channel open for reading and writing; closed by {@link #close}
+     * @param file closed by {@link #close}
      */
-    public StreamedFile(Path previousPath, FileChannel channel, int chunkBytes) {
+    public StreamedFile(Path previousPath, ScratchFile file, int chunkBytes) {
         this.previousPath = previousPath;
-        this.channel = channel;
+        this.file = file;
         this.chunkBytes = chunkBytes;
     }
 
@@ -71,7 +71,7 @@ public final class StreamedFile implements ChunkFile {
 
     /** Whether the file can be written and read; false once its transfer is over. */
     public boolean isOpen() {
-        return channel.isOpen();
+        return file.channel().isOpen();
     }
 
     /** Whether at least one full chunk is ready to be sent. */
@@ -84,19 +84,18 @@ public final class StreamedFile implements ChunkFile {
      *
      * @throws IOException if the write fails, or the transfer has ended and closed this file
      */
-    public void append(ByteBuffer bytes) throws IOException {
-        while (bytes.hasRemaining()) {
-            int room = (int) Math.min(bytes.remaining(), chunkBytes - sizeBytes % chunkBytes);
-            ByteBuffer part = bytes.slice(bytes.position(), room);
-            chunk.update(part.duplicate());
-            long position = sizeBytes;
+    public void append(ByteBuffer... parts) throws IOException {
+        file.write(sizeBytes, Unpooled.wrappedBuffer(parts));
+        for (ByteBuffer part : parts) {
             while (part.hasRemaining()) {
-                position += channel.write(part, position);
-            }
-            bytes.position(bytes.position() + room);
-            sizeBytes = position;
-            if (position % chunkBytes == 0) {
-                chunkEnded();
+                int length = (int) Math.min(part.remaining(), chunkBytes - sizeBytes % chunkBytes);
+                chunk.update(part.slice(part.position(), length));
+                part.position(part.position() + length);
+                long end = sizeBytes + length;
+                sizeBytes = end;
+                if (end % chunkBytes == 0) {
+                    chunkEnded();
+                }
             }
         }
     }
@@ -146,13 +145,13 @@ public final class StreamedFile implements ChunkFile {
      * transfer was announced to the other members. Do not use this object afterwards.
      */
     public SourceFile whole() {
-        return SourceFile.nameless(previousPath, channel, sizeBytes);
+        return SourceFile.nameless(previousPath, file.detach(), sizeBytes);
     }
 
     @Override
     public void read(long position, int length, ByteBuf into) throws StoreException {
         try {
-            Positional.read(channel, position, length, into);
+            file.read(position, length, into);
         } catch (IOException e) {
             throw StoreException.of("read", previousPath, e);
         }
@@ -161,7 +160,7 @@ public final class StreamedFile implements ChunkFile {
     @Override
     public void close() throws StoreException {
         try {
-            channel.close();
+            file.close();
         } catch (IOException e) {
             throw StoreException.of("close", previousPath, e);
         }
