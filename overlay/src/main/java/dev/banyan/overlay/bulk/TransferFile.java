@@ -1,5 +1,6 @@
 package dev.banyan.overlay.bulk;
 
+import dev.banyan.overlay.bulk.delta.ChunkSums;
 import dev.banyan.overlay.bulk.disk.ChunkChecksums;
 import dev.banyan.overlay.bulk.disk.ChunkFile;
 import dev.banyan.overlay.bulk.disk.CommitGuard;
@@ -103,7 +104,7 @@ final class TransferFile {
     }
 
     /** Wraps the source's complete content. */
-    static TransferFile original(TransferHeader header, SourceContent source, ByteBufAllocator allocator) {
+    static TransferFile original(TransferHeader header, ChunkFile source, ByteBufAllocator allocator) {
         return new TransferFile(
                 header,
                 allocator,
@@ -235,7 +236,22 @@ final class TransferFile {
         }
         cleaner.sweep(in);
         admission.require();
-        return destination(in).open(cleaner.areKept());
+        IncomingFile file = destination(in).open(cleaner.areKept());
+        if (isReadBack() && header.fileBytes() > DirectFile.CACHED_BYTES) {
+            file.watch();
+        }
+        return file;
+    }
+
+    /**
+     * Whether the copy is checked for other programs' changes before its commit. Content from an origin and copies that
+     * are only relayed are verified later: by this node when a client reads them, and by each peer that receives them.
+     * A dry run, which sends only digests, has no chunks.
+     */
+    private boolean isReadBack() {
+        return !unnamed
+                && header.kind().sendsChunks()
+                && header.kind().cacheKey().isEmpty();
     }
 
     /**
@@ -289,7 +305,8 @@ final class TransferFile {
 
     /** Records the checksum of a chunk that this node expects to read and check again. */
     private void recordChecksum(int index, ByteBuf content) {
-        if (header.kind().cacheKey().isPresent() || header.chunkOffset(index) < DirectFile.CACHED_BYTES) {
+        boolean mayBeSmall = Math.max(header.bytesMin(), header.chunkOffset(index)) <= DirectFile.CACHED_BYTES;
+        if (header.kind().cacheKey().isPresent() || (mayBeSmall && isReadBack())) {
             checksums.put(index, content);
         }
     }
@@ -454,20 +471,21 @@ final class TransferFile {
     }
 
     /**
-     * Checks that the chunks of the original belong to one version of it, by hashing them again if it may have changed.
+     * Checks that the hashed chunks of the original belong to one version of it, by reading those again that may have
+     * changed.
      *
      * @param pages must hold all pages
      */
     void checkOriginal(Pages pages) throws StoreException {
-        if (source instanceof SourceContent original && original.isTouched()) {
-            for (int index = 0; index < header.chunkCount(); index++) {
+        if (source instanceof OriginalWatch original) {
+            long end = original.doubtfulBytes();
+            for (int index = 0; (long) index * header.chunkBytes() < end; index++) {
                 ByteBuf frame = read(index);
                 try {
-                    if (!pages.checkOf(index).matches(frame)) {
-                        throw new StoreException(
-                                StoreException.Kind.SOURCE_CHANGED,
-                                original.path()
-                                        + " changed while it was being sent; send it again when it is no longer being modified");
+                    if (header.supportsDelta()
+                            ? ChunkSums.of(content(frame)) != pages.sumsOf(index)
+                            : !pages.isRight(index, content(frame))) {
+                        throw original.changed();
                     }
                 } finally {
                     frame.release();
@@ -488,10 +506,7 @@ final class TransferFile {
                     StoreException.Kind.IO,
                     "the digest of " + header.fileName() + " does not match the source's; send it again");
         }
-        // Content from an origin and copies that are only relayed are not read back here. Their chunks are verified
-        // later: by this node when a client reads them, and by each peer that receives them. A dry run, which sends
-        // only digests, has no chunks to read.
-        if (!unnamed && header.kind().sendsChunks() && header.kind().cacheKey().isEmpty()) {
+        if (isReadBack()) {
             readBack(pages);
         }
     }
@@ -519,7 +534,7 @@ final class TransferFile {
         } catch (StoreException e) {
             throw new StoreException(StoreException.Kind.COPY_DAMAGED, String.valueOf(e.getMessage()), e);
         }
-        if (!checksums.confirm(index, chunk) && !pages.isRight(index, chunk)) {
+        if (!ChunkChecksums.matches(checksums.find(index), chunk) && !pages.isRight(index, chunk)) {
             throw new StoreException(
                     StoreException.Kind.COPY_DAMAGED,
                     "the partial copy of " + store.target() + " was corrupted in the chunk at offset "

@@ -2,7 +2,6 @@ package dev.banyan.overlay.bulk;
 
 import dev.banyan.overlay.bulk.coordinator.InlineContent;
 import dev.banyan.overlay.bulk.disk.Destination;
-import dev.banyan.overlay.bulk.disk.DirectFile;
 import dev.banyan.overlay.bulk.disk.DirectoryStore;
 import dev.banyan.overlay.bulk.disk.DiskPool;
 import dev.banyan.overlay.bulk.disk.FileOpener;
@@ -26,6 +25,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -162,12 +162,17 @@ public final class TransferRunner {
             throw new IllegalArgumentException("the header of " + header.id() + " announces " + header.fileBytes()
                     + " bytes, but " + source.path() + " has " + source.sizeBytes());
         }
-        TransferFile file = TransferFile.original(header, source, wiring.allocator());
+        OriginalWatch original = new OriginalWatch(source);
+        TransferFile file = TransferFile.original(header, original, wiring.allocator());
         TransferRunner runner = new TransferRunner(wiring, core, file);
         if (header.pageCount() == 0) {
             runner.driver.execute(() -> wiring.listener().digested(header, new byte[0]));
-        } else if (header.fileBytes() > DirectFile.CACHED_BYTES) {
-            var unused = wiring.disk().offer(source::flush);
+        } else if (original.needsFlush()) {
+            var unused = wiring.loop()
+                    .schedule(
+                            () -> wiring.disk().offer(original::flush),
+                            OriginalWatch.FLUSH_DELAY_MILLIS,
+                            TimeUnit.MILLISECONDS);
         }
         runner.driver.submit(TransferCore::tick);
         return runner;

@@ -8,9 +8,11 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.time.Instant;
+import java.time.temporal.ChronoField;
 import java.time.temporal.ChronoUnit;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +45,9 @@ public record FileStatus(
 
     private static final int TYPE_BITS = 0170000;
     private static final int MODE_BITS = 07777;
+
+    /** Linux's file systems that write-protect a clean page, and update the times on the next store. tmpfs does neither. */
+    private static final Set<String> TIMING_STORES = Set.of("ext3", "ext4", "xfs", "btrfs", "f2fs");
 
     public static FileStatus of(Path file) throws IOException {
         if (!UnixAttributes.exist(file)) {
@@ -83,6 +88,13 @@ public record FileStatus(
     /** As {@link #changed(Path)}, but follows symbolic links. */
     public static Instant targetChanged(Path file) throws IOException {
         return changed(file, new LinkOption[0]);
+    }
+
+    /** Whether a store through a memory mapping moves the change time of a synced file here, and that time is finer than seconds. */
+    public static boolean timesStores(Path path) throws IOException {
+        return OperatingSystem.current() == OperatingSystem.LINUX
+                && TIMING_STORES.contains(Files.getFileStore(path).type())
+                && targetChanged(path).get(ChronoField.NANO_OF_SECOND) != 0;
     }
 
     private static Instant changed(Path file, LinkOption... options) throws IOException {

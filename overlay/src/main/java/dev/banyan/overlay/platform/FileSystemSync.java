@@ -3,6 +3,7 @@ package dev.banyan.overlay.platform;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 
 /** Syncs a whole file system at once, which Java cannot do by itself. */
 public final class FileSystemSync {
@@ -23,5 +24,20 @@ public final class FileSystemSync {
                 .start();
         sync.getOutputStream().close();
         return Optional.of(sync);
+    }
+
+    /** Syncs the file system of a path, and returns whether that has succeeded within a minute. Blocking. */
+    public static boolean run(Path path) throws IOException {
+        Optional<Process> sync = start(OperatingSystem.current(), path);
+        try {
+            return sync.isPresent()
+                    && sync.get().waitFor(1, TimeUnit.MINUTES)
+                    && sync.get().exitValue() == 0;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        } finally {
+            sync.ifPresent(Process::destroyForcibly);
+        }
     }
 }

@@ -16,6 +16,7 @@ import dev.banyan.overlay.bulk.transfer.RecipientSet;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.overlay.bulk.transfer.TransferKind;
+import dev.banyan.overlay.platform.FileModes;
 import dev.banyan.overlay.platform.FileStatus;
 import dev.banyan.tree.protocol.NodeId;
 import io.netty.buffer.ByteBuf;
@@ -24,15 +25,12 @@ import io.netty.buffer.UnpooledByteBufAllocator;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.DisabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("long")
@@ -108,6 +106,20 @@ class TransferFileTest {
     }
 
     @Test
+    void aCopyThatAnotherProgramHasRemovedSaysSo() throws IOException {
+        try (Stream<Path> files = Files.list(root.resolve("in"))) {
+            Files.delete(files.filter(file -> file.toString().endsWith(".part"))
+                    .findAny()
+                    .orElseThrow());
+        }
+
+        assertThatThrownBy(() -> copy.finish(CommitListener.UNHEARD))
+                .hasMessageContaining("another program has removed")
+                .hasMessageNotContaining("Exception");
+        copy.close();
+    }
+
+    @Test
     void aClosedCopyTakesNothing() throws IOException {
         copy.close();
         assertThatThrownBy(() -> copy.store(
@@ -163,6 +175,10 @@ class TransferFileTest {
             Path part = files.filter(file -> file.toString().endsWith(".part"))
                     .findAny()
                     .orElseThrow();
+            if (FileModes.of(part) != FileModes.NONE) {
+                assertThat(FileModes.of(part)).isEqualTo(0400);
+            }
+            FileModes.set(part, 0600);
             Instant before = FileStatus.changed(part);
             // The change time may be coarse.
             await().until(() ->
@@ -172,24 +188,5 @@ class TransferFileTest {
 
         assertThatThrownBy(() -> to.check(digests)).hasMessageContaining("corrupted in the chunk at offset 0");
         to.close();
-    }
-
-    private void rewriteOriginal(byte[] content) throws IOException {
-        FileTime modified = Files.getLastModifiedTime(original);
-        Instant before = FileStatus.changed(original);
-        await().until(() -> FileStatus.changed(Files.write(original, content)).isAfter(before));
-        Files.setLastModifiedTime(original, modified);
-    }
-
-    @Test
-    @DisabledOnOs(OS.WINDOWS)
-    void anOriginalThatWasRewrittenWithItsOldTimeFailsOnlyIfItsContentDiffers() throws IOException {
-        byte[] content = Files.readAllBytes(original);
-        rewriteOriginal(content);
-        source.checkOriginal(pages);
-
-        content[0] ^= 1;
-        rewriteOriginal(content);
-        assertThatThrownBy(() -> source.checkOriginal(pages)).hasMessageContaining("changed while it was being sent");
     }
 }

@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.BitSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
@@ -82,6 +83,22 @@ public final class ChunkIndex {
             ByteBuffer.wrap(entries, chunk * ENTRY_BYTES, ENTRY_BYTES)
                     .put(digest.digest())
                     .putLong(ChunkSums.of(buffer));
+        }
+    }
+
+    /**
+     * Checks that this index describes one version of the content, although a store through a memory mapping may move
+     * no time. Skips the chunks that are about to be uploaded, because they are read again and verified anyway.
+     */
+    public void requireUnchanged(SourceContent content, BitSet uploaded) throws StoreException {
+        ByteBuf buffer = Unpooled.buffer(chunkBytes);
+        for (int chunk = uploaded.nextClearBit(0);
+                content.isMutable() && chunk < count();
+                chunk = uploaded.nextClearBit(chunk + 1)) {
+            content.read(offset(chunk), length(chunk), buffer.clear());
+            if (ChunkSums.of(buffer) != sums(chunk)) {
+                throw content.changed();
+            }
         }
     }
 

@@ -1,44 +1,64 @@
 package dev.banyan.overlay.bulk.disk;
 
+import dev.banyan.overlay.platform.FileModes;
 import dev.banyan.overlay.platform.FileStatus;
-import io.netty.buffer.ByteBuf;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Notices that another program has modified a large file between two of this node's writes, by the file's change time.
- * Reading the whole file back instead would double the disk's work. A modification during a write goes unnoticed unless
- * it shortens the file, and a busy disk is nearly always in a write. Blocking and thread-safe.
+ * Guards a partial copy against other programs, because reading it back would double the disk's work. Its change time
+ * shows a modification between two of this node's writes, and its size a truncation. Neither shows a modification during
+ * a write, so the file is also made read-only once this node has opened it. Blocking and thread-safe.
  */
-final class ChangeWatch implements CopyContent {
+public final class ChangeWatch {
     private final Path path;
-    private final SparseFile content;
 
-    /** The change time after the last write; empty once it has differed from that, or could not be read. */
+    /** The change time after the last write; empty if the file did not exist. */
     private Optional<Instant> expected;
 
-    ChangeWatch(Path path, SparseFile content) {
+    private long endBytes;
+    private boolean touched;
+
+    /** One of this node's writes. */
+    @FunctionalInterface
+    public interface Write {
+        /** Returns the length that the file has at least afterwards. */
+        long run() throws IOException;
+    }
+
+    /** Starts to watch a file, which need not exist yet. */
+    public ChangeWatch(Path path) {
         this.path = path;
-        this.content = content;
         this.expected = changed();
     }
 
-    @Override
-    public synchronized void write(long position, ByteBuf bytes) throws IOException {
-        content.requireUncut();
-        boolean untouched = isUntouched();
-        expected = Optional.empty();
-        content.write(position, bytes);
-        if (untouched) {
-            expected = changed();
+    /** Keeps unprivileged programs from opening a file for writing. Open channels still write, and the commit sets the final mode. */
+    public static void setReadOnly(Path path) {
+        try {
+            FileModes.set(path, 0400);
+        } catch (IOException e) {
+            // The file system has no modes, or the file is gone, which the commit reports.
         }
     }
 
-    @Override
+    /** Runs a write, and accepts the change time that it leaves. */
+    public synchronized void write(Write write) throws IOException {
+        touched = !isUntouched();
+        endBytes = Math.max(endBytes, write.run());
+        expected = changed();
+        touched |= expected.isEmpty();
+    }
+
+    /** Whether nothing indicates that another program has modified the file. */
     public synchronized boolean isUntouched() {
-        return expected.isPresent() && expected.equals(changed());
+        try {
+            return !touched && expected.equals(changed()) && (endBytes == 0 || Files.size(path) >= endBytes);
+        } catch (IOException e) {
+            return false;
+        }
     }
 
     private Optional<Instant> changed() {
@@ -47,15 +67,5 @@ final class ChangeWatch implements CopyContent {
         } catch (IOException e) {
             return Optional.empty();
         }
-    }
-
-    @Override
-    public void read(long position, int length, ByteBuf into) throws IOException {
-        content.read(position, length, into);
-    }
-
-    @Override
-    public void complete() throws IOException {
-        content.complete();
     }
 }

@@ -33,20 +33,14 @@ public final class ChunkChecksums {
         values[index] = PRESENT | checksum.getValue();
     }
 
-    private synchronized long get(int index) {
-        return index < values.length ? values[index] : 0;
-    }
-
     /** Returns the recorded checksum of a chunk, if there is one. */
-    OptionalInt find(int index) {
-        long known = get(index);
-        return known == 0 ? OptionalInt.empty() : OptionalInt.of((int) known);
+    public synchronized OptionalInt find(int index) {
+        return index < values.length && values[index] != 0 ? OptionalInt.of((int) values[index]) : OptionalInt.empty();
     }
 
-    /** Whether the chunk matches its recorded checksum; false if none was recorded. */
-    public boolean confirm(int index, ByteBuf chunk) {
-        long known = get(index);
-        return known != 0 && known == (PRESENT | of(chunk).getValue());
+    /** Whether there is a checksum, and the chunk matches it. */
+    public static boolean matches(OptionalInt checksum, ByteBuf chunk) {
+        return checksum.isPresent() && checksum.getAsInt() == (int) of(chunk).getValue();
     }
 
     private static CRC32 of(ByteBuf chunk) {

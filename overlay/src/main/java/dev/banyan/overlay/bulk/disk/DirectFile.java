@@ -3,6 +3,7 @@ package dev.banyan.overlay.bulk.disk;
 import com.sun.nio.file.ExtendedOpenOption;
 import dev.banyan.overlay.buffer.BufferPools;
 import dev.banyan.overlay.platform.OperatingSystem;
+import dev.banyan.overlay.platform.ProcFiles;
 import io.netty.buffer.ByteBuf;
 import java.io.Closeable;
 import java.io.IOException;
@@ -13,6 +14,8 @@ import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * Writes a large file with direct I/O, which costs a fraction of the CPU time of buffered writes, and evicts nothing
  * from the page cache. Small writes, partial blocks and the first {@link #CACHED_BYTES} of the file go through the
  * ordinary channel, as does everything on a file system that refuses direct I/O. Syncing that channel makes both kinds
- * of write durable.
+ * of write durable. Content that {@linkplain #displacesCache would displace the cache} is also read directly.
  *
  * <p>Blocking and thread-safe. Writes run one at a time, because a buffered and a direct write must not use one page of
  * the cache at once.
@@ -35,8 +38,8 @@ public final class DirectFile implements Closeable {
     /** Of offsets, lengths and addresses. The JDK refuses most calls if the file system has larger blocks, as NFS and ZFS do. */
     private static final int ALIGNMENT = 4096;
 
-    /** A direct write waits for the disk, so smaller ones are left to the kernel, which merges them. */
-    private static final int WRITE_BYTES_MIN = 128 << 10;
+    /** A direct read or write waits for the disk, so smaller ones are left to the kernel, which merges them. */
+    public static final int DIRECT_BYTES_MIN = 128 << 10;
 
     /** The bytes per system call. With its alignment, this still fits a buffer of the pool. */
     private static final int PIECE_BYTES = 2 << 20;
@@ -44,11 +47,25 @@ public final class DirectFile implements Closeable {
     private static final Set<OpenOption> OPTIONS = Set.<OpenOption>of(
             StandardOpenOption.READ, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS, ExtendedOpenOption.DIRECT);
 
+    private static final Set<OpenOption> READ_OPTIONS =
+            Set.<OpenOption>of(StandardOpenOption.READ, ExtendedOpenOption.DIRECT);
+
+    /** Content up to this size may always pass through the page cache. */
+    private static final long HARMLESS_BYTES = 1L << 30;
+
+    /** Content may displace one part in this many of the machine's memory. */
+    private static final int MEMORY_PARTS = 8;
+
+    private static final Pattern MEMORY = Pattern.compile("MemTotal: +(\\d+) kB\\s+MemFree: +(\\d+) kB");
+
     private final FileChannel buffered;
     private final @Nullable FileChannel direct;
 
     /** Whether reads are direct too. Buffered reads would fill the cache, and read ahead into ranges being written. */
     private volatile boolean inUse;
+
+    /** Shorter reads of a file that is not being written are buffered, because they need the kernel's read-ahead. */
+    private volatile int readBytesMin;
 
     private boolean refused;
 
@@ -69,11 +86,39 @@ public final class DirectFile implements Closeable {
      * @param sizeBytes the final size, or an upper bound
      */
     public static DirectFile open(Path path, FileChannel channel, long sizeBytes, FileOpener opener) {
-        if (sizeBytes <= CACHED_BYTES || OperatingSystem.current() != OperatingSystem.LINUX) {
+        return sizeBytes <= CACHED_BYTES ? buffered(channel) : open(path, channel, OPTIONS, opener);
+    }
+
+    /** As {@link #open(Path, FileChannel, long, FileOpener)}, for reading only. */
+    public static DirectFile reading(Path path, FileChannel channel, FileOpener opener) {
+        DirectFile file = open(path, channel, READ_OPTIONS, opener);
+        file.inUse = true;
+        file.readBytesMin = DIRECT_BYTES_MIN;
+        return file;
+    }
+
+    /**
+     * Whether content of this size would push other programs' data out of the page cache. Bypassing the cache then is
+     * worth reading the content from the disk repeatedly.
+     */
+    public static boolean displacesCache(long sizeBytes) {
+        return sizeBytes > HARMLESS_BYTES
+                && displacesCache(sizeBytes, ProcFiles.read("meminfo").orElse(""));
+    }
+
+    static boolean displacesCache(long sizeBytes, String meminfo) {
+        Matcher kib = MEMORY.matcher(meminfo);
+        return kib.find()
+                && sizeBytes >> 10
+                        > Math.max(Long.parseLong(kib.group(1)) / MEMORY_PARTS, Long.parseLong(kib.group(2)));
+    }
+
+    private static DirectFile open(Path path, FileChannel channel, Set<OpenOption> options, FileOpener opener) {
+        if (OperatingSystem.current() != OperatingSystem.LINUX) {
             return buffered(channel);
         }
         try {
-            return new DirectFile(channel, opener.open(path, OPTIONS));
+            return new DirectFile(channel, opener.open(path, options));
         } catch (IOException | UnsupportedOperationException e) {
             LOG.debug("cannot open {} for direct I/O", path, e);
             return buffered(channel);
@@ -90,7 +135,7 @@ public final class DirectFile implements Closeable {
         ByteBuf rest = bytes.slice();
         long end = position + rest.readableBytes();
         long at = Math.max(CACHED_BYTES, roundUp(position));
-        if (direct != null && !refused && roundDown(end) - at >= WRITE_BYTES_MIN) {
+        if (direct != null && !refused && roundDown(end) - at >= DIRECT_BYTES_MIN) {
             Positional.write(buffered, position, rest.readSlice((int) (at - position)));
             while (!refused && at < roundDown(end)) {
                 int length = (int) Math.min(PIECE_BYTES, roundDown(end) - at);
@@ -127,13 +172,19 @@ public final class DirectFile implements Closeable {
     public int read(long position, int length, ByteBuf into) throws IOException {
         int begin = into.writerIndex();
         try {
-            if (direct != null && inUse) {
+            if (direct != null && inUse && length >= readBytesMin) {
                 return readDirect(direct, position, length, into);
             }
         } catch (IOException e) {
             refuse(e);
         }
         return Positional.readUpToEnd(buffered, position, length, into.writerIndex(begin));
+    }
+
+    /** As {@link Positional#read}. */
+    public void readFully(long position, int length, ByteBuf into) throws IOException {
+        int done = read(position, length, into);
+        Positional.read(buffered, position + done, length - done, into);
     }
 
     /** Stops using direct I/O. If the cause is a full or failing disk, the buffered call or the sync reports it. */

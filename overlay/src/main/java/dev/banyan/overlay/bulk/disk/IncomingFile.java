@@ -15,6 +15,7 @@ import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -70,6 +71,8 @@ public final class IncomingFile implements ChunkFile {
     private final CopyContent content;
     /** The content as a directory; null if it is a file. */
     private final @Nullable DirectoryCopy tree;
+
+    private volatile @Nullable ChangeWatch watch;
 
     private final FileOpener opener;
     private final @Nullable ResumeFile state;
@@ -150,7 +153,7 @@ public final class IncomingFile implements ChunkFile {
                     : DirectFile.open(temporary, channel, sizeBytes, opener);
             part.closeWith(direct);
             this.sparse = new SparseFile(direct, sizeBytes);
-            this.content = sizeBytes > DirectFile.CACHED_BYTES ? new ChangeWatch(temporary, sparse) : sparse;
+            this.content = sparse;
         } else {
             this.sparse = null;
             this.content = tree;
@@ -299,7 +302,8 @@ public final class IncomingFile implements ChunkFile {
                     tree,
                     opener,
                     room,
-                    header.kind().distribution() == Distribution.ON_DEMAND);
+                    header.kind().distribution() == Distribution.ON_DEMAND
+                            && !DirectFile.displacesCache(header.bytesMin()));
             // Reserve no space for piped input, whose size is only an upper bound. Also reserve none for a rollback to
             // a stored version of a directory, which transfers no content and must work on a full disk.
             if (header.bytesMin() > 0 && header.kind().sendsChunks()) {
@@ -471,7 +475,12 @@ public final class IncomingFile implements ChunkFile {
                 room.grow(tree.entryBytes());
             }
             room.write(bytes.readableBytes());
-            content.write(position, bytes);
+            ChangeWatch watching = watch;
+            if (watching == null || sparse == null) {
+                content.write(position, bytes);
+            } else {
+                watching.write(() -> sparse.writeAndMeasure(position, bytes));
+            }
         } catch (IOException e) {
             StoreException failure = StoreException.of("write", temporary, e);
             if (failure.kind() == Kind.DISK_FULL
@@ -507,9 +516,18 @@ public final class IncomingFile implements ChunkFile {
         }
     }
 
+    /** Guards a file against other programs, for {@link #isUntouched}. Call before the first write. A directory does this by itself. */
+    public void watch() {
+        if (sparse != null) {
+            ChangeWatch.setReadOnly(temporary);
+            watch = new ChangeWatch(temporary);
+        }
+    }
+
     /** See {@link CopyContent#isUntouched}. */
     public boolean isUntouched() {
-        return content.isUntouched();
+        ChangeWatch watching = watch;
+        return watching == null ? content.isUntouched() : watching.isUntouched();
     }
 
     /**
@@ -570,6 +588,11 @@ public final class IncomingFile implements ChunkFile {
                 part.close();
                 syncDirectory();
             });
+        } catch (NoSuchFileException e) {
+            throw new StoreException(
+                    Kind.IO,
+                    "cannot finish " + target + ": another program has removed " + e.getFile() + "; send it again",
+                    e);
         } catch (IOException e) {
             throw StoreException.of("finish", target, e);
         }

@@ -3,6 +3,7 @@ package dev.banyan.overlay.bulk.disk;
 import dev.banyan.overlay.bulk.transfer.FileMetadata;
 import io.netty.buffer.Unpooled;
 import java.nio.file.Path;
+import java.util.Arrays;
 
 /**
  * Content that is open for reading: a file, or a whole directory as one stream of bytes. It is either the content that
@@ -20,26 +21,49 @@ public interface SourceContent extends ChunkFile {
     /** The mode and modification time of the content when it was opened. */
     FileMetadata metadata();
 
-    /** Reads the whole content into an array. Use only for small content. */
+    /** Reads one version of the whole content into an array. Use only for small content. */
     default byte[] readAll() throws StoreException {
+        byte[] bytes = readOnce();
+        if (isMutable() && !Arrays.equals(bytes, readOnce())) {
+            throw changed();
+        }
+        return bytes;
+    }
+
+    private byte[] readOnce() throws StoreException {
         byte[] bytes = new byte[Math.toIntExact(sizeBytes())];
         read(0, bytes.length, Unpooled.wrappedBuffer(bytes).clear());
         return bytes;
     }
 
+    /** Whether another program can change the content without failing its reads, as through a memory mapping. */
+    default boolean isMutable() {
+        return false;
+    }
+
     /**
-     * Whether the content may have changed since it was opened, although its reads succeed. A writer can restore a
-     * file's modification time, but not its change time.
+     * Whether a change time has moved since the content was opened. A writer can restore a file's modification time, but
+     * not its change time.
      */
     default boolean isTouched() {
         return false;
     }
 
     /**
-     * Writes cached changes to the disk, if possible. A store through a memory mapping updates the file's times only if
-     * its page is clean, so later stores are then noticed.
+     * Writes cached changes to the disk, so that the next store through a memory mapping updates the change time.
+     *
+     * @return whether {@link #isTouched} shows every later change
      */
-    default void flush() {}
+    default boolean flush() {
+        return false;
+    }
+
+    /** The failure for two reads that have returned different bytes. */
+    default StoreException changed() {
+        return new StoreException(
+                StoreException.Kind.SOURCE_CHANGED,
+                path() + " changed while it was being sent; send it again when it is no longer being modified");
+    }
 
     /**
      * Keeps this content as the result of an incoming transfer, because the two are identical. If the content is a

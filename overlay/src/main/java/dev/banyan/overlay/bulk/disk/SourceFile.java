@@ -33,6 +33,7 @@ public final class SourceFile implements SourceContent {
 
     private final Path path;
     private final FileChannel channel;
+    private volatile DirectFile reader;
     private final long sizeBytes;
     private volatile Replacement.@Nullable Handle tracked;
     private volatile FileTime modified;
@@ -51,6 +52,7 @@ public final class SourceFile implements SourceContent {
             @Nullable Object fileKey) {
         this.path = path;
         this.channel = channel;
+        this.reader = DirectFile.buffered(channel);
         this.sizeBytes = sizeBytes;
         this.modified = modified;
         this.fileKey = fileKey;
@@ -79,6 +81,9 @@ public final class SourceFile implements SourceContent {
                 SourceFile file = new SourceFile(
                         path, channel, channel.size(), metadata, attributes.lastModifiedTime(), attributes.fileKey());
                 file.changed = FileStatus.targetChanged(path);
+                if (DirectFile.displacesCache(file.sizeBytes)) {
+                    file.bypassCache(opener);
+                }
                 return file.named(opener.replacement());
             } catch (IOException e) {
                 channel.close();
@@ -94,6 +99,20 @@ public final class SourceFile implements SourceContent {
                     e);
         } catch (IOException e) {
             throw StoreException.of("open", path, e);
+        }
+    }
+
+    private void bypassCache(FileOpener opener) throws IOException {
+        DirectFile direct = DirectFile.reading(path, channel, opener);
+        try {
+            // The path may have been given to another file since the first channel was opened.
+            if (hasItsName()) {
+                reader = direct;
+            }
+        } finally {
+            if (!direct.equals(reader)) {
+                direct.close();
+            }
         }
     }
 
@@ -198,7 +217,7 @@ public final class SourceFile implements SourceContent {
                     "range " + position + "+" + length + " is outside " + path + " of " + sizeBytes + " bytes");
         }
         try {
-            Positional.read(channel, position, length, into);
+            reader.readFully(position, length, into);
         } catch (IOException e) {
             checkUnchanged();
             throw StoreException.of("read", path, e);
@@ -237,8 +256,8 @@ public final class SourceFile implements SourceContent {
     /** Closes the file; running reads fail. Repeated calls do nothing. */
     @Override
     public void close() throws StoreException {
-        try {
-            Objects.<Closeable>requireNonNullElse(tracked, channel).close();
+        try (Closeable unused = Objects.<Closeable>requireNonNullElse(tracked, channel)) {
+            reader.close();
         } catch (IOException e) {
             throw StoreException.of("close", path, e);
         }
@@ -276,11 +295,20 @@ public final class SourceFile implements SourceContent {
     }
 
     @Override
-    public void flush() {
+    public boolean isMutable() {
+        return changed != null;
+    }
+
+    @Override
+    public boolean flush() {
         try {
+            if (!FileStatus.timesStores(path)) {
+                return false;
+            }
             channel.force(false);
+            return true;
         } catch (IOException e) {
-            // Some systems sync only files that are open for writing. The other checks still apply.
+            return false;
         }
     }
 

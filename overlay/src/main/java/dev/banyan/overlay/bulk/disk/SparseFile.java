@@ -163,8 +163,14 @@ public final class SparseFile implements CopyContent {
         }
     }
 
+    /** As {@link #write}. Returns the length that the file now has at least, unless another process has truncated it. */
+    public long writeAndMeasure(long position, ByteBuf bytes) throws IOException {
+        write(position, bytes);
+        return writtenBytes.get();
+    }
+
     /** Fails if another process has truncated the file. */
-    void requireUncut() throws IOException {
+    private void requireUncut() throws IOException {
         // Read writtenBytes before the file's size, because a concurrent write extends the file before it raises
         // writtenBytes.
         long written = writtenBytes.get();

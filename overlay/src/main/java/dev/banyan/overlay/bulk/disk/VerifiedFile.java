@@ -6,7 +6,6 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
-import java.util.zip.CRC32;
 
 /**
  * A file whose reads are verified. Any range can be requested, but the underlying file is always read in whole chunks.
@@ -122,22 +121,13 @@ public final class VerifiedFile implements ChunkFile {
         int begin = into.writerIndex();
         file.read((long) index * chunkBytes, size, into);
         ByteBuf chunk = into.slice(begin, size);
-        if (!hasChecksum(index, chunk) && !Arrays.equals(Digests.ofChunk(chunk), digests.of(index))) {
+        if (!ChunkChecksums.matches(digests.checksum(index), chunk)
+                && !Arrays.equals(Digests.ofChunk(chunk), digests.of(index))) {
             into.writerIndex(begin);
             throw new StoreException(
                     StoreException.Kind.SOURCE_CHANGED,
                     "the cached copy is corrupt at offset " + (long) index * chunkBytes + "; check the disk");
         }
-    }
-
-    private boolean hasChecksum(int index, ByteBuf chunk) throws StoreException {
-        OptionalInt expected = digests.checksum(index);
-        if (expected.isEmpty()) {
-            return false;
-        }
-        CRC32 found = new CRC32();
-        found.update(chunk.nioBuffer());
-        return (int) found.getValue() == expected.getAsInt();
     }
 
     @Override

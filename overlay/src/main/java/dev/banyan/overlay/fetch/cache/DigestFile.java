@@ -21,14 +21,16 @@ import java.util.OptionalInt;
  * The chunk digests of a cache entry, in {@code .NAME.digests} beside it. Blocking; several threads.
  *
  * <p>Format 1, big-endian: the bytes {@code BNYD}, the format (4 bytes), the chunk size (4), the length of the content (8), then the SHA-256
- * of each chunk. The CRC-32 of each chunk (4) may follow, which spares readers the SHA-256; release 0.3.0 ignores them. The file of a new entry
- * is not synced: at worst, damage to it has the effect of damage to the content.
+ * of each chunk. Format 2 appends its number (4) and the CRC-32 of each chunk (4), which spares readers the SHA-256. Its header still says 1, so
+ * that a release that knows only format 1 keeps the entry. The file of a new entry is not synced: at worst, damage to it has the effect of damage
+ * to the content.
  */
 final class DigestFile implements Closeable, VerifiedFile.ChunkDigests {
     static final String SUFFIX = ".digests";
 
     private static final int MAGIC = 0x424e5944;
     private static final int FORMAT = 1;
+    private static final int FORMAT_WITH_CHECKSUMS = 2;
     private static final int HEADER_BYTES = 20;
 
     private final Path path;
@@ -44,8 +46,9 @@ final class DigestFile implements Closeable, VerifiedFile.ChunkDigests {
         this.chunkBytes = chunkBytes;
         this.contentBytes = contentBytes;
         long count = chunkCount(contentBytes, chunkBytes);
-        this.checksumsAt = HEADER_BYTES + count * Digests.DIGEST_BYTES;
-        this.hasChecksums = channel.size() == checksumsAt + count * Integer.BYTES;
+        this.checksumsAt = HEADER_BYTES + count * Digests.DIGEST_BYTES + Integer.BYTES;
+        this.hasChecksums = channel.size() == checksumsAt + count * Integer.BYTES
+                && read(checksumsAt - Integer.BYTES, Integer.BYTES).readInt() == FORMAT_WITH_CHECKSUMS;
     }
 
     static Path of(Path content) {
@@ -80,6 +83,7 @@ final class DigestFile implements Closeable, VerifiedFile.ChunkDigests {
                 digests.checksum(index).ifPresent(checksums::putInt);
             }
             if (!checksums.hasRemaining()) {
+                out.writeInt(FORMAT_WITH_CHECKSUMS);
                 out.write(checksums.array());
             }
         };

@@ -1,5 +1,6 @@
 package dev.banyan.overlay.release.manifest;
 
+import dev.banyan.overlay.bulk.disk.DirectFile;
 import dev.banyan.overlay.bulk.disk.FileOpener;
 import dev.banyan.overlay.bulk.disk.Positional;
 import dev.banyan.overlay.bulk.disk.SourceContent;
@@ -7,6 +8,7 @@ import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.disk.StoreException.Kind;
 import dev.banyan.overlay.bulk.transfer.FileMetadata;
 import dev.banyan.overlay.platform.FileStatus;
+import dev.banyan.overlay.platform.FileSystemSync;
 import dev.banyan.overlay.platform.RawNames;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
@@ -18,10 +20,12 @@ import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoField;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 
@@ -43,6 +47,7 @@ public final class DirectoryContent implements SourceContent {
     private final ManifestIndex index;
     private final FileOpener opener;
     private final Keeping keeping;
+    private final boolean bypassesCache;
 
     /** Finds the file of a relative path in the manifest. */
     private UnaryOperator<Path> locator;
@@ -70,6 +75,7 @@ public final class DirectoryContent implements SourceContent {
         this.opener = opener;
         this.keeping = keeping;
         this.index = index;
+        this.bypassesCache = DirectFile.displacesCache(contentBytes);
         this.locator = root::resolve;
     }
 
@@ -156,9 +162,12 @@ public final class DirectoryContent implements SourceContent {
 
     private void read(ManifestEntry file, long position, int length, ByteBuf into) throws IOException {
         Path path = locator.apply(RawNames.toPath(file.path()));
-        try (FileChannel channel = opener.open(path, READ)) {
+        try (FileChannel channel = opener.open(path, READ);
+                DirectFile reader = bypassesCache && length >= DirectFile.DIRECT_BYTES_MIN
+                        ? DirectFile.reading(path, channel, opener)
+                        : DirectFile.buffered(channel)) {
             try {
-                Positional.read(channel, position, length, into);
+                reader.readFully(position, length, into);
             } finally {
                 // After reading: a change meanwhile must not go out as if it were the file.
                 checkUnchanged(file, path);
@@ -179,20 +188,42 @@ public final class DirectoryContent implements SourceContent {
     }
 
     @Override
+    public boolean isMutable() {
+        return checksTimes;
+    }
+
+    /** Syncs the whole file system, because a sync of each file would wait for the disk each time. */
+    @Override
+    public boolean flush() {
+        try {
+            return FileStatus.timesStores(root) && FileSystemSync.run(root);
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    /** Also true if a file is on another file system, which {@link #flush} has not synced. */
+    @Override
     public boolean isTouched() {
         try {
-            for (ManifestReader entries = index.read(); checksTimes && entries.hasNext(); ) {
+            Object device = Files.getAttribute(root, "unix:dev");
+            for (ManifestReader entries = index.read(); entries.hasNext(); ) {
                 ManifestEntry entry = entries.next();
-                if (entry.sizeBytes() > 0
-                        && FileStatus.changed(locator.apply(RawNames.toPath(entry.path())))
-                                .isAfter(opened)) {
+                if (entry.sizeBytes() > 0 && isTouched(locator.apply(RawNames.toPath(entry.path())), device)) {
                     return true;
                 }
             }
             return false;
-        } catch (IOException e) {
+        } catch (IOException | UnsupportedOperationException e) {
             return true;
         }
+    }
+
+    private boolean isTouched(Path file, Object device) throws IOException {
+        Map<String, Object> status = Files.readAttributes(file, "unix:ctime,dev", LinkOption.NOFOLLOW_LINKS);
+        return !(status.get("ctime") instanceof FileTime changed)
+                || changed.toInstant().isAfter(opened)
+                || !device.equals(status.get("dev"));
     }
 
     /** Some file systems cut off what is finer than their clock: a file that came there has an earlier time, and a round one. */

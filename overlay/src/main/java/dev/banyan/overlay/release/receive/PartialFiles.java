@@ -1,5 +1,6 @@
 package dev.banyan.overlay.release.receive;
 
+import dev.banyan.overlay.bulk.disk.ChangeWatch;
 import dev.banyan.overlay.bulk.disk.DirectFile;
 import dev.banyan.overlay.bulk.disk.FileOpener;
 import dev.banyan.overlay.bulk.disk.SparseFile;
@@ -8,15 +9,12 @@ import dev.banyan.overlay.platform.PrivateFile;
 import dev.banyan.overlay.release.manifest.DirectoryContent;
 import dev.banyan.overlay.release.manifest.ManifestEntry;
 import io.netty.buffer.ByteBuf;
-import io.netty.util.ByteProcessor;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the files of an incoming directory, and notices if another program modifies one: by its change time while it is
@@ -29,14 +27,11 @@ final class PartialFiles {
 
     /** The state of one file, and its lock. */
     private static final class Progress {
+        private final ChangeWatch watch;
         private long writtenBytes;
-        /** The end of the written data, without holes. It reveals a truncation that waited for a write, which the time does not. */
-        private long endBytes;
 
-        private @Nullable Instant changed;
-
-        boolean isUnchanged(Path path) throws IOException {
-            return changed == null || (changed.equals(FileStatus.changed(path)) && Files.size(path) >= endBytes);
+        Progress(Path path) {
+            watch = new ChangeWatch(path);
         }
     }
 
@@ -52,50 +47,47 @@ final class PartialFiles {
             DirectoryFinisher.applyMetadataEarly(file, path);
             return;
         }
-        Progress progress = incomplete.computeIfAbsent(file.path(), key -> new Progress());
+        Progress progress = incomplete.computeIfAbsent(file.path(), key -> new Progress(path));
         synchronized (progress) {
-            if (!progress.isUnchanged(path)) {
-                modified = true;
-            }
             boolean isLast = progress.writtenBytes + bytes.readableBytes() >= file.sizeBytes();
-            write(file, path, position, bytes, isLast);
+            progress.watch.write(() -> write(file, path, position, bytes, isLast));
             progress.writtenBytes += bytes.readableBytes();
-            int last = bytes.forEachByteDesc(ByteProcessor.FIND_NON_NUL);
-            if (last >= 0) {
-                progress.endBytes = Math.max(progress.endBytes, position + last - bytes.readerIndex() + 1);
-            }
             if (isLast) {
+                if (!progress.watch.isUntouched()) {
+                    modified = true;
+                }
                 DirectoryFinisher.applyMetadataEarly(file, path);
                 incomplete.remove(file.path());
-            } else {
-                progress.changed = FileStatus.changed(path);
             }
         }
     }
 
-    private void write(ManifestEntry file, Path path, long position, ByteBuf bytes, boolean extend) throws IOException {
+    private long write(ManifestEntry file, Path path, long position, ByteBuf bytes, boolean extend) throws IOException {
         try (FileChannel channel = PrivateFile.open(path, opener);
                 DirectFile direct = DirectFile.open(path, channel, position + bytes.readableBytes(), opener)) {
+            if (file.sizeBytes() > DirectFile.CACHED_BYTES) {
+                // Only direct writes wait for the disk, and so last for most of the transfer.
+                ChangeWatch.setReadOnly(path);
+            }
             SparseFile content = new SparseFile(direct, file.sizeBytes());
-            content.write(position, bytes);
+            long endBytes = content.writeAndMeasure(position, bytes);
             if (extend) {
                 content.complete();
             }
+            return endBytes;
         }
     }
 
     /** The lock for a read of a file, whose read-ahead must not start during a direct write. */
     Object lockOf(ManifestEntry file) {
-        return incomplete.getOrDefault(file.path(), new Progress());
+        return Objects.requireNonNullElseGet(incomplete.get(file.path()), Object::new);
     }
 
     /** Whether nothing indicates that another program has modified a file since this node wrote it. */
     boolean isUntouched(ManifestEntry file, Path path) throws IOException {
         Progress progress = incomplete.get(file.path());
         if (progress != null) {
-            synchronized (progress) {
-                return !modified && progress.isUnchanged(path);
-            }
+            return !modified && progress.watch.isUntouched();
         }
         FileStatus status = FileStatus.of(path);
         return !modified

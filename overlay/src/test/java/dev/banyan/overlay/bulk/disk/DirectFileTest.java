@@ -1,11 +1,13 @@
 package dev.banyan.overlay.bulk.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.nio.file.ExtendedOpenOption;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -23,6 +25,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @EnabledOnOs(OS.LINUX)
@@ -34,6 +37,31 @@ class DirectFileTest {
 
     @TempDir
     Path directory;
+
+    @ParameterizedTest
+    @CsvSource({"100, 256, 2, true", "100, 256, 120, false", "30, 256, 2, false", "3, 16, 1, true"})
+    void contentDisplacesTheCacheIfItExceedsTheFreeMemoryAndAnEighthOfAll(
+            long gib, long total, long free, boolean expected) {
+        String meminfo = "MemTotal:       " + (total << 20) + " kB\nMemFree:         " + (free << 20) + " kB\n";
+
+        assertThat(DirectFile.displacesCache(gib << 30, meminfo)).isEqualTo(expected);
+    }
+
+    @Test
+    void aFileForReadingReturnsUnalignedRangesAndReportsItsEnd() throws IOException {
+        byte[] content = new byte[BYTES];
+        new Random(1).nextBytes(content);
+        Path path = Files.write(directory.resolve("source"), content);
+        try (FileChannel channel = FileChannel.open(path);
+                DirectFile file = DirectFile.reading(path, channel, FileOpener.SYSTEM)) {
+            ByteBuf bytes = Unpooled.buffer(BYTES);
+            file.readFully(0, 77, bytes);
+            file.readFully(77, BYTES - 77, bytes);
+
+            assertThat(ByteBufUtil.getBytes(bytes)).isEqualTo(content);
+            assertThatThrownBy(() -> file.readFully(1, BYTES, bytes.clear())).isInstanceOf(EOFException.class);
+        }
+    }
 
     /** Opens a channel that enforces the alignment of direct I/O on any file system, and fails after some bytes. */
     private FileOpener directUpTo(long bytesMax) {

@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributeView;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ContentCacheTest {
@@ -178,7 +180,7 @@ class ContentCacheTest {
     @ValueSource(booleans = {false, true})
     void damageIsFoundWithAndWithoutStoredChecksums(boolean hasChecksums) throws IOException {
         sealSevenZeros(hasChecksums);
-        assertThat(DigestFile.of(store.path("tag"))).hasSize(hasChecksums ? 56 : 52);
+        assertThat(DigestFile.of(store.path("tag"))).hasSize(hasChecksums ? 60 : 52);
         CachedFile file = store.open("tag", () -> removed.add("tag"));
         file.verify();
 
@@ -205,6 +207,24 @@ class ContentCacheTest {
                 .filteredOn(item -> item.path().equals(store.path("tag")))
                 .singleElement()
                 .satisfies(item -> assertThat(store.check(item)).isEqualTo(ContentCache.Check.WRONG));
+    }
+
+    /** The digests of seven zeros as release 0.3.0 stores them, and what later formats append. */
+    @ParameterizedTest
+    @CsvSource({"'', false", "000000029d6cdf7e, true", "000000039d6cdf7e, false"})
+    void digestsOfEveryFormatAreReadAndBeginWithFormatOne(String appended, boolean hasChecksum) throws IOException {
+        sealSevenZeros(true);
+        Path digests = DigestFile.of(store.path("tag"));
+        String first = "424e5944" + "00000001" + "00040000" + "0000000000000007"
+                + "837885c8f8091aeaeb9ec3c3f85a6ff470a415e610b8ba3e49f9b33c9cf9d619";
+        assertThat(HexFormat.of().formatHex(Files.readAllBytes(digests))).isEqualTo(first + "000000029d6cdf7e");
+        Files.write(digests, HexFormat.of().parseHex(first + appended));
+
+        CachedFile file = store.open("tag", () -> {});
+
+        assertThat(file.readAll()).isEqualTo(new byte[7]);
+        assertThat(file.verified().digests().checksum(0).isPresent()).isEqualTo(hasChecksum);
+        file.close();
     }
 
     private void sealSevenZeros(boolean hasChecksums) throws IOException {
