@@ -18,7 +18,7 @@ final class SmallFiles {
     private static final int FAN_OUT_MIN = 4;
 
     private static final int CHUNK_BYTES_MAX = 256 * 1024;
-    private static final int CHUNKS_MIN = 4;
+    private static final int CHUNKS_MIN = 2;
     private static final long SLOW_BITS_PER_SECOND = 500_000_000;
     private static final Duration SLOW_KEEP = Duration.ofHours(1);
 

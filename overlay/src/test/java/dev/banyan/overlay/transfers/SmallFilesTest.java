@@ -54,8 +54,8 @@ class SmallFilesTest {
     }
 
     @Test
-    void aFileHasAtLeastFourChunksOf16To256KiB() {
+    void aFileHasAtLeastTwoChunksOf16To256KiB() {
         assertThat(Stream.of(0L, 200_000L, 1_000_000L, 5_000_000L).map(SmallFiles::chunkBytes))
-                .containsExactly(16 << 10, 32 << 10, 128 << 10, 256 << 10);
+                .containsExactly(16 << 10, 64 << 10, 256 << 10, 256 << 10);
     }
 }
