@@ -9,15 +9,17 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.List;
 import java.util.zip.Deflater;
 import java.util.zip.GZIPOutputStream;
 
 /** The body of a request that carries chunks: a gzip stream in which each chunk follows its number, as four big-endian bytes. */
 public final class ChunkBatch {
-    /** A batch has at most this many bytes of chunks, or a single chunk. */
-    private static final int CONTENT_BYTES = 1 << 20;
+    /** Every node accepts a batch with this many bytes of chunks, or with a single chunk. */
+    public static final int CONTENT_BYTES = 1 << 20;
+
+    /** The limit that a node may offer instead. It saves the fixed cost of most requests. */
+    static final int CONTENT_BYTES_MAX = 4 << 20;
 
     /** For the numbers, and for content that grows when it is compressed. */
     private static final int OVERHEAD_BYTES = 64 * 1024;
@@ -28,28 +30,14 @@ public final class ChunkBatch {
     /** Compressing content that does not shrink would only limit the upload rate. */
     private static final int SAMPLE_BYTES = 4096;
 
-    /** Receives a chunk that is not verified yet, which starts at {@code from}. */
-    interface Sink {
-        void accept(int chunk, byte[] data, int from) throws IOException;
-    }
-
     private ChunkBatch() {}
 
-    private static int chunksMax(ChunkIndex index) {
-        return Math.max(1, CONTENT_BYTES / index.chunkBytes());
+    /** The number of chunks in a batch with the given limit. */
+    public static int chunkCount(ChunkIndex index, int contentBytes) {
+        return Math.max(1, Math.min(contentBytes, CONTENT_BYTES_MAX) / index.chunkBytes());
     }
 
-    /** Divides chunks into batches. */
-    public static List<List<Integer>> divide(ChunkIndex index, BitSet chunks) {
-        List<Integer> all = chunks.stream().boxed().toList();
-        List<List<Integer>> batches = new ArrayList<>();
-        for (int from = 0; from < all.size(); from += chunksMax(index)) {
-            batches.add(all.subList(from, Math.min(all.size(), from + chunksMax(index))));
-        }
-        return batches;
-    }
-
-    /** Reads and encodes one of the batches of {@link #divide}. */
+    /** Reads and encodes a batch. */
     public static byte[] encode(SourceContent content, ChunkIndex index, List<Integer> chunks) throws IOException {
         ByteBuf plain = Unpooled.buffer(chunks.size() * (Integer.BYTES + index.chunkBytes()));
         for (int chunk : chunks) {
@@ -74,33 +62,35 @@ public final class ChunkBatch {
     }
 
     /**
-     * Decodes an untrusted batch.
+     * Decodes and verifies an untrusted batch. Appends its chunks to {@code into}, and returns their numbers.
      *
-     * @throws UploadException if it is malformed
-     * @throws IOException if the sink fails
+     * @throws UploadException if it is malformed, or a chunk has another digest
      */
-    static void decode(InputStream body, ChunkIndex index, Sink sink) throws IOException {
-        ByteBuffer plain = gunzip(body, chunksMax(index) * (Integer.BYTES + index.chunkBytes()));
-        while (plain.hasRemaining()) {
-            int chunk = plain.remaining() < Integer.BYTES ? -1 : plain.getInt();
-            if (chunk < 0 || chunk >= index.count() || plain.remaining() < index.length(chunk)) {
-                throw UploadException.invalid(
-                        "the body has a truncated chunk, or a chunk number outside 0 to " + (index.count() - 1));
-            }
-            sink.accept(chunk, plain.array(), plain.arrayOffset() + plain.position());
-            plain.position(plain.position() + index.length(chunk));
-        }
-    }
-
-    private static ByteBuffer gunzip(InputStream body, int bytesMax) {
+    static List<Integer> decode(InputStream body, UploadDescription upload, ByteBuf into) {
+        ChunkIndex index = upload.index();
+        List<Integer> chunks = new ArrayList<>();
+        byte[] data = new byte[index.chunkBytes()];
         try (InputStream in = GzipMembers.open(body, OVERHEAD_BYTES)) {
-            byte[] plain = new byte[bytesMax];
-            int length = in.readNBytes(plain, 0, bytesMax);
-            if (in.read() >= 0) {
-                throw UploadException.invalid(
-                        "the body expands to more than " + bytesMax + " bytes; send fewer chunks");
+            for (byte[] head = in.readNBytes(Integer.BYTES); head.length > 0; head = in.readNBytes(Integer.BYTES)) {
+                if (chunks.size() == chunkCount(index, CONTENT_BYTES_MAX)) {
+                    throw UploadException.invalid(
+                            "the body expands to more than " + chunks.size() + " chunks; send fewer");
+                }
+                int number =
+                        head.length < Integer.BYTES ? -1 : ByteBuffer.wrap(head).getInt();
+                int length = number < 0 || number >= index.count() ? 0 : index.length(number);
+                if (length == 0 || in.readNBytes(data, 0, length) < length) {
+                    throw UploadException.invalid(
+                            "the body has a truncated chunk, or a chunk number outside 0 to " + (index.count() - 1));
+                }
+                if (!index.matches(number, data, 0)) {
+                    throw UploadException.invalid("chunk " + number + " of " + upload.label()
+                            + " does not match its digest; upload it again when it is no longer being modified");
+                }
+                into.writeBytes(data, 0, length);
+                chunks.add(number);
             }
-            return ByteBuffer.wrap(plain, 0, length);
+            return chunks;
         } catch (IOException e) {
             throw UploadException.invalid("the body is not a complete gzip stream");
         }

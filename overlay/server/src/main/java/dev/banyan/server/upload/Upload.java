@@ -1,6 +1,7 @@
 package dev.banyan.server.upload;
 
 import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.buffer.BufferPools;
 import dev.banyan.overlay.bulk.disk.ScratchFile;
 import dev.banyan.overlay.bulk.disk.SourceContent;
 import dev.banyan.overlay.bulk.disk.StoreException;
@@ -13,10 +14,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.BitSet;
-import java.util.NavigableMap;
-import java.util.TreeMap;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -96,28 +97,23 @@ public final class Upload {
      * @throws UploadException if the batch is malformed, a chunk has another digest, or the disk is full
      */
     public void append(InputStream batch) {
+        ByteBuf bytes = BufferPools.FILES.directBuffer(
+                (int) Math.min(ChunkBatch.CONTENT_BYTES_MAX, description.index().bytes()));
         try {
-            ChunkIndex index = description.index();
-            NavigableMap<Integer, ByteBuf> run = new TreeMap<>();
-            ChunkBatch.decode(batch, index, (chunk, data, from) -> {
-                boolean matches = index.matches(chunk, data, from);
-                if (!run.isEmpty() && (!matches || chunk != run.lastKey() + 1)) {
-                    store(run.firstKey(), run.values().toArray(ByteBuf[]::new));
-                    run.clear();
+            List<Integer> chunks = ChunkBatch.decode(batch, description, bytes);
+            int start = 0;
+            for (int end = 1; end <= chunks.size(); end++) {
+                if (end == chunks.size() || chunks.get(end) != chunks.get(end - 1) + 1) {
+                    store(chunks.get(start), end - start, bytes);
+                    start = end;
                 }
-                if (!matches) {
-                    throw UploadException.invalid("chunk " + chunk + " of " + description.label()
-                            + " does not match its digest; upload it again when it is no longer being modified");
-                }
-                run.put(chunk, Unpooled.wrappedBuffer(data, from, index.length(chunk)));
-            });
-            if (!run.isEmpty()) {
-                store(run.firstKey(), run.values().toArray(ByteBuf[]::new));
             }
         } catch (NoSpaceException e) {
             throw new UploadException(UploadException.Reason.NO_SPACE, String.valueOf(e.getMessage()));
         } catch (IOException e) {
             throw new OverlayException("the node cannot store the upload: " + e.getMessage(), e);
+        } finally {
+            bytes.release();
         }
     }
 
@@ -127,22 +123,26 @@ public final class Upload {
         if (!index.matches(chunk, data, from)) {
             return false;
         }
-        store(chunk, Unpooled.wrappedBuffer(data, from, index.length(chunk)));
+        store(chunk, 1, Unpooled.wrappedBuffer(data, from, index.length(chunk)));
         return true;
     }
 
-    /** Writes consecutive verified chunks at once, unless the file has them all. */
-    private synchronized void store(int first, ByteBuf... chunks) throws IOException {
+    /** Consumes consecutive verified chunks, and writes them at once unless the file has them all. */
+    private synchronized void store(int first, int count, ByteBuf source) throws IOException {
         if (isDiscarded) {
             throw UploadException.unknown();
         }
-        int newBytes = missing.get(first, first + chunks.length).stream()
-                .map(chunk -> chunks[chunk].readableBytes())
+        ChunkIndex index = description.index();
+        ByteBuf bytes = source.readSlice(
+                IntStream.range(first, first + count).map(index::length).sum());
+        int newBytes = IntStream.range(first, first + count)
+                .filter(missing::get)
+                .map(index::length)
                 .sum();
         if (newBytes > 0) {
             room.write(newBytes);
-            file.write(description.index().offset(first), Unpooled.wrappedBuffer(chunks));
-            missing.clear(first, first + chunks.length);
+            file.write(index.offset(first), bytes);
+            missing.clear(first, first + count);
             touch();
         }
     }

@@ -115,9 +115,9 @@ public final class UploadCommands {
         return store.get(owner(caller), id);
     }
 
-    /** See {@link Upload#append}. */
-    public CompletionStage<Void> append(Upload upload, InputStream batch) {
-        return CompletableFuture.runAsync(() -> upload.append(batch), blocking);
+    /** See {@link Upload#append}. The result is {@link UploadStore#batchBytes}. */
+    public CompletionStage<Integer> append(Upload upload, InputStream batch) {
+        return CompletableFuture.runAsync(() -> upload.append(batch), blocking).thenApply(stored -> store.batchBytes());
     }
 
     /** See {@link UploadStore#remove}. */

@@ -173,6 +173,11 @@ public final class UploadStore implements AutoCloseable {
         return upload;
     }
 
+    /** The bytes of chunks that a client may put into its next batch. Concurrent uploads share the memory for batches. Does not block. */
+    int batchBytes() {
+        return uploads.size() > 1 ? ChunkBatch.CONTENT_BYTES : ChunkBatch.CONTENT_BYTES_MAX;
+    }
+
     /** Deletes an upload. Content that is open stays readable. Idempotent. */
     public void remove(Upload upload) {
         uploads.remove(upload.id());

@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -97,8 +98,9 @@ class UploadStoreTest {
     }
 
     private byte[] complete(Upload upload, byte[] data) throws IOException {
-        for (List<Integer> batch : ChunkBatch.divide(upload.description().index(), upload.missing())) {
-            send(upload, data, batch);
+        int count = ChunkBatch.chunkCount(upload.description().index(), store.batchBytes());
+        while (!upload.missing().isEmpty()) {
+            send(upload, data, upload.missing().stream().limit(count).boxed().toList());
         }
         Upload.Content content = upload.open();
         try {
@@ -217,6 +219,27 @@ class UploadStoreTest {
     }
 
     @Test
+    void aBatchMayHaveGapsAndChunksThatTheNodeHas() throws IOException {
+        byte[] data = random(1, 6 * CHUNK + 5);
+        Upload upload = begin(CI, "app", data);
+
+        send(upload, data, List.of(1));
+        send(upload, data, List.of(0, 1, 2, 6, 4, 4));
+
+        assertThat(upload.missing().stream()).containsExactly(3, 5);
+        assertThat(complete(upload, data)).isEqualTo(data);
+    }
+
+    @Test
+    void onlyASoleUploadIsOfferedLargeBatches() throws IOException {
+        begin(CI, "app", random(1, CHUNK));
+        assertThat(store.batchBytes()).isEqualTo(4 << 20);
+
+        begin(CI, "other", random(2, CHUNK));
+        assertThat(store.batchBytes()).isEqualTo(1 << 20);
+    }
+
+    @Test
     void malformedBatchesAreRefused() throws IOException {
         Upload upload = begin(CI, "app", random(1, CHUNK));
 
@@ -226,8 +249,7 @@ class UploadStoreTest {
                 Reason.INVALID,
                 "outside 0 to 0",
                 () -> upload.append(new ByteArrayInputStream(gzip(new byte[] {0, 0, 0, 1}))));
-        assertRefused(
-                Reason.INVALID, "expands", () -> upload.append(new ByteArrayInputStream(gzip(new byte[2 << 20]))));
+        assertRefused(Reason.INVALID, "expands", () -> send(upload, random(1, CHUNK), Collections.nCopies(257, 0)));
     }
 
     private static byte[] gzip(byte[] plain) throws IOException {

@@ -4,6 +4,7 @@ import static org.apache.pekko.http.javadsl.model.HttpMethods.DELETE;
 import static org.apache.pekko.http.javadsl.model.HttpMethods.POST;
 import static org.apache.pekko.http.javadsl.model.HttpMethods.PUT;
 
+import dev.banyan.overlay.buffer.BufferPools;
 import dev.banyan.overlay.bulk.transfer.FileMetadata;
 import dev.banyan.server.access.Verb;
 import dev.banyan.server.access.http.RemoteRequest;
@@ -19,6 +20,9 @@ import dev.banyan.server.upload.UploadCommands;
 import dev.banyan.server.upload.UploadDescription;
 import dev.banyan.server.upload.UploadDescription.Purpose;
 import dev.banyan.server.upload.UploadException;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufInputStream;
+import io.netty.buffer.ByteBufUtil;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +33,6 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.server.AllDirectives;
 import org.apache.pekko.http.javadsl.server.Route;
-import org.apache.pekko.util.ByteString;
 
 /** The routes of the remote port that receive uploads. */
 final class UploadRoutes extends AllDirectives {
@@ -71,7 +74,8 @@ final class UploadRoutes extends AllDirectives {
 
     private Route begin(RemoteRequest request) {
         return withBody(request, DESCRIPTION_BYTES_MAX, body -> {
-            UploadDescription description = description(RequestReader.read(body.toArray(), UploadRequest.class));
+            UploadDescription description =
+                    description(RequestReader.read(ByteBufUtil.getBytes(body), UploadRequest.class));
             Verb verb = UploadCommands.verb(description.purpose());
             request.caller().require(verb);
             // The names of a push are only hints, and may include images of the archive that are not pushed.
@@ -117,8 +121,9 @@ final class UploadRoutes extends AllDirectives {
         return withBody(
                 request,
                 ChunkBatch.BYTES_MAX,
-                body -> uploads.append(uploads.get(request.caller(), request.variable(ID)), body.asInputStream())
-                        .thenApply(stored -> Map.of()));
+                body -> uploads.append(
+                                uploads.get(request.caller(), request.variable(ID)), new ByteBufInputStream(body))
+                        .thenApply(next -> Map.of("batchBytes", next)));
     }
 
     private Route remove(RemoteRequest request) {
@@ -130,8 +135,8 @@ final class UploadRoutes extends AllDirectives {
         return completeWithFuture(deferred.of(work, StatusCodes.OK, ErrorResponses::ofFailure));
     }
 
-    /** Reads a body within the limits of its size, its duration and the memory of all bodies. */
-    private Route withBody(RemoteRequest request, int bytesMax, Function<ByteString, CompletionStage<?>> handler) {
+    /** Reads a body within the limits of its size, its duration and the memory of all bodies. It is valid until the handler's stage completes. */
+    private Route withBody(RemoteRequest request, int bytesMax, Function<ByteBuf, CompletionStage<?>> handler) {
         long announced = request.http().entity().getContentLengthOption().orElse(bytesMax);
         if (announced > bytesMax) {
             return complete(Responses.error(StatusCodes.CONTENT_TOO_LARGE, "the body exceeds " + bytesMax + " bytes"));
@@ -142,16 +147,23 @@ final class UploadRoutes extends AllDirectives {
             return complete(Responses.error(
                     StatusCodes.TOO_MANY_REQUESTS, "the node is receiving too many uploads at once; retry later"));
         }
-        CompletableFuture<ByteString> body = request.http()
+        // On the heap, bodies would outlive young collections and cause full ones.
+        ByteBuf bytes = BufferPools.FILES.directBuffer((int) announced, bytesMax);
+        CompletableFuture<ByteBuf> body = request.http()
                 .entity()
                 .withSizeLimit(bytesMax)
-                .toStrict(BODY_TIMEOUT.toMillis(), bytesMax, system)
-                .thenApply(strict -> strict.getData())
+                .getDataBytes()
+                .completionTimeout(BODY_TIMEOUT)
+                .runForeach(part -> part.getByteBuffers().forEach(bytes::writeBytes), system)
+                .thenApply(done -> bytes)
                 .toCompletableFuture();
         // A failure of the body or of the handler's checks is thrown into the route, which answers and audits it.
         CompletableFuture<CompletionStage<?>> work = body.thenApply(handler);
         var unused = work.thenCompose(started -> started.thenApply(Object.class::cast))
-                .whenComplete((result, failure) -> buffers.release(grant, reserved));
+                .whenComplete((result, failure) -> {
+                    bytes.release();
+                    buffers.release(grant, reserved);
+                });
         return onSuccess(work, this::respond);
     }
 }

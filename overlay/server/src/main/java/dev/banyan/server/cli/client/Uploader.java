@@ -15,19 +15,22 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.HttpURLConnection;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionService;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 
 /** Uploads the chunks that a node lacks, and then executes the command that uses the upload. Blocking; one thread. */
@@ -43,6 +46,9 @@ final class Uploader {
     /** Without a terminal, only an upload of this size prints its progress. */
     private static final long LOGGED_BYTES_MIN = 16 * 1024 * 1024;
 
+    /** Batches grow only while one takes less time than this, so that a slow uplink stays within the node's timeout. */
+    private static final Duration QUICK_BATCH = Duration.ofSeconds(2);
+
     private static final class UploadLostException extends RuntimeException {
         private static final long serialVersionUID = 1;
     }
@@ -50,10 +56,14 @@ final class Uploader {
     /** @param sentBytes after compression */
     private record Delivery(long contentBytes, long sentBytes) {}
 
+    /** @param batchBytes the limit for the next batch; 0 if the node states none */
+    record Stored(int batchBytes) {}
+
     private final RemoteConnection connection;
     private final Purpose purpose;
     private final String query;
     private final String label;
+    private volatile int batchBytes = ChunkBatch.CONTENT_BYTES;
 
     /**
      * @param query selects the environment of a deployment; may be empty
@@ -147,6 +157,7 @@ final class Uploader {
         UploadState state = connection.readDeferred(
                 unlessLost(connection.exchange(UPLOADS + query, description)), UploadState.class);
         BitSet missing = state.missingChunks();
+        index.requireUnchanged(content, missing);
         long missingBytes = missing.stream().mapToLong(index::length).sum();
         long sentBytes = send(UPLOADS + "/" + UrlText.segment(state.id()), content, index, missing, missingBytes);
         connection
@@ -163,22 +174,24 @@ final class Uploader {
     /** Returns the bytes sent. */
     private long send(String upload, SourceContent content, ChunkIndex index, BitSet chunks, long totalBytes)
             throws IOException {
-        List<List<Integer>> batches = ChunkBatch.divide(index, chunks);
+        BlockingQueue<Integer> unsent =
+                new LinkedBlockingQueue<>(chunks.stream().boxed().toList());
         ExecutorService threads = Executors.newFixedThreadPool(REQUESTS_IN_FLIGHT, task -> {
             Thread thread = new Thread(task, "banyan-upload");
             thread.setDaemon(true);
             return thread;
         });
         CompletionService<Delivery> deliveries = new ExecutorCompletionService<>(threads);
-        AtomicBoolean halt = new AtomicBoolean();
         try (Progress progress = totalBytes < LOGGED_BYTES_MIN
                 ? connection.console().progress("uploading", totalBytes)
                 : connection.console().steadyProgress("uploading", totalBytes, "")) {
-            batches.forEach(batch ->
-                    deliveries.submit(() -> halt.get() ? new Delivery(0, 0) : deliver(upload, content, index, batch)));
+            Callable<Delivery> batch = () -> deliver(upload, content, index, unsent);
+            for (int request = 0; request < REQUESTS_IN_FLIGHT; request++) {
+                var unused = deliveries.submit(batch);
+            }
             long doneBytes = 0;
             long sentBytes = 0;
-            for (int done = 0; done < batches.size(); done++) {
+            while (doneBytes < totalBytes) {
                 Optional<Duration> left = connection.retries().remaining();
                 Future<Delivery> next = left.isEmpty()
                         ? deliveries.take()
@@ -192,6 +205,9 @@ final class Uploader {
                 doneBytes += delivery.contentBytes();
                 sentBytes += delivery.sentBytes();
                 progress.reached(doneBytes);
+                if (!unsent.isEmpty()) {
+                    var unused = deliveries.submit(batch);
+                }
             }
             return sentBytes;
         } catch (ExecutionException e) {
@@ -206,17 +222,25 @@ final class Uploader {
             throw new CommandFailedException("interrupted", e);
         } finally {
             // An interrupt would close the files, which the next attempt needs.
-            halt.set(true);
+            unsent.clear();
             threads.shutdown();
         }
     }
 
-    private Delivery deliver(String upload, SourceContent content, ChunkIndex index, List<Integer> batch)
+    private Delivery deliver(String upload, SourceContent content, ChunkIndex index, BlockingQueue<Integer> unsent)
             throws IOException {
+        List<Integer> batch = new ArrayList<>();
+        if (unsent.drainTo(batch, ChunkBatch.chunkCount(index, batchBytes)) == 0) {
+            return new Delivery(0, 0);
+        }
+        long startNanos = System.nanoTime();
         byte[] body = ChunkBatch.encode(content, index, batch);
         PlainHttp.Response response = connection.send(
                 new HttpsRoute.Request("PUT", upload + "/chunks", Map.of("Content-Type", "application/gzip"), body));
-        connection.readDeferred(unlessLost(response), Map.class);
+        int offered =
+                connection.readDeferred(unlessLost(response), Stored.class).batchBytes();
+        boolean wasQuick = System.nanoTime() - startNanos < QUICK_BATCH.toNanos();
+        batchBytes = Math.max(ChunkBatch.CONTENT_BYTES, wasQuick ? offered : 0);
         return new Delivery(batch.stream().mapToLong(index::length).sum(), body.length);
     }
 }
