@@ -12,14 +12,14 @@ import dev.banyan.overlay.platform.Scratch;
 import dev.banyan.overlay.storage.Claim;
 import dev.banyan.overlay.storage.DiskBudget;
 import dev.banyan.overlay.storage.NoSpaceException;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -41,15 +41,18 @@ final class Spool {
     /** The transfer starts after this many bytes. Smaller chunks would suit slow input, and add overhead to long input. */
     private static final int CHUNK_BYTES = 256 * 1024;
 
+    /** For input on a fast LAN that completes such a chunk in the same write as its first small one. */
+    private static final int FAST_CHUNK_BYTES = 1 << 20;
+
     private static final long TRANSFER_BYTES_MAX = (long) TransferHeader.CHUNKS_MAX * TransferHeader.CHUNK_BYTES_MAX;
 
     private static final int READ_BYTES = 64 * 1024;
 
     /** Input is gathered up to these limits, because only large writes bypass the page cache. */
-    private static final long WRITE_BYTES = 2 << 20;
+    private static final int WRITE_BYTES = 2 << 20;
 
-    private static final int WRITE_PARTS_MAX = 1024;
-    private static final Duration WRITE_DELAY = Duration.ofMillis(50);
+    private static final Duration WRITE_DELAY = Duration.ofMillis(250);
+    private static final ByteString FLUSH = ByteString.emptyByteString();
 
     /** How long a transfer that has closed its file may take to report why. */
     private static final Duration FAILURE_TIMEOUT = Duration.ofSeconds(30);
@@ -57,10 +60,16 @@ final class Spool {
     private final SpoolSettings settings;
     private final long bytesMax;
     private final int chunkBytes;
+    private final int fastChunkBytes;
     private final DiskBudget budget;
 
     /** Starts transfers; called on the stream's thread. */
     interface Sender {
+        /** Whether large chunks suit the network. */
+        default boolean isOnFastLan() {
+            return false;
+        }
+
         /** The first chunk is complete, and the input has not ended. */
         OutgoingTransfer begin(StreamedFile stream);
 
@@ -74,6 +83,7 @@ final class Spool {
         this.settings = settings;
         this.bytesMax = Math.min(settings.bytesMax(), TRANSFER_BYTES_MAX);
         this.chunkBytes = TransferHeader.chunkBytesFor(bytesMax, Math.min(CHUNK_BYTES, chunkBytesMax));
+        this.fastChunkBytes = TransferHeader.chunkBytesFor(bytesMax, Math.min(FAST_CHUNK_BYTES, chunkBytesMax));
     }
 
     /** The maximum length of the input. */
@@ -102,13 +112,14 @@ final class Spool {
             return CompletableFuture.failedStage(e);
         }
         return content.limitWeighted(bytesMax, bytes -> (long) bytes.size())
-                .groupedWeightedWithin(WRITE_BYTES, WRITE_PARTS_MAX, bytes -> (long) bytes.size(), WRITE_DELAY)
+                .merge(Source.tick(WRITE_DELAY, WRITE_DELAY, FLUSH), true)
+                .concatLazy(Source.single(FLUSH))
                 .via(upload.ending.flow())
                 .runWith(
-                        Sink.<Upload, List<ByteString>>fold(upload, Upload::write)
+                        Sink.<Upload, ByteString>fold(upload, Upload::write)
                                 .withAttributes(ActorAttributes.dispatcher(
                                                 ActorAttributes.IODispatcher().dispatcher())
-                                        .and(Attributes.inputBuffer(1, 1))),
+                                        .and(Attributes.inputBuffer(4, 4))),
                         system.system())
                 .handle((written, failure) ->
                         failure == null ? CompletableFuture.completedStage(upload.end()) : upload.fail(failure))
@@ -130,7 +141,7 @@ final class Spool {
                 if (total > bytesMax) {
                     throw new StreamLimitReachedException(bytesMax);
                 }
-                upload.write(List.of(ByteString.fromArrayUnsafe(buffer, 0, count)));
+                upload.write(ByteString.fromArrayUnsafe(buffer, 0, count)).write(FLUSH);
             }
         } catch (Throwable e) {
             return Await.result(upload.fail(e), FAILURE_TIMEOUT);
@@ -169,6 +180,9 @@ final class Spool {
         /** Ends the stream when its transfer has ended. */
         private final SharedKillSwitch ending;
 
+        /** Reused, because parts that wait would survive young collections and fill the old generation. */
+        private final ByteBuf gathered = Unpooled.buffer();
+
         private @Nullable OutgoingTransfer transfer;
         /** Why no transfer could begin. */
         private @Nullable OverlayException refusal;
@@ -181,17 +195,37 @@ final class Spool {
             this.room = budget.claim(directory().resolve(UUID.randomUUID().toString()), "the spool of " + name);
         }
 
-        Upload write(List<ByteString> parts) throws IOException {
-            List<ByteBuffer> buffers = new ArrayList<>();
-            parts.forEach(part -> part.getByteBuffers().forEach(buffers::add));
-            room.write(parts.stream().mapToInt(ByteString::size).sum());
-            file.append(buffers.toArray(ByteBuffer[]::new));
+        /** Gathers a part. An empty one writes what has been gathered. */
+        Upload write(ByteString part) throws IOException {
+            for (ByteBuffer bytes : part.getByteBuffers()) {
+                while (bytes.hasRemaining()) {
+                    int length = Math.min(bytes.remaining(), WRITE_BYTES - gathered.readableBytes());
+                    gathered.writeBytes(bytes.slice(bytes.position(), length));
+                    bytes.position(bytes.position() + length);
+                    if (gathered.readableBytes() == WRITE_BYTES) {
+                        flush();
+                    }
+                }
+            }
+            if (part.isEmpty() && gathered.isReadable()) {
+                flush();
+            }
+            return this;
+        }
+
+        private void flush() throws IOException {
+            int bytes = gathered.readableBytes();
+            if (transfer == null && file.sizeBytes() + bytes >= fastChunkBytes && sender.isOnFastLan()) {
+                file.enlargeChunks(fastChunkBytes);
+            }
+            room.write(bytes);
+            file.append(gathered.nioBuffer());
+            gathered.clear();
             if (transfer == null && file.hasChunk()) {
                 OutgoingTransfer begun = begin();
                 transfer = begun;
                 begun.completion().whenComplete((result, failure) -> ending.shutdown());
             }
-            return this;
         }
 
         /** Whether the transfer has ended, so that further input is useless. */

@@ -49,9 +49,7 @@ public final class ScratchFile implements Closeable {
 
     /** Appends exactly {@code length} bytes, starting at {@code position}, to {@code into}, or throws {@link EOFException}. */
     public void read(long position, int length, ByteBuf into) throws IOException {
-        if (file.read(position, length, into) < length) {
-            throw new EOFException("unexpected end of file before offset " + (position + length));
-        }
+        file.readFully(position, length, into);
     }
 
     /** Returns the ordinary channel, which the caller then closes instead of this object. */

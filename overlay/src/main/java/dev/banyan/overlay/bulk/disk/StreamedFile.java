@@ -39,7 +39,7 @@ public final class StreamedFile implements ChunkFile {
 
     private final Path previousPath;
     private final ScratchFile file;
-    private final int chunkBytes;
+    private int chunkBytes;
     private final MessageDigest chunk = Sha256.create();
     private final MessageDigest all = Sha256.create();
     private volatile long sizeBytes;
@@ -64,6 +64,18 @@ public final class StreamedFile implements ChunkFile {
         this.chunkBytes = chunkBytes;
     }
 
+    /** The size of every chunk but the last. */
+    public int chunkBytes() {
+        return chunkBytes;
+    }
+
+    /** Raises the chunk size to at least {@code bytes}. Has no effect once a chunk is complete. */
+    public void enlargeChunks(int bytes) {
+        if (!hasChunk()) {
+            chunkBytes = Math.max(chunkBytes, bytes);
+        }
+    }
+
     /** The number of bytes appended so far. */
     public long sizeBytes() {
         return sizeBytes;
@@ -84,18 +96,16 @@ public final class StreamedFile implements ChunkFile {
      *
      * @throws IOException if the write fails, or the transfer has ended and closed this file
      */
-    public void append(ByteBuffer... parts) throws IOException {
-        file.write(sizeBytes, Unpooled.wrappedBuffer(parts));
-        for (ByteBuffer part : parts) {
-            while (part.hasRemaining()) {
-                int length = (int) Math.min(part.remaining(), chunkBytes - sizeBytes % chunkBytes);
-                chunk.update(part.slice(part.position(), length));
-                part.position(part.position() + length);
-                long end = sizeBytes + length;
-                sizeBytes = end;
-                if (end % chunkBytes == 0) {
-                    chunkEnded();
-                }
+    public void append(ByteBuffer bytes) throws IOException {
+        file.write(sizeBytes, Unpooled.wrappedBuffer(bytes));
+        while (bytes.hasRemaining()) {
+            int length = (int) Math.min(bytes.remaining(), chunkBytes - sizeBytes % chunkBytes);
+            chunk.update(bytes.slice(bytes.position(), length));
+            bytes.position(bytes.position() + length);
+            long end = sizeBytes + length;
+            sizeBytes = end;
+            if (end % chunkBytes == 0) {
+                chunkEnded();
             }
         }
     }

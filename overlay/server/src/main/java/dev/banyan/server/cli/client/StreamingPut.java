@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
  * that the node can end an upload whose input has paused.
  */
 final class StreamingPut {
-    private static final int PART_BYTES = 128 * 1024;
+    private static final int PART_BYTES = 256 * 1024;
 
     /** The length of a part as six hexadecimal digits, and CRLF. */
     private static final int HEAD_BYTES = 8;
