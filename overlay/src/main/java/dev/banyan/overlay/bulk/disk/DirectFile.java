@@ -39,7 +39,7 @@ public final class DirectFile implements Closeable {
     private static final int ALIGNMENT = 4096;
 
     /** A direct read or write waits for the disk, so smaller ones are left to the kernel, which merges them. */
-    public static final int DIRECT_BYTES_MIN = 128 << 10;
+    private static final int DIRECT_BYTES_MIN = 128 << 10;
 
     /** The bytes per system call. With its alignment, this still fits a buffer of the pool. */
     private static final int PIECE_BYTES = 2 << 20;
@@ -89,9 +89,10 @@ public final class DirectFile implements Closeable {
         return sizeBytes <= CACHED_BYTES ? buffered(channel) : open(path, channel, OPTIONS, opener);
     }
 
-    /** As {@link #open(Path, FileChannel, long, FileOpener)}, for reading only. */
-    public static DirectFile reading(Path path, FileChannel channel, FileOpener opener) {
-        DirectFile file = open(path, channel, READ_OPTIONS, opener);
+    /** As {@link #open(Path, FileChannel, long, FileOpener)}, for reading only. {@code directBytes} is the most that a read should get past the cache. */
+    public static DirectFile reading(Path path, FileChannel channel, long directBytes, FileOpener opener) {
+        DirectFile file =
+                directBytes < DIRECT_BYTES_MIN ? buffered(channel) : open(path, channel, READ_OPTIONS, opener);
         file.inUse = true;
         file.readBytesMin = DIRECT_BYTES_MIN;
         return file;

@@ -103,7 +103,7 @@ public final class SourceFile implements SourceContent {
     }
 
     private void bypassCache(FileOpener opener) throws IOException {
-        DirectFile direct = DirectFile.reading(path, channel, opener);
+        DirectFile direct = DirectFile.reading(path, channel, sizeBytes, opener);
         try {
             // The path may have been given to another file since the first channel was opened.
             if (hasItsName()) {

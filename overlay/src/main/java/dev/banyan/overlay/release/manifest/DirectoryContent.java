@@ -163,9 +163,7 @@ public final class DirectoryContent implements SourceContent {
     private void read(ManifestEntry file, long position, int length, ByteBuf into) throws IOException {
         Path path = locator.apply(RawNames.toPath(file.path()));
         try (FileChannel channel = opener.open(path, READ);
-                DirectFile reader = bypassesCache && length >= DirectFile.DIRECT_BYTES_MIN
-                        ? DirectFile.reading(path, channel, opener)
-                        : DirectFile.buffered(channel)) {
+                DirectFile reader = DirectFile.reading(path, channel, bypassesCache ? length : 0, opener)) {
             try {
                 reader.readFully(position, length, into);
             } finally {

@@ -2,6 +2,7 @@ package dev.banyan.overlay.release.receive;
 
 import dev.banyan.overlay.buffer.BufferPools;
 import dev.banyan.overlay.bulk.disk.ChunkFile;
+import dev.banyan.overlay.bulk.disk.DirectFile;
 import dev.banyan.overlay.bulk.disk.DirectoryCopy;
 import dev.banyan.overlay.bulk.disk.FileOpener;
 import dev.banyan.overlay.bulk.disk.Positional;
@@ -72,6 +73,7 @@ final class IncomingDirectory implements DirectoryCopy {
     private final FileChannel streamFile;
     private final SparseFile stream;
     private final boolean ownersAllowed;
+    private final boolean bypassesCache;
     private final Landing landing;
     private final FileOpener opener;
     private final RecursiveSync sync;
@@ -135,6 +137,7 @@ final class IncomingDirectory implements DirectoryCopy {
         this.root = Versions.filesIn(holder);
         this.streamFile = streamFile;
         this.ownersAllowed = ownersAllowed;
+        this.bypassesCache = DirectFile.displacesCache(header.fileBytes());
         this.landing = landing;
         this.opener = opener;
         this.sync = new RecursiveSync(root, opener);
@@ -415,9 +418,10 @@ final class IncomingDirectory implements DirectoryCopy {
         if (!Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS)) {
             throw new FileNotFoundException(path + " no longer exists");
         }
-        try (FileChannel channel = openToRead(path)) {
+        try (FileChannel channel = openToRead(path);
+                DirectFile reader = DirectFile.reading(path, channel, bypassesCache ? length : 0, opener)) {
             synchronized (files.lockOf(file)) {
-                new SparseFile(channel, file.sizeBytes()).read(position, length, into);
+                new SparseFile(reader, file.sizeBytes()).read(position, length, into);
             }
         }
     }
