@@ -90,6 +90,18 @@ public record FileStatus(
         return changed(file, new LinkOption[0]);
     }
 
+    /** The result of {@link #changed(Path)}, and the number of the file's device; 0 on a system without such numbers. */
+    public record Change(Instant time, long device) {}
+
+    /** Reads both with one system call. */
+    public static Change change(Path file) throws IOException {
+        if (!UnixAttributes.exist(file)) {
+            return new Change(changed(file), 0);
+        }
+        Map<String, Object> unix = Files.readAttributes(file, "unix:ctime,dev", LinkOption.NOFOLLOW_LINKS);
+        return new Change(value(unix, "ctime", FileTime.class).toInstant(), value(unix, "dev", Long.class));
+    }
+
     /** Whether a store through a memory mapping moves the change time of a synced file here, and that time is finer than seconds. */
     public static boolean timesStores(Path path) throws IOException {
         return OperatingSystem.current() == OperatingSystem.LINUX

@@ -20,12 +20,10 @@ import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoField;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 
@@ -204,24 +202,20 @@ public final class DirectoryContent implements SourceContent {
     @Override
     public boolean isTouched() {
         try {
-            Object device = Files.getAttribute(root, "unix:dev");
+            long device = FileStatus.change(root).device();
             for (ManifestReader entries = index.read(); entries.hasNext(); ) {
                 ManifestEntry entry = entries.next();
-                if (entry.sizeBytes() > 0 && isTouched(locator.apply(RawNames.toPath(entry.path())), device)) {
-                    return true;
+                if (entry.sizeBytes() > 0) {
+                    FileStatus.Change last = FileStatus.change(locator.apply(RawNames.toPath(entry.path())));
+                    if (last.time().isAfter(opened) || last.device() != device) {
+                        return true;
+                    }
                 }
             }
             return false;
-        } catch (IOException | UnsupportedOperationException e) {
+        } catch (IOException e) {
             return true;
         }
-    }
-
-    private boolean isTouched(Path file, Object device) throws IOException {
-        Map<String, Object> status = Files.readAttributes(file, "unix:ctime,dev", LinkOption.NOFOLLOW_LINKS);
-        return !(status.get("ctime") instanceof FileTime changed)
-                || changed.toInstant().isAfter(opened)
-                || !device.equals(status.get("dev"));
     }
 
     /** Some file systems cut off what is finer than their clock: a file that came there has an earlier time, and a round one. */
