@@ -25,6 +25,9 @@ final class ChunkWrites {
     /** A larger batch would withhold too much of the window's credit until it is written. */
     private static final long BATCH_BYTES_MAX = 4 << 20;
 
+    /** Chunks of this size are written one by one, because joining them for direct I/O would cost a copy. */
+    private static final int ALONE_BYTES = 1 << 20;
+
     /** The file is synced in the background after this many bytes, so that the commit finds little left to sync. */
     private static final long WRITE_BACK_BYTES = 64 << 20;
 
@@ -149,7 +152,7 @@ final class ChunkWrites {
         for (Map.Entry<Integer, ByteBuf> chunk : batch.entrySet()) {
             run.add(TransferFile.content(chunk.getValue()));
             int next = chunk.getKey() + 1;
-            if (!batch.containsKey(next)) {
+            if (!batch.containsKey(next) || header.chunkBytes() >= ALONE_BYTES) {
                 file.storeRun(next - run.size(), run, pages::digests);
                 run.clear();
             }

@@ -49,8 +49,8 @@ import org.jspecify.annotations.Nullable;
  * passed to the stage.
  */
 final class Connection extends ChannelInboundHandlerAdapter {
-    /** The bytes of a file that TLS encrypts into one buffer. */
-    static final int FILE_WRAP_BYTES = 1 << 20;
+    /** The bytes of a file that TLS joins before it encrypts them. */
+    static final int FILE_WRAP_BYTES = 256 << 10;
 
     /** The round trips of a handshake with TLS, plus one as a margin. */
     private static final int HANDSHAKE_ROUND_TRIPS = 4;
@@ -248,6 +248,13 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
         if (tls != null) {
             tls.setWrapDataSize(FILE_WRAP_BYTES);
+        }
+    }
+
+    /** Makes TLS encrypt each written buffer by itself from now on. It would copy a large frame to join it to its header. */
+    void encryptSeparately() {
+        if (tls != null) {
+            tls.setWrapDataSize(0);
         }
     }
 

@@ -467,12 +467,10 @@ final class OpenLink implements Link, Stage {
             ByteBuf whole = FrameEncoder.small(allocator, type, payload);
             payload.release();
             outbound.write(whole);
-        } else if (payloadBytes > Connection.FILE_WRAP_BYTES) {
-            // TLS would copy much of the payload in order to join it to a separate header.
-            outbound.write(allocator
-                    .compositeDirectBuffer(2)
-                    .addComponents(true, FrameEncoder.header(allocator, type, payloadBytes), payload));
         } else {
+            if (bulk && payloadBytes > Connection.FILE_WRAP_BYTES) {
+                connection.encryptSeparately();
+            }
             outbound.write(List.of(FrameEncoder.header(allocator, type, payloadBytes), payload));
         }
         liveness.sent(runtime.now());

@@ -57,7 +57,8 @@ final class ReadBuffers extends AdaptiveRecvByteBufAllocator {
 
         @Override
         public ByteBuf allocate(ByteBufAllocator allocator) {
-            return allocator == BufferPools.FILES && fileBytes > BYTES_MAX
+            // The argument cannot be compared, because the epoll transport passes a wrapper.
+            return fileBytes > BYTES_MAX && config != null && config.getAllocator() == BufferPools.FILES
                     ? allocator.ioBuffer(fileBytes)
                     : super.allocate(allocator);
         }

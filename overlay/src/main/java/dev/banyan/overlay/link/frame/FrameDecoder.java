@@ -31,6 +31,12 @@ public final class FrameDecoder {
     private int payloadBytes;
     private @Nullable FramePieces pieces;
 
+    /**
+     * Chunks up to this size are joined in one buffer, which costs less than hashing, writing and encrypting them in
+     * pieces. It grows to the largest frame so far, so that a peer cannot reserve more memory than it has sent.
+     */
+    private int contiguousBytesMax = FramePieces.SMALL_CHUNK_BYTES;
+
     public FrameDecoder(Sink sink, FrameRules rules) {
         this.sink = sink;
         this.rules = rules;
@@ -123,7 +129,8 @@ public final class FrameDecoder {
             if (!in.isReadable()) {
                 return;
             }
-            parts = new FramePieces(allocator, payloadBytes, type == FrameTypes.BULK_CHUNK_FIRST);
+            parts = new FramePieces(
+                    allocator, payloadBytes, type == FrameTypes.BULK_CHUNK_FIRST && payloadBytes <= contiguousBytesMax);
             pieces = parts;
         }
         parts.take(in);
@@ -136,6 +143,7 @@ public final class FrameDecoder {
     private void emit(ByteBuf payload) {
         headerBytes = 0;
         lengthField = 0;
+        contiguousBytesMax = Math.max(contiguousBytesMax, payloadBytes);
         rules = rules.after(type);
         sink.frame(new Frame(type, payload));
     }

@@ -9,8 +9,7 @@ import org.jspecify.annotations.Nullable;
  * Assembles the payload of a frame that arrives in several reads. A <em>piece</em> is the part of the payload that one
  * read delivers. A piece that fills at least 1/{@value #PIN_FACTOR} of its receive buffer is kept as a slice of that
  * buffer. Smaller pieces are copied into a <em>tail</em> buffer; otherwise, a peer that sends one byte at a time could
- * keep a whole receive buffer allocated for each byte. If the payload is a small chunk of a file, all pieces are
- * copied.
+ * keep a whole receive buffer allocated for each byte.
  *
  * <p>The slices keep at most {@value #PIN_FACTOR} times their own size allocated.
  */
@@ -18,10 +17,11 @@ final class FramePieces {
     private static final int PIN_FACTOR = 4;
     private static final int TAIL_BYTES = 65_536;
 
-    /**
-     * The largest payload with a file chunk that is always copied into a single buffer: 64 KiB and the chunk's index.
-     */
-    private static final int CONTIGUOUS_BYTES_MAX = TAIL_BYTES + Integer.BYTES;
+    /** A chunk of 64 KiB and its index. Larger contiguous payloads are aligned. */
+    static final int SMALL_CHUNK_BYTES = TAIL_BYTES + Integer.BYTES;
+
+    /** The alignment that direct I/O needs. */
+    private static final int PAGE_BYTES = 4096;
 
     private final ByteBufAllocator allocator;
     private final boolean contiguous;
@@ -29,12 +29,9 @@ final class FramePieces {
     private @Nullable CompositeByteBuf whole;
     private @Nullable ByteBuf tail;
 
-    /**
-     * @param isChunk whether the frame holds a chunk of a file. A small chunk is copied into one buffer, which costs
-     *     less than hashing, writing and encrypting it in pieces.
-     */
-    FramePieces(ByteBufAllocator allocator, int payloadBytes, boolean isChunk) {
-        this.contiguous = isChunk && payloadBytes <= CONTIGUOUS_BYTES_MAX;
+    /** @param contiguous whether to allocate the whole payload at once, and copy all pieces into it */
+    FramePieces(ByteBufAllocator allocator, int payloadBytes, boolean contiguous) {
+        this.contiguous = contiguous;
         this.allocator = allocator;
         this.missingBytes = payloadBytes;
     }
@@ -84,7 +81,7 @@ final class FramePieces {
             ByteBuf target = tail;
             if (target == null) {
                 int room = contiguous ? missingBytes : Math.min(missingBytes, TAIL_BYTES);
-                target = allocator.ioBuffer(room, room);
+                target = room > SMALL_CHUNK_BYTES ? alignedChunk(room) : allocator.ioBuffer(room, room);
                 tail = target;
             }
             int part = Math.min(left, target.writableBytes());
@@ -95,6 +92,13 @@ final class FramePieces {
                 closeTail();
             }
         }
+    }
+
+    /** Returns a buffer in which the content after the chunk's index begins a page, so that it is written without a copy. */
+    private ByteBuf alignedChunk(int bytes) {
+        ByteBuf memory = allocator.directBuffer(bytes + PAGE_BYTES, bytes + PAGE_BYTES);
+        int misaligned = memory.nioBuffer(0, bytes).alignmentOffset(Integer.BYTES, PAGE_BYTES);
+        return memory.slice(PAGE_BYTES - misaligned, bytes).clear();
     }
 
     private void closeTail() {

@@ -219,6 +219,26 @@ class FrameDecoderTest {
     }
 
     @Test
+    void alignsLargeChunksForDirectIoOnceThePeerHasSentOne() {
+        byte[] payload = random(new Random(1), (1 << 20) + Integer.BYTES);
+        byte[] wire = encoded(FrameTypes.BULK_CHUNK_FIRST, payload);
+        FrameDecoder decoder = decoder(BULK);
+
+        for (int chunk = 0; chunk < 2; chunk++) {
+            feed(decoder, Arrays.copyOf(wire, 300_000));
+            feed(decoder, Arrays.copyOfRange(wire, 300_000, wire.length));
+        }
+
+        assertThat(frames).extracting(frame -> frame.payload().nioBufferCount()).containsExactly(2, 1);
+        assertThat(frames.get(1).payload().nioBuffer().alignmentOffset(Integer.BYTES, 4096))
+                .isZero();
+        for (Frame frame : frames) {
+            assertThat(ByteBufUtil.getBytes(frame.payload())).isEqualTo(payload);
+            assertThat(frame.payload().release()).isTrue();
+        }
+    }
+
+    @Test
     void joinsThePiecesOfASmallChunkInOneBuffer() {
         byte[] payload = random(new Random(1), 65_540);
         byte[] wire = encoded(FrameTypes.BULK_CHUNK_FIRST, payload);
