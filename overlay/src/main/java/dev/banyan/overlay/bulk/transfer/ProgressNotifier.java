@@ -27,10 +27,14 @@ final class ProgressNotifier {
      */
     private static final int LAZY_INTERVALS = 8;
 
+    /** Each report of progress runs the group's coordinator, which by default passes progress on only once a second. */
+    private static final int PROGRESS_INTERVALS = 5;
+
     private final TransferState state;
     private long lastFlushNanos;
     private int flushCount;
     private long toldBytes;
+    private long nextProgressNanos = Long.MIN_VALUE;
     private boolean begun;
 
     ProgressNotifier(TransferState state) {
@@ -53,8 +57,10 @@ final class ProgressNotifier {
                 flush(state, link);
             }
         }
-        if (progressIsDue()) {
+        if (progressIsDue() && state.nowNanos >= nextProgressNanos) {
             toldBytes = state.chunks.verifiedBytes();
+            nextProgressNanos = state.nowNanos
+                    + PROGRESS_INTERVALS * state.settings.haveInterval().toNanos();
             state.emit(new TransferEffect.Progressed(new MemberState.Receiving(toldBytes)));
         }
     }
@@ -68,19 +74,13 @@ final class ProgressNotifier {
     }
 
     long nextWakeNanos() {
-        return anythingIsDue() ? lastFlushNanos + state.settings.haveInterval().toNanos() : TreeProtocol.NEVER;
-    }
-
-    private boolean anythingIsDue() {
-        if (progressIsDue()) {
-            return true;
-        }
+        long flushNanos = lastFlushNanos + state.settings.haveInterval().toNanos();
         for (BulkPeer link : state.links.values()) {
             if (isDue(link)) {
-                return true;
+                return flushNanos;
             }
         }
-        return false;
+        return progressIsDue() ? Math.max(flushNanos, nextProgressNanos) : TreeProtocol.NEVER;
     }
 
     /**
