@@ -566,6 +566,7 @@ class PackageDirectionTest {
                         "tree.config"),
                 Part.of(
                         "server.upload",
+                        "overlay.buffer",
                         "overlay",
                         "overlay.bulk.delta",
                         "overlay.bulk.disk",
@@ -611,6 +612,7 @@ class PackageDirectionTest {
                         "tree.config"),
                 Part.of(
                         "server.admin.routes",
+                        "overlay.buffer",
                         "overlay.listener",
                         "server.access..",
                         "server.mirror.pushed",
