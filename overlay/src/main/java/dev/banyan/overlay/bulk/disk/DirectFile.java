@@ -148,11 +148,14 @@ public final class DirectFile implements Closeable {
     }
 
     private void writeDirect(FileChannel channel, long position, ByteBuf bytes) throws IOException {
-        ByteBuf memory = allocate(bytes.readableBytes());
+        boolean isAligned = bytes.hasMemoryAddress() && bytes.memoryAddress() % ALIGNMENT == 0;
+        ByteBuf memory = isAligned ? bytes.retain() : allocate(bytes.readableBytes());
         try {
             ByteBuffer block = aligned(memory, bytes.readableBytes());
-            bytes.getBytes(0, block);
-            block.flip();
+            if (!isAligned) {
+                bytes.getBytes(0, block);
+                block.flip();
+            }
             while (block.hasRemaining()) {
                 channel.write(block, position + block.position());
             }
