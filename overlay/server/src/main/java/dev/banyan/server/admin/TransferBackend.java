@@ -12,6 +12,7 @@ import dev.banyan.server.admin.json.TransferMembers;
 import dev.banyan.server.admin.json.TransferReport;
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -36,6 +37,9 @@ public interface TransferBackend {
 
     /** Returns the progress of a transfer that was started through this API; empty if the ID is unknown. */
     Optional<SendReport> sent(String id);
+
+    /** Completes normally when such a transfer has ended, at once if the ID is unknown, and at the latest after {@code wait}. */
+    CompletionStage<?> ended(String id, Duration wait);
 
     /**
      * Starts sending a file or directory. Blocks while it scans a directory, so call it on a dispatcher for blocking

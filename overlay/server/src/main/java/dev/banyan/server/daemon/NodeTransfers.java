@@ -25,6 +25,7 @@ import dev.banyan.server.admin.json.TransferMembers;
 import dev.banyan.server.admin.json.TransferReport;
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -227,6 +228,11 @@ final class NodeTransfers implements TransferBackend {
     @Override
     public Optional<SendReport> sent(String id) {
         return sent.report(id);
+    }
+
+    @Override
+    public CompletionStage<?> ended(String id, Duration wait) {
+        return sent.ended(id, wait);
     }
 
     @Override

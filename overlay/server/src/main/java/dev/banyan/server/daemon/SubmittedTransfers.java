@@ -15,6 +15,7 @@ import dev.banyan.server.admin.json.CrossSite;
 import dev.banyan.server.admin.json.HookLine;
 import dev.banyan.server.admin.json.SendReport;
 import dev.banyan.tree.protocol.NodeId;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
@@ -25,6 +26,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -52,7 +55,9 @@ final class SubmittedTransfers {
     /** Send rate of the last transfer in bytes per second; 0 before the first. */
     private volatile double lastRate;
 
-    private record Sent(Transfer transfer, String fileName, SendOptions options) {}
+    /** @param completion kept, because each conversion of the transfer's stage would add a callback to it */
+    private record Sent(
+            Transfer transfer, CompletableFuture<TransferResult> completion, String fileName, SendOptions options) {}
 
     /** @param retainedMax the number of transfers to retain; running ones are never evicted */
     SubmittedTransfers(String nodeName, GroupMember group, int retainedMax) {
@@ -67,7 +72,7 @@ final class SubmittedTransfers {
      * @param what describes the content, for the log
      */
     SendReport remember(Transfer transfer, String what, String fileName, SendOptions options) {
-        Sent entry = new Sent(transfer, fileName, options);
+        Sent entry = new Sent(transfer, transfer.completion().toCompletableFuture(), fileName, options);
         LOG.info("{} {} as transfer {}", options.rehearsal() ? "dry run of" : "sending", what, transfer.id());
         transfer.completion().whenComplete((result, failure) -> {
             if (result != null) {
@@ -80,7 +85,7 @@ final class SubmittedTransfers {
             sent.put(transfer.id(), entry);
             Iterator<Sent> oldest = sent.values().iterator();
             while (sent.size() > retainedMax && oldest.hasNext()) {
-                if (oldest.next().transfer().completion().toCompletableFuture().isDone()) {
+                if (oldest.next().completion().isDone()) {
                     oldest.remove();
                 }
             }
@@ -117,6 +122,25 @@ final class SubmittedTransfers {
     /** Returns the progress of a transfer; empty if it is not registered. */
     Optional<SendReport> report(String id) {
         return applyAndReport(id, transfer -> {});
+    }
+
+    /** Completes when the transfer has ended or the time has passed; at once if it is not registered. */
+    CompletionStage<?> ended(String id, Duration wait) {
+        Optional<Sent> entry = find(id);
+        if (entry.isEmpty() || wait.isZero()) {
+            return CompletableFuture.completedStage(id);
+        }
+        // Unlike a callback, anyOf leaves nothing behind in the transfer's future when the time has passed.
+        return CompletableFuture.anyOf(
+                        entry.get().completion(),
+                        new CompletableFuture<String>().completeOnTimeout(id, wait.toNanos(), TimeUnit.NANOSECONDS))
+                .exceptionally(failure -> id);
+    }
+
+    private Optional<Sent> find(String id) {
+        synchronized (sent) {
+            return Optional.ofNullable(sent.get(id));
+        }
     }
 
     /**
@@ -185,17 +209,14 @@ final class SubmittedTransfers {
     }
 
     private Optional<SendReport> applyAndReport(String id, Consumer<Transfer> action) {
-        Optional<Sent> entry;
-        synchronized (sent) {
-            entry = Optional.ofNullable(sent.get(id));
-        }
+        Optional<Sent> entry = find(id);
         entry.ifPresent(found -> action.accept(found.transfer()));
         return entry.map(this::report);
     }
 
     private SendReport report(Sent entry) {
         Transfer transfer = entry.transfer();
-        CompletableFuture<TransferResult> completion = transfer.completion().toCompletableFuture();
+        CompletableFuture<TransferResult> completion = entry.completion();
         String error = null;
         List<SendReport.Missing> missing = List.of();
         List<SendReport.HookFailure> failures = List.of();

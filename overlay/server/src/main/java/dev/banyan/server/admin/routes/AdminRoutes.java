@@ -224,8 +224,7 @@ final class AdminRoutes extends AllDirectives implements PortRoutes {
                                 () -> list("transfers", backend.transfers().reports())))),
                 path(
                         segment("v1").slash("transfers").slash(segments(3)),
-                        parts -> get(() ->
-                                withoutParameters(() -> transfer(TransferPath.id(parts), backend.transfers()::sent)))),
+                        parts -> get(() -> withoutParameters(() -> progress(TransferPath.id(parts))))),
                 path(
                         segment("v1").slash("transfers").slash(segments(3)).slash("members"),
                         parts -> get(() -> withoutParameters(() -> members(TransferPath.id(parts))))),
@@ -472,6 +471,15 @@ final class AdminRoutes extends AllDirectives implements PortRoutes {
     private Route cancel(String id, byte[] body) {
         RequestReader.requireEmpty(body);
         return transfer(id, backend.transfers()::cancel);
+    }
+
+    private Route progress(String id) {
+        return optionalHeaderValueByName(
+                PreferredWait.HEADER,
+                preferences -> withoutRequestTimeout(() -> onSuccess(
+                        backend.transfers()
+                                .ended(id, preferences.map(PreferredWait::of).orElse(Duration.ZERO)),
+                        ended -> transfer(id, backend.transfers()::sent))));
     }
 
     private Route transfer(String id, Function<String, Optional<SendReport>> report) {

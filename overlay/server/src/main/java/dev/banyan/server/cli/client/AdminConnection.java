@@ -125,6 +125,11 @@ abstract class AdminConnection {
     /** Returns the response whatever its status. Posts {@code body} as JSON, or sends a GET if it is null. */
     abstract PlainHttp.Response exchange(String target, @Nullable Object body) throws IOException;
 
+    /** Sends a GET whose response the node may delay by {@code wait}, in whole seconds, until it has a final result. */
+    PlainHttp.Response getWithin(String target, Duration wait) throws IOException {
+        return exchange(target, null);
+    }
+
     /** Like {@link #exchange}, but leaves the response body to the caller. A zero {@code readTimeout} means none. */
     StreamedResponse postStreaming(String target, Object body, Duration readTimeout, Map<String, String> headers)
             throws IOException {

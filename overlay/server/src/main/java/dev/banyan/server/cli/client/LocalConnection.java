@@ -61,6 +61,11 @@ final class LocalConnection extends AdminConnection {
     }
 
     @Override
+    PlainHttp.Response getWithin(String target, Duration wait) throws IOException {
+        return http.request(uri(target), token(), null, Map.of("Prefer", "wait=" + wait.toSeconds()));
+    }
+
+    @Override
     StreamedResponse postStreaming(String target, Object body, Duration readTimeout, Map<String, String> headers)
             throws IOException {
         return http.open(uri(target), token(), RequestWriter.write((Record) body), readTimeout, headers);

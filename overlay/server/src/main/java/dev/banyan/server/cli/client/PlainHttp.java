@@ -35,7 +35,14 @@ final class PlainHttp {
      * @throws IOException if there is no response; an {@link HttpTimeoutException} on a timeout
      */
     Response request(URI uri, @Nullable String token, @Nullable String json) throws IOException {
+        return request(uri, token, json, Map.of());
+    }
+
+    /** As above, with further headers. */
+    Response request(URI uri, @Nullable String token, @Nullable String json, Map<String, String> headers)
+            throws IOException {
         HttpURLConnection connection = connection(uri, token, responseTimeout);
+        headers.forEach(connection::setRequestProperty);
         try {
             if (json != null) {
                 post(connection, json.getBytes(StandardCharsets.UTF_8));

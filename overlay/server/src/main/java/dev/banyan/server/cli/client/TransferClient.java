@@ -28,6 +28,9 @@ import java.util.Optional;
 
 /** The admin API calls for transfers and releases. See {@link AdminClient} for threads and errors. */
 public final class TransferClient {
+    /** Recipients report their progress once a second, so asking more often would only cost CPU time. */
+    public static final Duration END_WAIT = Duration.ofSeconds(1);
+
     /** How long progress requests are retried. A node does not respond while it rejoins its cluster after an eviction. */
     private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(5);
 
@@ -116,11 +119,17 @@ public final class TransferClient {
 
     /** Returns the progress of a transfer whose source is this node. Retries for a few seconds if the node is unavailable. */
     public SendReport progress(String id) {
+        return progress(id, false);
+    }
+
+    /** As above. With {@code awaitsEnd}, the node may delay its response by {@link #END_WAIT} while the transfer runs. */
+    public SendReport progress(String id, boolean awaitsEnd) {
         long startNanos = System.nanoTime();
         while (true) {
             boolean mayRetry = System.nanoTime() - startNanos < RETRY_TIMEOUT.toNanos();
             try {
-                PlainHttp.Response response = connection.exchange("/v1/transfers/" + id, null);
+                PlainHttp.Response response =
+                        connection.getWithin("/v1/transfers/" + id, awaitsEnd ? END_WAIT : Duration.ZERO);
                 if (!mayRetry || response.status() != HttpURLConnection.HTTP_UNAVAILABLE) {
                     return connection.read(response, SendReport.class);
                 }

@@ -9,6 +9,7 @@ import dev.banyan.server.cli.Progress;
 import dev.banyan.server.cli.Signals;
 import dev.banyan.server.cli.Waiting;
 import dev.banyan.server.cli.client.AdminClient;
+import dev.banyan.server.cli.client.TransferClient;
 import dev.banyan.server.cli.options.NodeOptions;
 import dev.banyan.server.cli.text.Format;
 import dev.banyan.server.cli.text.Listing;
@@ -172,6 +173,7 @@ public final class TransferMonitor {
         SendReport report = begun;
         long shown = 0;
         long startNanos = System.nanoTime();
+        long nextPollNanos = startNanos;
         while (true) {
             progress.remark(report.verified() + " of " + report.members() + " verified" + hooks(report));
             shown = Math.max(shown, bytesEach(report));
@@ -184,9 +186,13 @@ public final class TransferMonitor {
                 return report;
             }
             stall.check(System.nanoTime(), report).ifPresent(line -> console.note("banyan: " + line));
-            Waiting.pause(Duration.ofNanos(
-                    Math.min(POLL_INTERVAL.toNanos(), POLL_NANOS_MIN + waited.toNanos() / POLL_PARTS)));
-            report = client.transfers().progress(begun.id());
+            Waiting.pause(Duration.ofNanos(Math.max(0, nextPollNanos - System.nanoTime())));
+            nextPollNanos = System.nanoTime()
+                    + Math.min(POLL_INTERVAL.toNanos(), POLL_NANOS_MIN + waited.toNanos() / POLL_PARTS);
+            boolean onlyEndMatters = wait.members() >= report.members()
+                    && limit.filter(time -> time.minus(waited).compareTo(TransferClient.END_WAIT) < 0)
+                            .isEmpty();
+            report = client.transfers().progress(begun.id(), onlyEndMatters);
         }
     }
 

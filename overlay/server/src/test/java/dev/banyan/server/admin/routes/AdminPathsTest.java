@@ -19,6 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("long")
@@ -134,6 +135,19 @@ class AdminPathsTest {
     void tellsHowFarATransferIs() throws Exception {
         assertReport(node.get("/v1/transfers/" + FakeBackend.ID), FakeBackend.SENT);
         assertThat(node.backend.calls).containsExactly("sent " + FakeBackend.ID);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {"wait=1 | 1", "respond-async, Wait = 2 | 2", "wait=86400 | 5", "wait=soon | 0", "nowait=3 | 0"})
+    void waitsForTheEndOfATransferAsLongAsTheClientPrefers(String preferences, int seconds) throws Exception {
+        assertReport(
+                node.sendAsKnown(node.request("/v1/transfers/" + FakeBackend.ID).header("Prefer", preferences)),
+                FakeBackend.SENT);
+        assertThat(node.backend.calls)
+                .filteredOn(call -> call.startsWith("wait"))
+                .isEqualTo(seconds == 0 ? List.of() : List.of("wait " + seconds));
     }
 
     @Test

@@ -299,6 +299,14 @@ final class FakeBackend implements AdminBackend, TransferBackend, TopicBackend {
     }
 
     @Override
+    public CompletionStage<?> ended(String id, Duration wait) {
+        if (!wait.isZero()) {
+            calls.add("wait " + wait.toSeconds());
+        }
+        return CompletableFuture.completedStage(id);
+    }
+
+    @Override
     public Optional<SendReport> sent(String id) {
         calls.add("sent " + id);
         return id.equals(ID) ? Optional.of(SENT) : Optional.empty();
