@@ -322,6 +322,11 @@ public final class FileSender implements ReleaseSender {
         TransferTracer.Caller caller = traces.caller();
         return new Spool.Sender() {
             @Override
+            public boolean isOnFastLan() {
+                return isFastLan(options);
+            }
+
+            @Override
             public OutgoingTransfer begin(StreamedFile stream) {
                 requireMember(fileName, stream);
                 OutgoingTransfer transfer = caller.call(() -> FileSender.this.begin(
@@ -360,7 +365,7 @@ public final class FileSender implements ReleaseSender {
                 fileName,
                 most,
                 metadata,
-                spool.chunkBytes(),
+                stream.chunkBytes(),
                 stripes(most, recipients),
                 recipients,
                 new TransferKind.Piped(most, stamp));

@@ -189,7 +189,8 @@ public final class CacheSpace implements StorageArea {
             claim.require(neededBytes);
             return Optional.empty();
         } catch (NoSpaceException e) {
-            return Optional.of(String.valueOf(e.getMessage()));
+            return Optional.of((CacheKeys.isSegment(key) ? "no room for " + (1 + SPARE_SEGMENTS) + " segments: " : "")
+                    + e.getMessage());
         }
     }
 

@@ -32,6 +32,9 @@ import java.util.function.UnaryOperator;
  * matches the manifest.
  */
 public final class DirectoryContent implements SourceContent {
+    /** Reading a smaller directory again costs less than syncing the data of all other programs. */
+    private static final long SYNCED_BYTES_MIN = 256 << 20;
+
     private static final Set<OpenOption> READ = Set.of(StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS);
 
     /** The steps in which file systems count time: CIFS, exFAT, and ext3. */
@@ -192,7 +195,7 @@ public final class DirectoryContent implements SourceContent {
     @Override
     public boolean flush() {
         try {
-            return FileStatus.timesStores(root) && FileSystemSync.run(root);
+            return sizeBytes() > SYNCED_BYTES_MIN && FileStatus.timesStores(root) && FileSystemSync.run(root);
         } catch (IOException e) {
             return false;
         }
