@@ -66,9 +66,7 @@ final class Spool {
     /** Starts transfers; called on the stream's thread. */
     interface Sender {
         /** Whether large chunks suit the network. */
-        default boolean isOnFastLan() {
-            return false;
-        }
+        boolean isOnFastLan();
 
         /** The first chunk is complete, and the input has not ended. */
         OutgoingTransfer begin(StreamedFile stream);
@@ -89,11 +87,6 @@ final class Spool {
     /** The maximum length of the input. */
     long bytesMax() {
         return bytesMax;
-    }
-
-    /** The chunk size of piped transfers. */
-    int chunkBytes() {
-        return chunkBytes;
     }
 
     /**
