@@ -1,10 +1,15 @@
 package dev.banyan.server.cli;
 
+import java.time.Duration;
+
 /** Displays the progress of a task. Not thread-safe. */
 @FunctionalInterface
 public interface Progress extends AutoCloseable {
     /** Reports the completed amount, which must not decrease. */
     void reached(long bytes);
+
+    /** States how long the task had run before this display began, which its rate must include. */
+    default void ranFor(Duration earlier) {}
 
     /** Corrects the total. */
     default void total(long bytes) {}

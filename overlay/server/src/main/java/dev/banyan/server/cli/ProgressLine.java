@@ -1,6 +1,7 @@
 package dev.banyan.server.cli;
 
 import java.io.PrintStream;
+import java.time.Duration;
 import me.tongfei.progressbar.ConsoleProgressBarConsumer;
 import me.tongfei.progressbar.ProgressBar;
 import me.tongfei.progressbar.ProgressBarBuilder;
@@ -11,6 +12,7 @@ final class ProgressLine implements Progress {
 
     private final ProgressBar bar;
     private final Line line;
+    private final ProgressText text;
     private final Runnable closed;
 
     /** Makes close() idempotent. The library calls it only if the bar has been drawn, so this class calls it too. */
@@ -32,6 +34,7 @@ final class ProgressLine implements Progress {
 
     ProgressLine(PrintStream terminal, int columns, String task, long total, ProgressText text, Runnable closed) {
         this.closed = closed;
+        this.text = text;
         line = new Line(terminal, columns - 1);
         bar = new ProgressBarBuilder()
                 .setTaskName(task)
@@ -47,6 +50,11 @@ final class ProgressLine implements Progress {
     @Override
     public void reached(long bytes) {
         bar.stepTo(bytes);
+    }
+
+    @Override
+    public void ranFor(Duration earlier) {
+        text.ranFor(earlier);
     }
 
     @Override

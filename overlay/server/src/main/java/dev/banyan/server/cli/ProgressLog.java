@@ -1,6 +1,7 @@
 package dev.banyan.server.cli;
 
 import dev.banyan.server.cli.text.Format;
+import java.time.Duration;
 
 /** Displays progress without a terminal, as one line every 10 %. */
 final class ProgressLog implements Progress {
@@ -10,7 +11,7 @@ final class ProgressLog implements Progress {
     private final String task;
     private long totalBytes;
     private final String rateOf;
-    private final long startNanos = System.nanoTime();
+    private long startNanos = System.nanoTime();
     private String words = "";
     private int shown;
 
@@ -31,6 +32,11 @@ final class ProgressLog implements Progress {
             console.note(task + ": " + step * 100 / STEPS + " %, " + Format.bytes(Math.round(perSecond)) + "/s"
                     + (rateOf.isEmpty() ? "" : " " + rateOf) + (words.isEmpty() ? "" : ", " + words));
         }
+    }
+
+    @Override
+    public void ranFor(Duration earlier) {
+        startNanos -= earlier.toNanos();
     }
 
     @Override

@@ -21,6 +21,7 @@ final class ProgressText implements ProgressBarRenderer {
     private static final int BAR_MAX = 32;
 
     private final LongFunction<String> amount;
+    private volatile Duration earlier = Duration.ZERO;
 
     /**
      * A part of the line.
@@ -34,13 +35,18 @@ final class ProgressText implements ProgressBarRenderer {
         this.amount = amount;
     }
 
+    /** See {@link Progress#ranFor}. */
+    void ranFor(Duration time) {
+        earlier = time;
+    }
+
     @Override
     public String render(ProgressState state, int width) {
         String line = line(
                 state.getTaskName(),
                 state.getCurrent(),
                 state.getMax(),
-                state.getElapsedAfterStart(),
+                state.getElapsedAfterStart().plus(earlier),
                 state.getExtraMessage().strip(),
                 width);
         // Overwrite the rest of the previous line.

@@ -158,6 +158,8 @@ public final class TransferMonitor {
             try (Progress progress = begun.rollbackVersion() != null
                     ? bytes -> {}
                     : console.steadyProgress("sending", begun.fileBytes(), "per recipient")) {
+                // Piped input has been on its way since its first bytes.
+                progress.ranFor(Duration.ofMillis(Math.round(begun.seconds() * 1000)));
                 try {
                     return watch(client, begun, progress);
                 } finally {
