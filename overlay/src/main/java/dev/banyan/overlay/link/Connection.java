@@ -74,6 +74,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     private boolean networkFailure;
     private boolean over;
     private boolean tlsFailed;
+    private boolean encryptsInBulk;
     private final long createdNanos;
     private boolean handshakeExtended;
     private volatile long lastReadNanos;
@@ -251,10 +252,11 @@ final class Connection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Makes TLS encrypt each written buffer by itself from now on. It would copy a large frame to join it to its header. */
-    void encryptSeparately() {
-        if (tls != null) {
-            tls.setWrapDataSize(0);
+    /** Prepares TLS for frames above {@link #FILE_WRAP_BYTES}, at the cost of a record for each small one. Repeated calls do nothing. */
+    void encryptInBulk() {
+        if (tls != null && !encryptsInBulk) {
+            encryptsInBulk = true;
+            BulkEncryption.install(channel.pipeline(), tls);
         }
     }
 

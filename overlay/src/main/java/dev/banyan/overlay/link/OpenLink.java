@@ -469,7 +469,7 @@ final class OpenLink implements Link, Stage {
             outbound.write(whole);
         } else {
             if (bulk && payloadBytes > Connection.FILE_WRAP_BYTES) {
-                connection.encryptSeparately();
+                connection.encryptInBulk();
             }
             outbound.write(List.of(FrameEncoder.header(allocator, type, payloadBytes), payload));
         }

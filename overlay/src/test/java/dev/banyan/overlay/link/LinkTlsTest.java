@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.banyan.overlay.link.TestLinks.Node;
 import dev.banyan.overlay.link.TestLinks.Recorder;
+import dev.banyan.overlay.link.frame.FrameTypes;
 import dev.banyan.overlay.link.frame.LinkKind;
 import dev.banyan.overlay.link.frame.LinkReason;
 import dev.banyan.overlay.security.CertificateWatch;
@@ -15,10 +16,13 @@ import dev.banyan.overlay.security.NodeTls;
 import dev.banyan.overlay.security.TestAuthority;
 import dev.banyan.tree.config.Section;
 import dev.banyan.tree.protocol.NodeId;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -76,6 +80,40 @@ class LinkTlsTest {
             LinkEnd end = b.accepted.end();
             assertThat(end.reason()).isEqualTo(LinkReason.CLOSED_BY_PEER);
             assertThat(end.cause()).contains("done");
+        }
+    }
+
+    @Tag("older-netty")
+    @ParameterizedTest
+    @CsvSource({"openssl, openssl", "openssl, jdk", "jdk, openssl"})
+    @Tag("smoke")
+    void keepsLargeChunksAndSmallFramesInOrder(String one, String other) throws Exception {
+        try (Node a = new Node("a", "", authority.tls("a", one));
+                Node b = new Node("b", "", authority.tls("b", other))) {
+            Recorder dialled = a.dial(b, new LinkKind.Bulk("t"));
+            await().until(() -> dialled.link != null && b.accepted.link != null);
+            Random random = new Random(1);
+            List<byte[]> sent = new ArrayList<>();
+            for (int size : new int[] {10, 300_001, 1, 16_384, 1 << 20, 16_385, (1 << 20) + 4, 7}) {
+                sent.add(new byte[size]);
+                random.nextBytes(sent.get(sent.size() - 1));
+            }
+
+            // In one turn of the loop, the first frame is still waiting for a flush when the second is written.
+            dialled.link().loop().execute(() -> {
+                for (byte[] bytes : sent) {
+                    int half = bytes.length / 2;
+                    ByteBuf halves = Unpooled.wrappedBuffer(
+                            Unpooled.directBuffer().writeBytes(bytes, 0, half),
+                            Unpooled.wrappedBuffer(bytes, half, bytes.length - half));
+                    dialled.link().send(FrameTypes.BULK_CHUNK_FIRST, halves);
+                    halves.release();
+                }
+                dialled.link().close("done");
+            });
+
+            assertThat(b.accepted.end().reason()).isEqualTo(LinkReason.CLOSED_BY_PEER);
+            assertThat(b.accepted.payloads).containsExactlyElementsOf(sent);
         }
     }
 
