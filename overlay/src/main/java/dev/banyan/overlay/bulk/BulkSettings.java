@@ -43,7 +43,7 @@ public record BulkSettings(
 
     private static final int SMALL_FILE_CHUNK_FACTOR = 4;
 
-    private static final Duration SNAPSHOT_INTERVAL = Duration.ofMillis(100);
+    private static final Duration SNAPSHOT_INTERVAL = Duration.ofMillis(250);
     private static final int INBOX_BYTES = 64 << 20;
     private static final long WRITE_TOGETHER_BYTES = 1 << 20;
     private static final Duration WRITE_WITHIN = Duration.ofMillis(100);

@@ -26,19 +26,23 @@ public final class Digests {
 
     private static final ThreadLocal<MessageDigest> SHA_256 = ThreadLocal.withInitial(Sha256::create);
 
+    /** The JDK hashes only arrays, and would copy a direct buffer in steps of 4 KiB. These larger steps still fit the CPU's first-level cache. */
+    private static final ThreadLocal<byte[]> STEP = ThreadLocal.withInitial(() -> new byte[32 << 10]);
+
     private Digests() {}
 
-    /**
-     * Returns the SHA-256 of the readable bytes, without changing the buffer's reader or writer index. To hash a direct
-     * buffer, the JDK copies it into the heap in steps of 4 KiB, which stay in the CPU's first-level cache. This
-     * copying adds a measured 1 to 5 percent to the hashing time, which is less than an explicit copy would add.
-     */
+    /** Returns the SHA-256 of the readable bytes, without changing the buffer's reader or writer index. */
     public static byte[] ofChunk(ByteBuf bytes) {
         MessageDigest digest = SHA_256.get();
+        byte[] step = STEP.get();
         // Do not use internalNioBuffer here: its result is shared with an event loop that may be writing the same chunk
         // to a socket.
         for (ByteBuffer part : bytes.nioBuffers()) {
-            digest.update(part);
+            while (part.hasRemaining()) {
+                int length = Math.min(step.length, part.remaining());
+                part.get(step, 0, length);
+                digest.update(step, 0, length);
+            }
         }
         return digest.digest();
     }

@@ -83,6 +83,11 @@ public final class SparseFile implements CopyContent {
     public void write(long position, ByteBuf bytes) throws IOException {
         int length = bytes.readableBytes();
         int from = 0;
+        if (length > 0 && bytes.nioBufferCount() == 1 && hasNoZeroBlock(position, bytes.nioBuffer())) {
+            file.write(position, bytes);
+            writtenBytes.accumulateAndGet(position + length, Math::max);
+            return;
+        }
         while (from < length) {
             boolean zeros = isZeroBlock(position, bytes, from);
             int to = blockEnd(position, from, length);
@@ -95,6 +100,16 @@ public final class SparseFile implements CopyContent {
             }
             from = to;
         }
+    }
+
+    /** A quick test for the usual case, by the first eight bytes of each block; false if in doubt. */
+    private static boolean hasNoZeroBlock(long position, ByteBuffer bytes) {
+        int last = bytes.limit() - Long.BYTES;
+        int at = bytes.position();
+        while (at <= last && bytes.getLong(at) != 0) {
+            at += BLOCK_BYTES;
+        }
+        return position % BLOCK_BYTES == 0 && at >= bytes.limit();
     }
 
     private static int blockEnd(long position, int from, int length) {
