@@ -41,9 +41,9 @@ final class BulkEncryption extends ChannelOutboundHandlerAdapter {
     static void install(ChannelPipeline pipeline, SslHandler tls) {
         ChannelHandlerContext context = pipeline.context(tls);
         if (context != null && tls.engine() instanceof ReferenceCountedOpenSslEngine) {
-            // Empties the queue of the TLS handler, whose content must go first.
-            pipeline.flush();
             pipeline.addAfter(context.name(), null, new BulkEncryption(tls.engine(), context));
+            // Empties the queue of the TLS handler. Writes that the flush causes must not enter that queue again.
+            pipeline.flush();
         }
     }
 
@@ -55,8 +55,8 @@ final class BulkEncryption extends ChannelOutboundHandlerAdapter {
             beyondTls.write(plain.isReadable() ? encrypt(context, plain) : plain.retain(), promise);
         } catch (SslClosedEngineException e) {
             promise.setFailure(e);
-        } catch (SSLException | RuntimeException e) {
-            // Records may be missing now, so the peer could not decrypt later ones.
+        } catch (SSLException | RuntimeException | Error e) {
+            // The link must end, also if memory has run out: the peer would mistake later bytes for the missing ones.
             promise.setFailure(e);
             beyondTls.fireExceptionCaught(e);
         } finally {
@@ -77,13 +77,16 @@ final class BulkEncryption extends ChannelOutboundHandlerAdapter {
             } while (result.getStatus() == SSLEngineResult.Status.OK
                     && result.bytesConsumed() == 0
                     && result.bytesProduced() > 0);
-            if (result.getStatus() == SSLEngineResult.Status.CLOSED && into.position() == 0) {
+            encrypted.writerIndex(into.position());
+            if (result.getStatus() == SSLEngineResult.Status.CLOSED) {
+                // The engine may have made its answer to the peer's close_notify.
+                var unused = beyondTls.write(encrypted.retain());
                 throw new SslClosedEngineException("the TLS session has ended");
             }
             if (result.bytesConsumed() != plain.readableBytes()) {
                 throw new SSLException("cannot encrypt " + plain.readableBytes() + " bytes: " + result);
             }
-            return encrypted.writerIndex(into.position()).retain();
+            return encrypted.retain();
         } finally {
             encrypted.release();
         }
