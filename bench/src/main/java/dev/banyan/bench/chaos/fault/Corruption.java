@@ -122,9 +122,8 @@ final class Corruption {
 
     /** Returns whether a node has stored so many bytes of a file that it is still receiving. */
     static boolean hasPartialCopy(Node node, long bytes) {
-        File[] copies = node.received()
-                .toFile()
-                .listFiles(file -> isPartialCopy(file.toPath()) && file.length() >= bytes);
+        File[] copies =
+                node.received().toFile().listFiles(file -> isPartialCopy(file.toPath()) && file.length() >= bytes);
         return copies != null && copies.length > 0;
     }
 

@@ -76,7 +76,7 @@ public final class Workloads {
         workloads.addAll(List.of(
                 new Administrator(clients()),
                 new Sender(clients(), false),
- new Sender(clients(), true),
+                new Sender(clients(), true),
                 new Deployer(clients()),
                 new Downloader(clients()),
                 new StateClient(clients()),
