@@ -1,7 +1,6 @@
 package dev.banyan.overlay.bulk;
 
 import dev.banyan.overlay.bulk.disk.ChunkFile;
-import dev.banyan.overlay.bulk.disk.DirectFile;
 import dev.banyan.overlay.bulk.disk.SourceContent;
 import dev.banyan.overlay.bulk.disk.StoreException;
 import io.netty.buffer.ByteBuf;
@@ -29,9 +28,8 @@ final class OriginalWatch implements ChunkFile {
         this.content = content;
     }
 
-    /** Whether a flush can cost less than reading the whole content again. */
     boolean needsFlush() {
-        return content.isMutable() && content.sizeBytes() > DirectFile.CACHED_BYTES;
+        return content.isMutable() && content.isWorthFlushing();
     }
 
     void flush() {

@@ -2,9 +2,11 @@ package dev.banyan.overlay.bulk;
 
 import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.disk.VerifiedFile;
+import dev.banyan.overlay.bulk.transfer.MemberState;
 import dev.banyan.overlay.bulk.transfer.TransferCore;
 import dev.banyan.overlay.link.pacing.Alarm;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reports the progress of one transfer. It passes statistics ({@link TransferSnapshot}s) to the transfer's listener. If
@@ -25,6 +27,8 @@ final class ProgressPublisher {
     private final boolean feedsSink;
 
     private long readableBytes;
+    private boolean receiving;
+    private @Nullable MemberState unreported;
     private volatile TransferSnapshot published;
 
     /** @param knownBytes the size of the content, as far as it is known */
@@ -61,9 +65,30 @@ final class ProgressPublisher {
                 + wiring.settings().snapshotInterval().toNanos());
     }
 
+    /** Reports this node's state. Mere progress waits for the next snapshot, because each report runs the group's coordinator. */
+    void stateChanged(MemberState state) {
+        boolean wasReceiving = receiving;
+        receiving = state instanceof MemberState.Receiving;
+        unreported = wasReceiving && receiving ? state : null;
+        if (unreported != null) {
+            publishSoon();
+            return;
+        }
+        if (state.isFinal()) {
+            // Listeners read the final statistics when they see the final state.
+            publish();
+        }
+        wiring.listener().stateChanged(state);
+    }
+
     private void tick() {
         memory.trim();
         publish();
+        MemberState state = unreported;
+        unreported = null;
+        if (state != null) {
+            wiring.listener().stateChanged(state);
+        }
     }
 
     /** Publishes a snapshot now. */

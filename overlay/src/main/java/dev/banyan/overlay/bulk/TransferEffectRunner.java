@@ -260,11 +260,6 @@ final class TransferEffectRunner implements TransferEffect.Visitor {
 
     @Override
     public void progressed(TransferEffect.Progressed effect) {
-        if (effect.state().isFinal()) {
-            // Publish the final statistics before the final state, because listeners read them when they see that
-            // state.
-            progress.publish();
-        }
-        wiring.listener().stateChanged(effect.state());
+        progress.stateChanged(effect.state());
     }
 }

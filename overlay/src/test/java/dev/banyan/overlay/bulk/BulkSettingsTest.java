@@ -16,7 +16,7 @@ class BulkSettingsTest {
         assertThat(settings)
                 .isEqualTo(new BulkSettings(
                         32 << 20,
-                        Duration.ofMillis(100),
+                        Duration.ofMillis(250),
                         64 << 20,
                         0,
                         0,

@@ -139,10 +139,11 @@ class SignedTransfersTest {
 
     @Test
     void chunksThatMatchTheirForgedDigestsAreRejected() throws Exception {
-        relay.substitute(new byte[100_000]);
+        // A larger file would have larger chunks than the relay forges.
+        relay.substitute(new byte[60_000]);
 
         assertRejected(
-                party.at("build").send(nodes.file("chunked", 100_000)),
+                party.at("build").send(nodes.file("chunked", 60_000)),
                 "chunked",
                 "its content differs from what build has signed");
     }

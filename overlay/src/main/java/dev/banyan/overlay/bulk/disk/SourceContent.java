@@ -58,6 +58,11 @@ public interface SourceContent extends ChunkFile {
         return false;
     }
 
+    /** Whether {@link #flush} can cost less than reading the whole content again. */
+    default boolean isWorthFlushing() {
+        return sizeBytes() > DirectFile.CACHED_BYTES;
+    }
+
     /** The failure for two reads that have returned different bytes. */
     default StoreException changed() {
         return new StoreException(

@@ -27,14 +27,10 @@ final class ProgressNotifier {
      */
     private static final int LAZY_INTERVALS = 8;
 
-    /** Each report of progress runs the group's coordinator, which by default passes progress on only once a second. */
-    private static final int PROGRESS_INTERVALS = 5;
-
     private final TransferState state;
     private long lastFlushNanos;
     private int flushCount;
     private long toldBytes;
-    private long nextProgressNanos = Long.MIN_VALUE;
     private boolean begun;
 
     ProgressNotifier(TransferState state) {
@@ -57,10 +53,8 @@ final class ProgressNotifier {
                 flush(state, link);
             }
         }
-        if (progressIsDue() && state.nowNanos >= nextProgressNanos) {
+        if (progressIsDue()) {
             toldBytes = state.chunks.verifiedBytes();
-            nextProgressNanos = state.nowNanos
-                    + PROGRESS_INTERVALS * state.settings.haveInterval().toNanos();
             state.emit(new TransferEffect.Progressed(new MemberState.Receiving(toldBytes)));
         }
     }
@@ -74,13 +68,19 @@ final class ProgressNotifier {
     }
 
     long nextWakeNanos() {
-        long flushNanos = lastFlushNanos + state.settings.haveInterval().toNanos();
+        return anythingIsDue() ? lastFlushNanos + state.settings.haveInterval().toNanos() : TreeProtocol.NEVER;
+    }
+
+    private boolean anythingIsDue() {
+        if (progressIsDue()) {
+            return true;
+        }
         for (BulkPeer link : state.links.values()) {
             if (isDue(link)) {
-                return flushNanos;
+                return true;
             }
         }
-        return progressIsDue() ? Math.max(flushNanos, nextProgressNanos) : TreeProtocol.NEVER;
+        return false;
     }
 
     /**

@@ -191,11 +191,16 @@ public final class DirectoryContent implements SourceContent {
         return checksTimes;
     }
 
+    @Override
+    public boolean isWorthFlushing() {
+        return sizeBytes() > SYNCED_BYTES_MIN;
+    }
+
     /** Syncs the whole file system, because a sync of each file would wait for the disk each time. */
     @Override
     public boolean flush() {
         try {
-            return sizeBytes() > SYNCED_BYTES_MIN && FileStatus.timesStores(root) && FileSystemSync.run(root);
+            return FileStatus.timesStores(root) && FileSystemSync.run(root);
         } catch (IOException e) {
             return false;
         }
