@@ -321,10 +321,6 @@ public final class FileSender implements ReleaseSender {
         FileMetadata metadata = FileMetadata.ofStream(options.streamMode());
         TransferTracer.Caller caller = traces.caller();
         return new Spool.Sender() {
-            @Override
-            public boolean isOnFastLan() {
-                return isFastLan(options);
-            }
 
             @Override
             public OutgoingTransfer begin(StreamedFile stream) {

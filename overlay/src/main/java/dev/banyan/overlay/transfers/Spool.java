@@ -38,11 +38,8 @@ import org.jspecify.annotations.Nullable;
  * input is sent as an ordinary file. The file is unlinked, so it disappears however the process ends.
  */
 final class Spool {
-    /** The transfer starts after this many bytes. Smaller chunks would suit slow input, and add overhead to long input. */
+    /** The transfer starts after this many bytes. Smaller chunks would suit slow input, and add overhead to long input. The size must not depend on the speed of the input, or a repeated send could not resume. */
     private static final int CHUNK_BYTES = 256 * 1024;
-
-    /** For input on a fast LAN that completes such a chunk in the same write as its first small one. */
-    private static final int FAST_CHUNK_BYTES = 1 << 20;
 
     private static final long TRANSFER_BYTES_MAX = (long) TransferHeader.CHUNKS_MAX * TransferHeader.CHUNK_BYTES_MAX;
 
@@ -60,13 +57,10 @@ final class Spool {
     private final SpoolSettings settings;
     private final long bytesMax;
     private final int chunkBytes;
-    private final int fastChunkBytes;
     private final DiskBudget budget;
 
     /** Starts transfers; called on the stream's thread. */
     interface Sender {
-        /** Whether large chunks suit the network. */
-        boolean isOnFastLan();
 
         /** The first chunk is complete, and the input has not ended. */
         OutgoingTransfer begin(StreamedFile stream);
@@ -81,7 +75,6 @@ final class Spool {
         this.settings = settings;
         this.bytesMax = Math.min(settings.bytesMax(), TRANSFER_BYTES_MAX);
         this.chunkBytes = TransferHeader.chunkBytesFor(bytesMax, Math.min(CHUNK_BYTES, chunkBytesMax));
-        this.fastChunkBytes = TransferHeader.chunkBytesFor(bytesMax, Math.min(FAST_CHUNK_BYTES, chunkBytesMax));
     }
 
     /** The maximum length of the input. */
@@ -208,9 +201,6 @@ final class Spool {
 
         private void flush() throws IOException {
             int bytes = gathered.readableBytes();
-            if (transfer == null && file.sizeBytes() + bytes >= fastChunkBytes && sender.isOnFastLan()) {
-                file.enlargeChunks(fastChunkBytes);
-            }
             room.write(bytes);
             file.append(gathered.nioBuffer());
             gathered.clear();

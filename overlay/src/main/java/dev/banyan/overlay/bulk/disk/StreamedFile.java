@@ -39,7 +39,7 @@ public final class StreamedFile implements ChunkFile {
 
     private final Path previousPath;
     private final ScratchFile file;
-    private int chunkBytes;
+    private final int chunkBytes;
     private final MessageDigest chunk = Sha256.create();
     private final MessageDigest all = Sha256.create();
     private volatile long sizeBytes;
@@ -67,13 +67,6 @@ public final class StreamedFile implements ChunkFile {
     /** The size of every chunk but the last. */
     public int chunkBytes() {
         return chunkBytes;
-    }
-
-    /** Raises the chunk size to at least {@code bytes}. Has no effect once a chunk is complete. */
-    public void enlargeChunks(int bytes) {
-        if (!hasChunk()) {
-            chunkBytes = Math.max(chunkBytes, bytes);
-        }
     }
 
     /** The number of bytes appended so far. */

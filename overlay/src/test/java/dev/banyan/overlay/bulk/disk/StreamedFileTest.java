@@ -18,17 +18,15 @@ class StreamedFileTest {
     private static final int CHUNK_BYTES = 1 << 20;
 
     @Test
-    void unalignedInputBeyondTheCachedPartYieldsEnlargedChunksWithTheirDigests(@TempDir Path directory)
-            throws IOException {
+    void unalignedInputBeyondTheCachedPartYieldsChunksWithTheirDigests(@TempDir Path directory) throws IOException {
         byte[] input = new byte[(int) DirectFile.CACHED_BYTES + 5 * CHUNK_BYTES + 77];
         new Random(1).nextBytes(input);
         List<byte[]> digests = new ArrayList<>();
         StreamedFile file =
-                new StreamedFile(Path.of("input"), ScratchFile.create(directory, ".spool", 1L << 30), 1 << 18);
+                new StreamedFile(Path.of("input"), ScratchFile.create(directory, ".spool", 1L << 30), CHUNK_BYTES);
 
         file.append(ByteBuffer.wrap(input, 0, 1000));
         for (int at = 1000; at < input.length; at += 700_001) {
-            file.enlargeChunks(at == 1000 ? CHUNK_BYTES : at > CHUNK_BYTES ? 2 * CHUNK_BYTES : 0);
             int length = Math.min(700_001, input.length - at);
             file.append(ByteBuffer.wrap(input, at, length));
         }
