@@ -86,7 +86,7 @@ class StandingCopyTest extends TransferNodes {
         child.receive(header, member);
         awaitVerified(child);
         assertSameContent(child.file(), original);
-        assertThat(source.snapshot().sentBytes()).isZero();
+        assertThat(source.recount().sentBytes()).isZero();
     }
 
     @ParameterizedTest

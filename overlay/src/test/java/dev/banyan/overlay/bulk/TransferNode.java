@@ -226,6 +226,11 @@ final class TransferNode implements TransferListener {
                 : latest;
     }
 
+    /** The statistics with all bytes sent so far, as a transfer's result has them. {@link #snapshot} is periodic, and can lack the last chunks. */
+    TransferSnapshot recount() {
+        return runner().recount();
+    }
+
     /** What was known when the file was whole, or could not become so. */
     TransferSnapshot snapshotAtEnd() {
         return Objects.requireNonNull(snapshotAtEnd, "not told before the end");

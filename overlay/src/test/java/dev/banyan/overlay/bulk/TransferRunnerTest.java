@@ -58,12 +58,11 @@ class TransferRunnerTest extends TransferNodes {
             assertSameContent(node.file(), original);
             assertThat(names(node.directory)).containsExactly("file");
         }
-        await().until(() -> source.snapshot().sentBytes() >= FILE_BYTES);
-        assertThat(source.snapshot().sentBytes())
+        assertThat(source.recount().sentBytes())
                 .as("one copy leaves the source")
                 .isEqualTo(FILE_BYTES);
-        await().until(() -> relay.snapshot().sentBytes() == 2 * FILE_BYTES);
-        assertThat(relay.snapshot().sentBytesPerPeer())
+        assertThat(relay.recount().sentBytes()).isEqualTo(2L * FILE_BYTES);
+        assertThat(relay.recount().sentBytesPerPeer())
                 .containsEntry(left.id, (long) FILE_BYTES)
                 .containsEntry(right.id, (long) FILE_BYTES);
         assertThat(relay.snapshot().verifiedBytes()).isEqualTo(FILE_BYTES);
@@ -89,7 +88,7 @@ class TransferRunnerTest extends TransferNodes {
         assertThat(Files.mismatch(original, late.file()))
                 .as("and it is offered on")
                 .isEqualTo(-1);
-        assertThat(source.snapshot().sentBytes()).isZero();
+        assertThat(source.recount().sentBytes()).isZero();
     }
 
     @Test
@@ -126,7 +125,7 @@ class TransferRunnerTest extends TransferNodes {
         TransferNode late = receiver("late", header, relay);
         awaitVerified(late);
         assertSameContent(late.file(), original);
-        assertThat(source.snapshot().sentBytes()).isEqualTo(FILE_BYTES);
+        assertThat(source.recount().sentBytes()).isEqualTo(FILE_BYTES);
     }
 
     @Test
@@ -154,7 +153,7 @@ class TransferRunnerTest extends TransferNodes {
         for (TransferNode node : List.of(left, right)) {
             assertSameContent(node.file(), original);
             assertThat(node.snapshot().stats().receivedBytes()).isLessThan(FILE_BYTES + FILE_BYTES / 50);
-            assertThat(source.snapshot().sentBytesPerPeer().get(node.id)).isLessThan(FILE_BYTES * 3L / 4);
+            assertThat(source.recount().sentBytesPerPeer().get(node.id)).isLessThan(FILE_BYTES * 3L / 4);
             assertThat(node.snapshot().longestGap()).isPositive();
         }
     }
