@@ -32,6 +32,7 @@ public final class TransferSchema {
                     new Kind(TransferMessage.ClaimFetch.class, "T.ClaimFetch"),
                     new Kind(TransferMessage.FetchGranted.class, "T.FetchGranted"),
                     new Kind(TransferMessage.FetchProgressed.class, "T.FetchProgressed"),
+                    new Kind(TransferMessage.LeaseOffered.class, "T.LeaseOffered"),
                     new Kind(TransferMessage.ContentSought.class, "T.ContentSought"),
                     new Kind(TransferMessage.ContentKept.class, "T.ContentKept"),
                     new Kind(TransferMessage.CachesSearched.class, "T.CachesSearched"),

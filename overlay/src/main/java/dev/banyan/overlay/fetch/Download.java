@@ -25,7 +25,12 @@ final class Download {
 
     /** Called on any thread, and not after {@link #abandon}. */
     interface Listener {
-        void alive();
+        default void alive() {}
+
+        /** The download is working, and has reached this offset. */
+        default void alive(long offset) {
+            alive();
+        }
 
         void failed(DownloadFailure failure, IOException cause);
     }
@@ -104,7 +109,7 @@ final class Download {
             return;
         }
         if (download.isAlive(SILENCE_MAX)) {
-            listener.alive();
+            listener.alive(download.position());
         }
         // A heartbeat never blocks, so it runs on the timer's thread.
         CompletableFuture.delayedExecutor(HEARTBEAT.toMillis(), TimeUnit.MILLISECONDS, Runnable::run)

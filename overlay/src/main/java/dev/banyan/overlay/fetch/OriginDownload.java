@@ -34,9 +34,9 @@ public final class OriginDownload {
     private final FetchWiring wiring;
     private final OriginContent content;
     private final Retries retries;
-    private long position;
     private boolean triesRanges = true;
 
+    private volatile long position;
     private volatile boolean cancelled;
     private volatile long lastDataNanos;
     /** Whether another member would fare no better now: the origin has not failed yet, has asked to wait, or the disk is busy. */
@@ -119,9 +119,10 @@ public final class OriginDownload {
                             new EOFException(
                                     "the response ended after " + position + " of " + content.bytes() + " bytes"));
                 }
-                position += length;
+                long end = position + length;
+                position = end;
                 // The last append syncs the file.
-                isExcused = expectsPauses || position == content.bytes();
+                isExcused = expectsPauses || end == content.bytes();
                 lastDataNanos = wiring.nanoClock().getAsLong();
                 sink.append(part, length);
             }
@@ -132,6 +133,11 @@ public final class OriginDownload {
         if (cancelled) {
             throw new ClosedChannelException();
         }
+    }
+
+    /** The offset of the next byte. */
+    long position() {
+        return position;
     }
 
     /** Whether data arrived within this time, or waiting for it is in order. */

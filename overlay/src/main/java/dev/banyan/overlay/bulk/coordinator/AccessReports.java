@@ -66,6 +66,11 @@ final class AccessReports {
         }
     }
 
+    /** Returns this node's best recent rates. */
+    AccessRate own(long nowNanos) {
+        return estimate.best(nowNanos);
+    }
+
     private static boolean differ(long rate, long told) {
         return Math.abs(rate - told) > CHANGE_SHARE * told;
     }

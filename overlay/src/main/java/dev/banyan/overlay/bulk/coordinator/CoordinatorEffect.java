@@ -221,8 +221,11 @@ public sealed interface CoordinatorEffect {
      *     whole. It is true if all members have confirmed that they have none of the blobs, and none of the blobs has
      *     already been requested or leased. This node may then download them. False denies the lease, so that the blobs
      *     must be requested separately
+     * @param probeBytes if positive, the lease is only offered. The shell calls {@link TransferCoordinator#takeOver} if
+     *     it obtains this many bytes from the origin within a second, and otherwise does nothing
      */
-    record FetchOrigin(String key, long grant, Optional<Boolean> mayDownloadParts) implements CoordinatorEffect {
+    record FetchOrigin(String key, long grant, Optional<Boolean> mayDownloadParts, long probeBytes)
+            implements CoordinatorEffect {
         @Override
         public void accept(Visitor visitor) {
             visitor.fetchOrigin(this);

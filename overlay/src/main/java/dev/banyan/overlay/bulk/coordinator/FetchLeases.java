@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An incomplete download that reports no progress for {@link #STALL} loses its lease. The next claimant gets the
  * lease and resumes from its own partial copy. A member that has lost its parent grants leases for its subtree, when
- * {@link LeaseAuthority} permits it.
+ * {@link LeaseAuthority} permits it. A leaseholder that is merely slow offers its lease to a recipient ({@link
+ * Handovers}).
  *
  * <p>A {@link Bundle} is a set of small blobs, its <em>parts</em>, that are downloaded together. A lease to download a
  * bundle covers its parts, so it is granted only if no member has, claims or downloads any of them. While that lease
@@ -100,6 +101,8 @@ final class FetchLeases {
         boolean mayFetch;
         /** Whether this is a preload: this node's download also goes to members that have not requested it. */
         boolean preloads;
+        /** When this node last showed that it obtains the content without chunks from its source, as with a patch. */
+        long aliveNanos = NEVER_YET;
 
         Want(long nowNanos) {
             heardNanos = nowNanos;
@@ -141,6 +144,8 @@ final class FetchLeases {
     private final MemberTracker roster;
     private final Consumer<CoordinatorEffect> effects;
     private final LeaseAuthority authority;
+    private final GroupView group;
+    private final Handovers handovers;
 
     private final TreeMap<String, Want> wants = new TreeMap<>();
     private final TreeMap<String, Claim> leases = new TreeMap<>();
@@ -158,7 +163,11 @@ final class FetchLeases {
             Lifecycle lifecycle,
             Planning planning,
             MemberTracker roster,
+            GroupView group,
+            Handovers handovers,
             Consumer<CoordinatorEffect> effects) {
+        this.group = group;
+        this.handovers = handovers;
         this.neighbourhood = neighbourhood;
         this.transfers = transfers;
         this.lifecycle = lifecycle;
@@ -207,6 +216,7 @@ final class FetchLeases {
         TransferRecord offer = transfers.fetched(key);
         long grant = Math.max(want == null ? 0 : want.grant, offer != null && offer.isSource ? grantOf(offer) : 0);
         if (grant > 0) {
+            handovers.downloading(key, grant, 0);
             progressed(new TransferMessage.FetchProgressed(key, neighbourhood.self, grant, true), nowNanos);
         }
     }
@@ -231,6 +241,22 @@ final class FetchLeases {
         Want want = wants.get(key);
         if (want != null) {
             want.heardNanos = nowNanos;
+        }
+    }
+
+    /**
+     * Like {@link #came}, for this node's own download or a patch that it awaits.
+     *
+     * @param downloadedBytes the position of the download; 0 if there is none or it is unknown
+     */
+    void alive(String key, long downloadedBytes, long nowNanos) {
+        Want want = wants.get(key);
+        if (want != null) {
+            want.heardNanos = nowNanos;
+            want.aliveNanos = nowNanos;
+            if (downloadedBytes > 0 && want.grant > 0) {
+                handovers.downloading(key, want.grant, downloadedBytes);
+            }
         }
     }
 
@@ -450,7 +476,8 @@ final class FetchLeases {
         leases.remove(denial.key());
         neighbourhood.children().forEach(child -> neighbourhood.tell(child, denial));
         if (wants.containsKey(denial.key())) {
-            effects.accept(new CoordinatorEffect.FetchOrigin(denial.key(), denial.grant(), denial.mayDownloadParts()));
+            effects.accept(
+                    new CoordinatorEffect.FetchOrigin(denial.key(), denial.grant(), denial.mayDownloadParts(), 0));
         }
     }
 
@@ -548,8 +575,8 @@ final class FetchLeases {
                 want.heardNanos = nowNanos;
             }
             if (isNews || (want == null && cacheLookup.isKeptHere(message.key()))) {
-                effects.accept(
-                        new CoordinatorEffect.FetchOrigin(message.key(), message.grant(), message.mayDownloadParts()));
+                effects.accept(new CoordinatorEffect.FetchOrigin(
+                        message.key(), message.grant(), message.mayDownloadParts(), 0));
             } else if (message.mayDownloadParts().isPresent()) {
                 declined(message.key(), message.grant(), nowNanos);
             }
@@ -561,6 +588,41 @@ final class FetchLeases {
         if (way != null) {
             neighbourhood.tell(way, message);
         }
+    }
+
+    /**
+     * Forwards the offer of a lease toward its addressee, or has this node probe the origin if it is that member.
+     *
+     * @param mayAscend false if the message came from the parent, so that it cannot circle while the tree changes
+     */
+    void offered(TransferMessage.LeaseOffered offer, boolean mayAscend, long nowNanos) {
+        Want want = wants.get(offer.key());
+        Optional<NodeId> child = group.childTowards(offer.member());
+        if (offer.member().equals(neighbourhood.self)) {
+            if (mayTakeOver(offer.key(), offer.grant())
+                    && want != null
+                    && nowNanos - want.aliveNanos >= STALL.toNanos()
+                    && handovers.considers(offer, nowNanos)) {
+                effects.accept(new CoordinatorEffect.FetchOrigin(
+                        offer.key(), offer.grant(), Optional.empty(), offer.probeBytes()));
+            }
+        } else if (child.isPresent()) {
+            neighbourhood.tell(child.get(), offer);
+        } else if (mayAscend) {
+            neighbourhood.tellParent(offer);
+        }
+    }
+
+    /** Accepts an offered lease, unless the download has ended or changed hands. The root learns of it from the progress reports. */
+    void takeOver(String key, long grant, long nowNanos) {
+        if (mayTakeOver(key, grant)) {
+            granted(new TransferMessage.FetchGranted(key, neighbourhood.self, grant), nowNanos);
+        }
+    }
+
+    private boolean mayTakeOver(String key, long grant) {
+        Want want = wants.get(key);
+        return want != null && want.mayFetch && transfers.fetched(key) != null && lastGrant(key) == grant - 1;
     }
 
     /** Records the progress of a download and forwards the report toward the root. */

@@ -257,6 +257,11 @@ final class NeighbourMessages {
         }
 
         @Override
+        public void leaseOffered(TransferMessage.LeaseOffered message) {
+            leases.offered(message, role != LinkRole.PARENT, nowNanos);
+        }
+
+        @Override
         public void contentSought(TransferMessage.ContentSought message) {
             leases.cacheLookup.sought(message, from, nowNanos);
         }

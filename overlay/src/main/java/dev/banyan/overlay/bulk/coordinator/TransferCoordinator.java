@@ -73,6 +73,7 @@ public final class TransferCoordinator {
     private final Lifecycle lifecycle;
     private final GracefulLeave leaving;
     private final FetchLeases leases;
+    private final Handovers handovers;
     private final SiteSlots slots;
     private final NeighbourMessages messages;
     private long nowNanos;
@@ -95,7 +96,9 @@ public final class TransferCoordinator {
         RouteDistribution routes = new RouteDistribution(neighbourhood, settings, group, roster, upstreams);
         this.planning = new Planning(neighbourhood, settings, roster, upstreams, routes, effects::add);
         this.leaving = new GracefulLeave(transfers, settings, effects::add);
-        this.leases = new FetchLeases(neighbourhood, settings, transfers, lifecycle, planning, roster, effects::add);
+        this.handovers = new Handovers(transfers, access);
+        this.leases = new FetchLeases(
+                neighbourhood, settings, transfers, lifecycle, planning, roster, group, handovers, effects::add);
         this.slots = new SiteSlots(neighbourhood, roster, group, effects::add);
         this.messages =
                 new NeighbourMessages(neighbourhood, transfers, lifecycle, planning, routes, access, leases, slots);
@@ -449,10 +452,24 @@ public final class TransferCoordinator {
 
     /**
      * Keeps this node's lease alive. Call when its download has made progress, or is still waiting for the origin's
-     * first byte.
+     * first byte. On a recipient, postpones its claim.
      */
     public List<CoordinatorEffect> fetching(long nowNanos, String key) {
-        leases.came(key, nowNanos);
+        return fetching(nowNanos, key, 0);
+    }
+
+    /** Like {@link #fetching(long, String)}, for a download that has reached this offset. */
+    public List<CoordinatorEffect> fetching(long nowNanos, String key, long downloadedBytes) {
+        leases.alive(key, downloadedBytes, nowNanos);
+        return update(nowNanos);
+    }
+
+    /** Accepts the lease that a {@link CoordinatorEffect.FetchOrigin} has offered, if it is still available. */
+    public List<CoordinatorEffect> takeOver(long nowNanos, String key, long grant) {
+        // A download from the origin would evade the limit.
+        if (slots.limitBitsPerSecond() == 0) {
+            leases.takeOver(key, grant, nowNanos);
+        }
         return update(nowNanos);
     }
 

@@ -348,6 +348,29 @@ public sealed interface TransferMessage {
     }
 
     /**
+     * Offers the lease of a slow download to one of its recipients; see {@link Handovers}. The message travels along the
+     * tree from the download's source to that member, and has no response.
+     *
+     * @param grant the epoch of the offered lease
+     * @param bytesPerSecond the current rate of the download
+     * @param probeBytes the bytes that the member must obtain from the origin within a second in order to accept
+     */
+    record LeaseOffered(String key, NodeId member, long grant, long bytesPerSecond, long probeBytes)
+            implements TransferMessage {
+        public LeaseOffered {
+            if (bytesPerSecond < 1 || probeBytes < 1) {
+                throw new IllegalArgumentException(
+                        "the rates of an offer must be positive, were " + bytesPerSecond + " and " + probeBytes);
+            }
+        }
+
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.leaseOffered(this);
+        }
+    }
+
+    /**
      * Queries the caches of all members. Those that have the content send {@link ContentKept}.
      *
      * @param lookup the number that the response, {@link CachesSearched}, repeats
@@ -471,6 +494,8 @@ public sealed interface TransferMessage {
         void fetchGranted(FetchGranted message);
 
         void fetchProgressed(FetchProgressed message);
+
+        void leaseOffered(LeaseOffered message);
 
         void contentSought(ContentSought message);
 

@@ -209,7 +209,7 @@ public final class FetchCore {
     /** The group has chosen this node to supply the content. */
     public List<FetchEffect> granted(String key, long grant) {
         Entry entry = entries.get(key);
-        if (entry == null || entry.origin == null || entry.complete) {
+        if (entry == null || !mayDownload(key)) {
             effects.add(new FetchEffect.ServeCached(key, grant));
         } else {
             stopDownload(key, entry);
@@ -218,6 +218,12 @@ public final class FetchCore {
             entry.preloads = false;
         }
         return effects.take();
+    }
+
+    /** Whether the content is incomplete, and a client has allowed this node to request it from the origin. */
+    public boolean mayDownload(String key) {
+        Entry entry = entries.get(key);
+        return entry != null && entry.origin != null && !entry.complete;
     }
 
     /** Whether the transfer is this node's current download. */
@@ -268,10 +274,15 @@ public final class FetchCore {
         return entry != null && header.id().equals(entry.transfer) ? entry : null;
     }
 
-    /** This node's download has received data, or is waiting for an origin that has not failed. */
+    /** Like {@link #downloadAlive(TransferHeader, long)}, at an unknown offset. */
     public List<FetchEffect> downloadAlive(TransferHeader header) {
+        return downloadAlive(header, 0);
+    }
+
+    /** This node's download has received data up to this offset, or is waiting for an origin that has not failed. */
+    public List<FetchEffect> downloadAlive(TransferHeader header, long offset) {
         if (isDownload(header)) {
-            tell((directory, now) -> directory.fetching(now, keyOf(header)));
+            tell((directory, now) -> directory.fetching(now, keyOf(header), offset));
         }
         return effects.take();
     }

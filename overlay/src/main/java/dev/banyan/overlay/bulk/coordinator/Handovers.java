@@ -1,0 +1,169 @@
+package dev.banyan.overlay.bulk.coordinator;
+
+import dev.banyan.overlay.bulk.transfer.AccessRate;
+import dev.banyan.overlay.bulk.transfer.MemberState;
+import dev.banyan.overlay.bulk.transfer.TransferKind;
+import dev.banyan.tree.protocol.NodeId;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Decides when the source of a slow download offers its lease to a recipient.
+ *
+ * <p>A slow origin and a slow source look the same to the group, so the recipient <em>probes</em> the origin for one
+ * second, and accepts only if it is {@link #SPEEDUP} times faster. A failed probe leaves the transfer undisturbed. A
+ * member that has accepted a lease passes it on only if the handover has at least doubled the rate. Otherwise all members
+ * are presumably slow, and each further handover would cost the origin another copy.
+ *
+ * <p>Rates are in bytes per second. Not thread-safe; times are monotonic.
+ */
+final class Handovers {
+    private static final int SPEEDUP = 4;
+
+    /** Above this rate, 150 Mbit/s, a disk or a CPU is as likely to be the limit, and a probe tests neither. */
+    private static final long SLOW_RATE = 18_750_000;
+
+    private static final long SECOND_NANOS = 1_000_000_000;
+
+    /** The shortest period over which a rate is averaged, and between two offers of this node. */
+    private static final long PERIOD_NANOS = 3 * SECOND_NANOS;
+
+    /** Each probe requires this much remaining time, so probes cost a slow origin at most a twentieth of the content. */
+    private static final long SECONDS_PER_PROBE = 20;
+
+    private static final int PROBES_MAX = 8;
+
+    /** The successor must catch up with an unfinished download within this time, for which the source's clients wait. */
+    private static final long CATCH_UP_SECONDS = 20;
+
+    /** The start of a period: the node's sent bytes, and the verified bytes of the most advanced recipient. */
+    private record Sample(long nanos, long sentBytes, long verifiedBytes) {}
+
+    /** The state of one lease of this node. */
+    private static final class Lease {
+        final long grant;
+        final TreeSet<NodeId> asked = new TreeSet<>();
+        /** The rate of the member that handed the lease over; 0 if the root granted it. */
+        long formerRate;
+        /** The bytes that this node has and its recipients lack matter only while it is still downloading. */
+        long downloadedBytes;
+
+        Optional<Sample> start = Optional.empty();
+
+        Lease(long grant) {
+            this.grant = grant;
+        }
+    }
+
+    private final KnownTransfers transfers;
+    private final AccessReports access;
+    /** By cache key; at most one for each known download. */
+    private final TreeMap<String, Lease> leases = new TreeMap<>();
+
+    /** For all transfers together, because they share the uplink. */
+    private long sentBytes;
+
+    private long nextOfferNanos = Long.MIN_VALUE;
+
+    Handovers(KnownTransfers transfers, AccessReports access) {
+        this.transfers = transfers;
+        this.access = access;
+    }
+
+    private Lease lease(String key, long grant) {
+        if (!leases.containsKey(key)) {
+            leases.keySet().removeIf(known -> transfers.fetched(known) == null);
+        }
+        return leases.merge(key, new Lease(grant), (known, next) -> known.grant >= grant ? known : next);
+    }
+
+    /** Records how much of the content this node has while it downloads; 0 once the download is complete. */
+    void downloading(String key, long grant, long bytes) {
+        Lease lease = lease(key, grant);
+        if (bytes == 0 && lease.downloadedBytes > 0) {
+            // The recipients that could not have caught up may accept now.
+            lease.asked.clear();
+        }
+        lease.downloadedBytes = bytes;
+    }
+
+    /**
+     * Records a measurement window of any transfer, and returns the offer to send, if one is due.
+     *
+     * @param isReliable false if a CPU or the limit between sites may have slowed the transfer
+     */
+    Optional<TransferMessage.LeaseOffered> measured(
+            TransferRecord transfer, AccessRate window, boolean isReliable, long nowNanos) {
+        sentBytes += window.up() / Byte.SIZE;
+        if (!transfer.isSource || !transfer.header.isOpen()) {
+            return Optional.empty();
+        }
+        var fetch = TransferKind.Fetched.of(transfer.header).fetch();
+        Lease lease = lease(fetch.key(), fetch.grant());
+        // A successor would end a preload for the recipients that have not requested the content.
+        if (!isReliable || fetch.preloaded() || transfer.limit.bitsPerSecond() > 0) {
+            lease.start = Optional.empty();
+            return Optional.empty();
+        }
+        Optional<Sample> start = lease.start;
+        if (start.isPresent() && (nowNanos - start.get().nanos() < PERIOD_NANOS || nowNanos < nextOfferNanos)) {
+            return Optional.empty();
+        }
+        TransferOutcome outcome = transfer.results.outcome();
+        long verified = outcome.unverified().stream()
+                .mapToLong(Handovers::verifiedBytes)
+                .max()
+                .orElse(0);
+        lease.start = Optional.of(new Sample(nowNanos, sentBytes, verified));
+        // A recipient that has all of the content can supply the others.
+        if (start.isEmpty()
+                || outcome.verifiedCount() > 0
+                || verified <= start.get().verifiedBytes()) {
+            return Optional.empty();
+        }
+        // Recipients advance faster than this node sends if they find chunks in a previous version.
+        long bytes = Math.max(
+                sentBytes - start.get().sentBytes(), verified - start.get().verifiedBytes());
+        long rate = 1
+                + (long)
+                        ((double) bytes * SECOND_NANOS / (nowNanos - start.get().nanos()));
+        if (!isWorthProbing(lease, rate, transfer.header.fileBytes() - verified, nowNanos)) {
+            return Optional.empty();
+        }
+        Optional<ResultEntry> successor = outcome.unverified().stream()
+                .filter(entry -> verifiedBytes(entry) > 0 && !lease.asked.contains(entry.node()))
+                .max(Comparator.comparingLong(Handovers::verifiedBytes));
+        return successor.map(entry -> {
+            lease.asked.add(entry.node());
+            nextOfferNanos = nowNanos + PERIOD_NANOS;
+            long catchUpRate = (lease.downloadedBytes - verifiedBytes(entry)) / CATCH_UP_SECONDS;
+            return new TransferMessage.LeaseOffered(
+                    fetch.key(), entry.node(), fetch.grant() + 1, rate, Math.max(SPEEDUP * rate, catchUpRate));
+        });
+    }
+
+    private boolean isWorthProbing(Lease lease, long rate, long remainingBytes, long nowNanos) {
+        AccessRate own = access.own(nowNanos);
+        boolean isKnownToBeFast = Math.min(own.up(), own.down()) / Byte.SIZE >= SPEEDUP * rate;
+        return rate < SLOW_RATE
+                && rate >= 2 * lease.formerRate
+                && !isKnownToBeFast
+                && lease.asked.size() < Math.min(PROBES_MAX, remainingBytes / rate / SECONDS_PER_PROBE);
+    }
+
+    private static long verifiedBytes(ResultEntry entry) {
+        return entry.state() instanceof MemberState.Receiving receiving ? receiving.verifiedBytes() : 0;
+    }
+
+    /** Returns whether this node's uplink may be faster than that of the member that makes the offer, and if so records the offer. */
+    boolean considers(TransferMessage.LeaseOffered offer, long nowNanos) {
+        AccessRate own = access.own(nowNanos);
+        if (own.upFull() && own.onlyTo().isEmpty() && own.up() / Byte.SIZE / 2 < offer.bytesPerSecond()) {
+            return false;
+        }
+        lease(offer.key(), offer.grant()).formerRate = offer.bytesPerSecond();
+        return true;
+    }
+}
