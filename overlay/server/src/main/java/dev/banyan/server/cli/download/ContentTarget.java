@@ -252,7 +252,7 @@ final class ContentTarget implements AutoCloseable {
     }
 
     /** In a shared directory, another user could have prepared a file in order to read its successor. */
-    private static void inheritAccess(Path replaced, Path successor) throws IOException {
+    static void inheritAccess(Path replaced, Path successor) throws IOException {
         try {
             if (Files.getOwner(replaced).equals(Files.getOwner(successor))) {
                 Permissions.copyAccess(replaced, successor);

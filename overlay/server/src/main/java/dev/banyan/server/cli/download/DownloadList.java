@@ -3,6 +3,7 @@ package dev.banyan.server.cli.download;
 import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.fetch.origin.core.HttpUrl;
 import java.text.Normalizer;
+import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -14,17 +15,22 @@ import java.util.function.Function;
  * A validated list of downloads, one for each {@link ListLine}. It keeps the text and parses an entry on request, because parsed entries take
  * ten times the memory. Any thread may read it.
  */
-final class DownloadList {
+final class DownloadList extends AbstractList<DownloadList.Entry> {
     /** Bounds the time of the validation. */
     static final int ENTRIES_MAX = 500_000;
 
     /**
      * One download.
      *
-     * @param line starts at 1
+     * @param line starts at 1; 0 for a file of a {@link HubSnapshot}
      * @param name the path below the output directory; empty if no file is written
      */
-    record Entry(int line, HttpUrl url, FetchOptions options, String name) {}
+    record Entry(int line, HttpUrl url, FetchOptions options, String name) {
+        /** Identifies the entry in messages. */
+        String label() {
+            return line == 0 ? name : "line " + line;
+        }
+    }
 
     /** The position of a line in the text. */
     private record Span(int line, int start, int end) {}
@@ -48,15 +54,17 @@ final class DownloadList {
      */
     static DownloadList parse(String text, FetchOptions options, boolean writesFiles) {
         DownloadList list = new DownloadList(text, options, writesFiles);
-        list.addAll(lines(text));
+        list.addLines(lines(text));
         return list;
     }
 
-    int size() {
+    @Override
+    public int size() {
         return spans.size();
     }
 
-    Entry get(int index) {
+    @Override
+    public Entry get(int index) {
         return entry(spans.get(index), HttpUrl::parse);
     }
 
@@ -83,7 +91,7 @@ final class DownloadList {
         return lines;
     }
 
-    private void addAll(List<Span> lines) {
+    private void addLines(List<Span> lines) {
         if (lines.isEmpty()) {
             return;
         }

@@ -33,6 +33,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -47,16 +49,19 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "get",
         description = {
-            "Download a URL through the group's shared cache.",
+            "Download a URL or a model through the shared cache.",
             "The origin sends the content once; members that request it receive it from each other. An"
                     + " interrupted download resumes, also when the command is repeated. Without a running node,"
                     + " the file is downloaded directly. Logins in ~/.netrc are used.",
-            "With --to or --where, the content is also preloaded into the caches of those members."
+            "With --to or --where, the content is also preloaded into the caches of those members.",
+            "hf://[datasets/|spaces/]OWNER/NAME[@REVISION][/PATH] downloads one commit of a Hugging Face repository"
+                    + " into a directory, using HF_ENDPOINT and HF_TOKEN or the hub client's stored token."
         },
         footer = {
             "banyan get https://example.org/model.bin",
             "banyan get https://example.org/data.tar -o - | tar x",
             "banyan get -i urls.txt --output-dir models",
+            "banyan get hf://acme/chat@v2 --exclude '*.bin' --output-dir chat",
             "banyan get https://example.org/app.tar -H \"Authorization: Bearer $TOKEN\""
         })
 public final class GetCommand implements Runnable {
@@ -67,7 +72,7 @@ public final class GetCommand implements Runnable {
     private final InputStream stdin;
     private final Map<String, String> environment;
 
-    @Parameters(paramLabel = "URL", arity = "0..1", description = "An http:// or https:// URL.")
+    @Parameters(paramLabel = "URL", arity = "0..1", description = "An http://, https:// or hf:// URL.")
     private String url = "";
 
     @Option(
@@ -109,8 +114,9 @@ public final class GetCommand implements Runnable {
     @Option(
             names = "--output-dir",
             paramLabel = "DIR",
-            description = "With -i, the directory for the files (default: the current directory).")
-    private Path outputDirectory = Path.of("");
+            description =
+                    "The directory for the files of -i (default: the current directory) or of hf:// (default: NAME).")
+    private @Nullable Path outputDirectory;
 
     @Mixin
     private final ListOptions list = new ListOptions();
@@ -145,6 +151,9 @@ public final class GetCommand implements Runnable {
      */
     record Result(@Nullable String file, long bytes, double seconds, String from) {}
 
+    /** The JSON result for a repository. The counts include the selected files that the directory had already. */
+    record HubResult(String directory, String commit, int files, long bytes) {}
+
     public GetCommand(Console console) {
         // Not System.out, which swallows write errors.
         this(console, new FileOutputStream(FileDescriptor.out), System.getenv());
@@ -164,6 +173,13 @@ public final class GetCommand implements Runnable {
 
     @Override
     public void run() {
+        if (HubReference.isOne(url) && (output != null || noOrigin || targets.isGiven())) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    noOrigin
+                            ? "--no-origin cannot be combined with hf://, because the hub lists and authorizes the files"
+                            : "with hf://, use --output-dir instead of -o, and 'banyan preload' for --to or --where");
+        }
         list.validate(spec, List.of("--output", "--digest", "--to", "--where"), List.of("--output-dir", "--parallel"));
         FetchOptions options = checked(() -> new FetchOptions(
                 RequestHeaders.parse(headers),
@@ -171,7 +187,14 @@ public final class GetCommand implements Runnable {
                 noOrigin,
                 limit == null ? 0 : limit.bitsPerSecond()));
         if (list.isGiven()) {
-            getAll(list.read(stdin, options, true));
+            OutputDirectory directory = new OutputDirectory(directoryOr(""));
+            getAll(
+                    list.read(stdin, options, true),
+                    downloader -> (entry, progress) -> getEntry(downloader, directory, entry, progress));
+            return;
+        }
+        if (HubReference.isOne(url)) {
+            getSnapshot(checked(() -> list.resolve(url, options, console, node, environment)));
             return;
         }
         URI uri = checked(() -> Origin.requireUri(url));
@@ -205,12 +228,33 @@ public final class GetCommand implements Runnable {
                 HttpUrl.of(uri), netrc.addLogin(uri, options).headers());
     }
 
-    private void getAll(DownloadList entries) {
+    private Path directoryOr(String name) {
+        return (outputDirectory == null ? Path.of(name) : outputDirectory).normalize();
+    }
+
+    private void getSnapshot(HubSnapshot snapshot) {
+        Path root = directoryOr(snapshot.reference().name());
+        HubDirectory directory = new HubDirectory(console, root, snapshot);
+        directory.update(() -> getAll(snapshot.selected(), downloader -> (entry, progress) -> {
+            directory.stage(entry, file -> download(downloader, entry, file, progress, (bytes, from) -> {}));
+            progress.reached(snapshot.file(entry).bytes());
+        }));
+        if (json) {
+            console.printJson(new HubResult(
+                    root.toAbsolutePath().toString(),
+                    snapshot.commit(),
+                    snapshot.selected().size(),
+                    snapshot.bytes()));
+        } else {
+            console.print(root.toString().isEmpty() ? "." : root.toString());
+        }
+    }
+
+    private void getAll(
+            List<DownloadList.Entry> entries, Function<Downloader, BiConsumer<DownloadList.Entry, Progress>> work) {
         try (Downloader downloader = new Downloader(console, node, Netrc.read(console, environment), timeout);
                 Progress bar = noProgress ? bytes -> {} : console.progress("downloading", 1)) {
-            OutputDirectory directory = new OutputDirectory(outputDirectory.normalize());
-            new ListRunner(console, entries, bar)
-                    .run(list.parallel(), (entry, progress) -> getEntry(downloader, directory, entry, progress));
+            new ListRunner(console, entries, bar).run(list.parallel(), work.apply(downloader));
         }
     }
 
@@ -218,22 +262,32 @@ public final class GetCommand implements Runnable {
             Downloader downloader, OutputDirectory directory, DownloadList.Entry entry, Progress progress) {
         long startNanos = System.nanoTime();
         Path file = directory.prepare(entry.name());
-        Optional<String> expected = entry.options().digest();
-        Optional<Long> existingBytes = expected.flatMap(sha256 -> OutputDirectory.verifiedBytes(file, sha256));
+        Optional<Long> existingBytes =
+                entry.options().digest().flatMap(sha256 -> OutputDirectory.verifiedBytes(file, sha256));
         if (existingBytes.isPresent()) {
             progress.reached(existingBytes.get());
             printResult(file, existingBytes.get(), startNanos, "FILE");
             return;
         }
+        download(downloader, entry, file, progress, (bytes, from) -> printResult(file, bytes, startNanos, from));
+    }
+
+    /** @param done receives the size and the source */
+    private void download(
+            Downloader downloader,
+            DownloadList.Entry entry,
+            Path file,
+            Progress progress,
+            BiConsumer<Long, String> done) {
         boolean isPrivate = hasCredentials(entry.url().toUri(), entry.options(), downloader.netrc());
-        try (ContentTarget target = ContentTarget.file(file, expected, isPrivate)) {
+        try (ContentTarget target = ContentTarget.file(file, entry.options().digest(), isPrivate)) {
             withinTimeout(() -> {
                 String from = downloader.download(entry.url().toUri(), entry.options(), target, bytes -> {
                     progress.total(bytes);
                     return progress;
                 });
                 progress.reached(target.bytes());
-                printResult(file, target.bytes(), startNanos, from);
+                done.accept(target.bytes(), from);
             });
         }
     }

@@ -142,7 +142,7 @@ record ListLine(HttpUrl url, Optional<String> digest, String name) {
         return name;
     }
 
-    private static boolean isRelativePath(String name) {
+    static boolean isRelativePath(String name) {
         for (String segment : name.split("/", -1)) {
             if (!FileNames.isValid(segment)) {
                 return false;

@@ -1,9 +1,12 @@
 package dev.banyan.server.cli.download;
 
 import dev.banyan.overlay.FetchOptions;
+import dev.banyan.overlay.fetch.origin.Origin;
 import dev.banyan.server.cli.CommandFailedException;
+import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.ExitCode;
 import dev.banyan.server.cli.Stdin;
+import dev.banyan.server.cli.options.NodeOptions;
 import dev.banyan.tree.config.TextFile;
 import java.io.File;
 import java.io.IOException;
@@ -12,6 +15,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +24,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 
-/** The options with which {@code get} and {@code preload} read a {@link DownloadList}. */
+/** The options with which {@code get} and {@code preload} read a {@link DownloadList} or a {@link HubSnapshot}. */
 final class ListOptions {
     private static final int PARALLEL_DEFAULT = 4;
     private static final int PARALLEL_MAX = 16;
@@ -37,9 +41,18 @@ final class ListOptions {
     @Option(
             names = "--parallel",
             paramLabel = "N",
-            description = "With -i, the number of concurrent downloads, from 1 to " + PARALLEL_MAX + " (default: "
-                    + PARALLEL_DEFAULT + ").")
+            description = "With -i or hf://, the number of concurrent downloads, from 1 to " + PARALLEL_MAX
+                    + " (default: " + PARALLEL_DEFAULT + ").")
     private int parallel = PARALLEL_DEFAULT;
+
+    @Option(
+            names = "--include",
+            paramLabel = "PATTERN",
+            description = "With hf://, select only matching files, such as '*.safetensors'. Repeatable.")
+    private List<String> include = List.of();
+
+    @Option(names = "--exclude", paramLabel = "PATTERN", description = "With hf://, omit matching files. Repeatable.")
+    private List<String> exclude = List.of();
 
     boolean isGiven() {
         return file != null;
@@ -63,15 +76,42 @@ final class ListOptions {
             throw new ParameterException(
                     spec.commandLine(), "'" + argument + "' is a file; to read URLs from it, use -i " + argument);
         }
-        for (String option : isGiven() ? singleOnly : listOnly) {
+        boolean isHub = HubReference.isOne(argument);
+        if (!isHub && !(include.isEmpty() && exclude.isEmpty())) {
+            throw new ParameterException(spec.commandLine(), "--include and --exclude require hf://OWNER/NAME");
+        }
+        String form = isHub ? "hf://" : "-i";
+        for (String option : isGiven() || isHub ? singleOnly : listOnly) {
             if (given.hasMatchedOption(option)) {
                 throw new ParameterException(
-                        spec.commandLine(), option + (isGiven() ? " cannot be combined with -i" : " requires -i"));
+                        spec.commandLine(),
+                        option + (isGiven() || isHub ? " cannot be combined with " + form : " requires -i or hf://"));
             }
         }
         if (parallel < 1 || parallel > PARALLEL_MAX) {
             throw new ParameterException(
                     spec.commandLine(), "--parallel must be from 1 to " + PARALLEL_MAX + ", was " + parallel);
+        }
+    }
+
+    /**
+     * Resolves an {@code hf://} reference to a commit, selects its files, and reports the result on stderr.
+     *
+     * @throws IllegalArgumentException if the reference, a pattern or {@code HF_ENDPOINT} is malformed
+     */
+    HubSnapshot resolve(
+            String text, FetchOptions options, Console console, NodeOptions node, Map<String, String> environment) {
+        HubReference reference = HubReference.parse(text);
+        HubEnvironment hub = new HubEnvironment(environment);
+        String endpoint = hub.endpoint(node);
+        FetchOptions authorized =
+                Netrc.read(console, environment).addLogin(Origin.requireUri(endpoint), hub.addToken(options));
+        try (Origin origin = Origin.of(node.originSettingsOrDefaults())) {
+            HubSnapshot snapshot = new HubClient(console, origin, endpoint, authorized, reference)
+                    .snapshot(FilePatterns.select(include, exclude));
+            console.note("banyan: selected " + snapshot.selected().size() + " of "
+                    + snapshot.files().size() + " files of " + snapshot);
+            return snapshot;
         }
     }
 

@@ -17,7 +17,7 @@ import java.util.function.BiConsumer;
 /** Runs the entries of a list concurrently, and combines their progress in one bar. */
 final class ListRunner {
     private final Console console;
-    private final DownloadList entries;
+    private final List<DownloadList.Entry> entries;
     private final Progress bar;
     private final AtomicInteger next = new AtomicInteger();
 
@@ -27,7 +27,7 @@ final class ListRunner {
     private int knownCount;
     private int succeededCount;
 
-    ListRunner(Console console, DownloadList list, Progress bar) {
+    ListRunner(Console console, List<DownloadList.Entry> list, Progress bar) {
         this.console = console;
         this.entries = list;
         this.bar = bar;
@@ -39,7 +39,7 @@ final class ListRunner {
      * @throws CommandFailedException if the list is empty, or at the end if any entry failed
      */
     void run(int parallel, BiConsumer<DownloadList.Entry, Progress> work) {
-        if (entries.size() == 0) {
+        if (entries.isEmpty()) {
             // The command that generates the list may have failed.
             throw new CommandFailedException("the list (-i) has no entries; write one URL per line", ExitCode.USAGE);
         }
@@ -93,7 +93,7 @@ final class ListRunner {
         try {
             work.accept(entry, progress);
         } catch (CommandFailedException | IllegalArgumentException e) {
-            console.error("line " + entry.line() + ": " + e.getMessage());
+            console.error(entry.label() + ": " + e.getMessage());
             return false;
         }
         synchronized (this) {

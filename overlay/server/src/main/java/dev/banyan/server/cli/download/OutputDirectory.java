@@ -7,11 +7,14 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.DigestInputStream;
 import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -52,14 +55,14 @@ final class OutputDirectory {
                 }
                 file = file.resolve(segment);
                 if (Files.isSymbolicLink(file)) {
-                    throw new CommandFailedException(file + " is a symbolic link; remove it or change out=NAME");
+                    throw new CommandFailedException(file + " is a symbolic link; remove it, or write elsewhere");
                 }
             }
         } catch (IOException e) {
             throw new CommandFailedException("cannot create the directory " + file + ": " + e, e);
         }
         if (Files.exists(file) && !Files.isRegularFile(file)) {
-            throw new CommandFailedException(file + " is not a regular file; remove it or change out=NAME");
+            throw new CommandFailedException(file + " is not a regular file; remove it, or write elsewhere");
         }
         return !Files.exists(file) || isListed(file) ? file : requireOwn.apply(file);
     }
@@ -84,17 +87,21 @@ final class OutputDirectory {
         return String.valueOf(file.getFileName());
     }
 
-    /** Returns the size of the file if it exists and has the digest. */
+    /** Returns the size of the file if it exists and has the digest: {@code sha256:HEX}, or {@code git:HEX} for a Git blob. */
     static Optional<Long> verifiedBytes(Path file, String digest) {
         if (!Files.isReadable(file)) {
             return Optional.empty();
         }
-        MessageDigest found = Sha256.create();
-        try (InputStream in = new DigestInputStream(Files.newInputStream(file), found)) {
-            long bytes = in.transferTo(OutputStream.nullOutputStream());
-            boolean matches = digest.equals(Sha256.text(found.digest()));
+        try (InputStream in = Files.newInputStream(file)) {
+            MessageDigest found = Sha256.create();
+            if (!digest.startsWith(Sha256.PREFIX)) {
+                found = MessageDigest.getInstance("SHA-1");
+                found.update(("blob " + Files.size(file) + "\0").getBytes(StandardCharsets.US_ASCII));
+            }
+            long bytes = new DigestInputStream(in, found).transferTo(OutputStream.nullOutputStream());
+            boolean matches = digest.endsWith(":" + HexFormat.of().formatHex(found.digest()));
             return matches ? Optional.of(bytes) : Optional.empty();
-        } catch (IOException e) {
+        } catch (IOException | NoSuchAlgorithmException e) {
             throw new CommandFailedException("cannot read " + file + ": " + e, e);
         }
     }

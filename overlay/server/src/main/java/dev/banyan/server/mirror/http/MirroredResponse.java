@@ -19,8 +19,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.zip.GZIPInputStream;
 
 /**
@@ -29,8 +27,6 @@ import java.util.zip.GZIPInputStream;
  * @param index what the client expects; its links are rewritten
  */
 record MirroredResponse(HttpExchange exchange, MirrorLinks links, Optional<PackageIndex> index) {
-    private static final Pattern NEXT_PAGE = Pattern.compile("<([^>]*)>[^<]*?;\\s*rel=\"?next\\b");
-
     /** They do not hold for a rewritten page. */
     private static final List<String> OF_ORIGINAL_BYTES =
             List.of("Content-Encoding", "Accept-Ranges", "X-Checksum-Sha1", "X-Checksum-Sha256", "X-Checksum-Md5");
@@ -161,10 +157,8 @@ record MirroredResponse(HttpExchange exchange, MirrorLinks links, Optional<Packa
             head.header("ETag").ifPresent(tag -> fields.set("ETag", tag.replaceFirst("\"$", tagSuffix())));
         }
         fields.remove("Link");
-        Matcher next = NEXT_PAGE.matcher(String.join(", ", head.lines("Link")));
-        if (next.find()) {
-            fields.set("Link", "<" + nextPage(head.url(), next.group(1)) + ">; rel=\"next\"");
-        }
+        ResponseHead.nextPage(head.lines("Link"))
+                .ifPresent(link -> fields.set("Link", "<" + nextPage(head.url(), link) + ">; rel=\"next\""));
     }
 
     /** An origin that is itself a mirror may link to the same path at its own upstream, which would take the client away from this mirror. */

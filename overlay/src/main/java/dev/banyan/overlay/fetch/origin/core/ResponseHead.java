@@ -37,6 +37,7 @@ public record ResponseHead(HttpUrl url, int status, Map<String, List<String>> he
     private static final Pattern CONTENT_RANGE =
             Pattern.compile("(?i)bytes[ =]\\s*(?<first>\\d{1,18})-(?<last>\\d{1,18})/(?:(?<total>\\d{1,18})|\\*)");
 
+    private static final Pattern NEXT_PAGE = Pattern.compile("<([^>]*)>[^<]*?;\\s*rel=\"?next\\b");
     private static final Pattern RFC_850_DATE = Pattern.compile("^(\\d\\d)-(\\w{3})-(\\d\\d) ");
     private static final Pattern ASCTIME_DATE = Pattern.compile("^\\w{3} (\\w{3}) +(\\d\\d?) (\\S+) (\\d{4})$");
 
@@ -96,6 +97,11 @@ public record ResponseHead(HttpUrl url, int status, Map<String, List<String>> he
         return RFC_850_DATE
                 .matcher(ASCTIME_DATE.matcher(text).replaceFirst("$2 $1 $4 $3 GMT"))
                 .replaceFirst(date -> Integer.parseInt(date.group(3)) < EPOCH_YEAR ? "$1 $2 20$3 " : "$1 $2 19$3 ");
+    }
+
+    /** The target of the link to the next page in the lines of a {@code Link} header (RFC 8288). */
+    public static Optional<String> nextPage(List<String> links) {
+        return NEXT_PAGE.matcher(String.join(", ", links)).results().findFirst().map(link -> link.group(1));
     }
 
     /** Whether the body is the whole representation. */

@@ -1,0 +1,41 @@
+package dev.banyan.server.cli.download;
+
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** The patterns of the hub's client: those of Python's {@code fnmatch}, where {@code *} also matches a slash, and {@code DIRECTORY/}. */
+final class FilePatterns {
+    private static final Pattern TOKEN = Pattern.compile("(?s)\\[(!?+)(.[^]]*)]|\\*+|.");
+
+    private FilePatterns() {}
+
+    /**
+     * Returns the test for a path. Without patterns to include, it accepts all that is not excluded.
+     *
+     * @throws IllegalArgumentException if a range of characters is reversed
+     */
+    static Predicate<String> select(List<String> include, List<String> exclude) {
+        return anyOf(include.isEmpty() ? List.of("*") : include)
+                .and(anyOf(exclude).negate());
+    }
+
+    private static Predicate<String> anyOf(List<String> patterns) {
+        String regex = patterns.stream()
+                .map(pattern -> pattern.replace('\\', '/').replaceFirst("/$", "/*"))
+                .map(pattern -> TOKEN.matcher(pattern)
+                        .replaceAll(token -> Matcher.quoteReplacement(
+                                token.group(2) == null
+                                        ? outsideSet(token.group())
+                                        : "[" + token.group(1).replace('!', '^')
+                                                + token.group(2).replaceAll("[\\[\\]^&]", "\\\\$0") + "]")))
+                .collect(Collectors.joining("|"));
+        return Pattern.compile(regex, Pattern.DOTALL).asMatchPredicate();
+    }
+
+    private static String outsideSet(String token) {
+        return token.startsWith("*") ? ".*" : token.equals("?") ? "." : Pattern.quote(token);
+    }
+}

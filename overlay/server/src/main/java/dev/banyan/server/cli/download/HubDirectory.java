@@ -1,0 +1,166 @@
+package dev.banyan.server.cli.download;
+
+import dev.banyan.overlay.digest.Sha256;
+import dev.banyan.overlay.platform.AtomicFile;
+import dev.banyan.overlay.platform.Replacement;
+import dev.banyan.server.cli.CommandFailedException;
+import dev.banyan.server.cli.Console;
+import dev.banyan.server.cli.Json;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+
+/**
+ * A directory that holds files of one commit at every moment. New files are staged until all are verified; then the outdated files are
+ * deleted, and only then do the new ones appear.
+ */
+final class HubDirectory {
+    private static final String STATE = ".banyan-hub";
+    private static final int FORMAT = 1;
+
+    /**
+     * The content of {@code .banyan-hub/files.json}.
+     *
+     * @param files the digests of the files that {@code get} has written, by path. No other file is ever deleted
+     */
+    record Contents(int format, String repository, String commit, Map<String, String> files) {}
+
+    private final Console console;
+    private final Path root;
+    private final OutputDirectory output;
+    private final HubSnapshot snapshot;
+
+    /** The verified files that are not in place yet, by path. */
+    private final Map<String, Path> staged = new ConcurrentHashMap<>();
+
+    HubDirectory(Console console, Path root, HubSnapshot snapshot) {
+        this.console = console;
+        this.root = root.toAbsolutePath().normalize();
+        this.output = new OutputDirectory(this.root);
+        this.snapshot = snapshot;
+    }
+
+    /**
+     * Brings the directory to the snapshot's commit. Waits while another process updates it.
+     *
+     * @param stageAll calls {@link #stage} for every selected file, and throws if any fails
+     */
+    void update(Runnable stageAll) {
+        for (DownloadList.Entry entry : snapshot.selected()) {
+            if (!ListLine.isRelativePath(entry.name())
+                    || entry.name().split("/", 2)[0].equalsIgnoreCase(STATE)) {
+                throw new CommandFailedException("cannot write '" + entry.name() + "' here; omit it with --exclude");
+            }
+        }
+        Path record = output.prepare(STATE + "/files.json");
+        try (FileChannel lock = FileChannel.open(
+                output.prepare(STATE + "/lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            if (lock.tryLock() == null) {
+                console.note("banyan: waiting for another download into " + root);
+                lock.lock();
+            }
+            Map<String, String> files = read(record);
+            stageAll.run();
+            deleteOutdated(files);
+            snapshot.selected()
+                    .forEach(entry ->
+                            files.put(entry.name(), snapshot.file(entry).digest()));
+            AtomicFile.at(record)
+                    .write(Json.line(new Contents(FORMAT, snapshot.reference().toString(), snapshot.commit(), files)));
+            for (Map.Entry<String, Path> file : staged.entrySet()) {
+                Replacement.system().move(file.getValue(), output.prepare(file.getKey()));
+            }
+            try (DirectoryStream<Path> abandoned =
+                    Files.newDirectoryStream(root.resolve(STATE), "{staged,.banyan}-*")) {
+                for (Path file : abandoned) {
+                    Files.delete(file);
+                }
+            }
+        } catch (IOException e) {
+            throw new CommandFailedException("cannot update " + root + ": " + e + "; repeat the command", e);
+        }
+    }
+
+    private Map<String, String> read(Path record) throws IOException {
+        if (!Files.exists(record)) {
+            return new TreeMap<>();
+        }
+        Contents known = Json.read(Files.readString(record), Contents.class);
+        if (known.format() != FORMAT || !snapshot.reference().toString().equals(known.repository())) {
+            throw new CommandFailedException(root + " holds " + known.repository() + " in format " + known.format()
+                    + "; delete it, or choose another --output-dir");
+        }
+        return new TreeMap<>(known.files());
+    }
+
+    /**
+     * Provides a selected file, unless the directory or an interrupted command has it already. Thread-safe.
+     *
+     * @param download writes the entry to a path, and checks the digest in its options
+     */
+    void stage(DownloadList.Entry entry, Consumer<Path> download) {
+        String digest = snapshot.file(entry).digest();
+        if (has(root.resolve(entry.name()), digest)) {
+            return;
+        }
+        Path file = root.resolve(STATE).resolve("staged-" + Sha256.hex(digest + entry.name()));
+        if (!has(file, digest)) {
+            download.accept(file);
+            if (entry.options().digest().isEmpty() && !has(file, digest)) {
+                throw new CommandFailedException("the content does not have the listed digest " + digest);
+            }
+        }
+        staged.put(entry.name(), file);
+    }
+
+    private static boolean has(Path file, String digest) {
+        return Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)
+                && OutputDirectory.verifiedBytes(file, digest).isPresent();
+    }
+
+    /** Deletes the files that are about to be replaced, and the recorded ones that the commit does not have in that version. */
+    private void deleteOutdated(Map<String, String> recorded) throws IOException {
+        List<Path> outdated = new ArrayList<>();
+        for (Map.Entry<String, Path> file : staged.entrySet()) {
+            if (Files.exists(root.resolve(file.getKey())) && !Files.isDirectory(root.resolve(file.getKey()))) {
+                outdated.add(output.prepare(file.getKey()));
+                ContentTarget.inheritAccess(root.resolve(file.getKey()), file.getValue());
+            }
+        }
+        for (String name : List.copyOf(recorded.keySet())) {
+            HubSnapshot.File now = snapshot.files().get(name);
+            if (now == null || !now.digest().equals(recorded.get(name))) {
+                String digest = Objects.requireNonNull(recorded.remove(name));
+                if (!staged.containsKey(name) && ListLine.isRelativePath(name) && has(root.resolve(name), digest)) {
+                    outdated.add(output.prepare(name));
+                    console.note("banyan: deleting " + name + ", which belongs to another commit");
+                }
+            }
+        }
+        for (Path file : outdated) {
+            deleteWithEmptyParents(file);
+        }
+    }
+
+    private void deleteWithEmptyParents(Path file) throws IOException {
+        try {
+            for (Path path = file; path != null && !path.equals(root); path = path.getParent()) {
+                Files.delete(path);
+            }
+        } catch (DirectoryNotEmptyException e) {
+            // It has other files.
+        }
+    }
+}
