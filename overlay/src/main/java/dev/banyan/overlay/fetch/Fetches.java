@@ -265,7 +265,11 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
 
     @Override
     public void granted(CoordinatorEffect.FetchOrigin grant) {
-        if (Bundle.isKey(grant.key())) {
+        if (grant.probeBytes() > 0) {
+            if (core.mayDownload(grant.key())) {
+                OriginProbe.start(grant, Objects.requireNonNull(require(grant.key()).content), resources, wiring);
+            }
+        } else if (Bundle.isKey(grant.key())) {
             bundles.granted(grant);
         } else {
             apply(core.granted(grant.key(), grant.grant()));
@@ -497,8 +501,8 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
 
     private record DownloadListener(Fetches fetches, TransferHeader header) implements Download.Listener {
         @Override
-        public void alive() {
-            fetches.later(() -> fetches.core.downloadAlive(header));
+        public void alive(long offset) {
+            fetches.later(() -> fetches.core.downloadAlive(header, offset));
         }
 
         @Override
