@@ -2,6 +2,7 @@ package dev.banyan.overlay.fetch.origin;
 
 import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.fetch.origin.core.HttpUrl;
+import dev.banyan.overlay.fetch.origin.core.HubFiles;
 import dev.banyan.overlay.fetch.origin.core.OriginRequest;
 import dev.banyan.overlay.fetch.origin.core.RangeRules;
 import dev.banyan.overlay.fetch.origin.core.Representation;
@@ -44,6 +45,7 @@ public final class Origin implements AutoCloseable {
     private final SharingRules rules;
     private final Duration timeout;
     private final Function<String, Optional<String>> logins;
+    private volatile Predicate<OriginContent> hasTrustedDigest = content -> false;
 
     /**
      * Content, and its body if that has been requested.
@@ -72,6 +74,14 @@ public final class Origin implements AutoCloseable {
         HttpSettings http = settings.http();
         return new Origin(
                 new ApacheTransport(http, settings.tls()), new Routes(Routes.Resolver.SYSTEM, http), http, logins);
+    }
+
+    /**
+     * Selects the content that is identified by the digest that its hub states. Not every server qualifies, because one that names the digest
+     * of cached content would obtain that content for its client.
+     */
+    public void trustLinkedDigests(Predicate<OriginContent> selection) {
+        hasTrustedDigest = selection;
     }
 
     /**
@@ -109,16 +119,28 @@ public final class Origin implements AutoCloseable {
      * @throws OriginException if the origin does not serve it
      */
     public Opened check(OriginRequest request) throws OriginException {
+        return check(request, true);
+    }
+
+    private Opened check(OriginRequest request, boolean takesLinkedDigest) throws OriginException {
         if (request.isConditional()) {
             return get(request);
         }
-        Optional<ResponseHead> head = head(request);
+        Optional<OriginAnswer> answer = head(request);
+        Optional<ResponseHead> head = answer.map(OriginAnswer::head);
         Optional<Representation> announced = head.map(response -> rules.describe(request, response));
         // Some servers report 0 because the response to HEAD has no body.
         boolean hasLength =
                 announced.filter(known -> known.length().orElse(0) > 0).isPresent();
         if (hasLength && isMeteredManifest(request, head.orElseThrow())) {
             return new Opened(new OriginContent(request, announced.orElseThrow()), Optional.empty());
+        }
+        if (hasLength && HubFiles.isDescribed(request, answer.orElseThrow().responses())) {
+            OriginContent plain = content(request, announced.orElseThrow(), answer.orElseThrow());
+            OriginContent content = takesLinkedDigest ? linked(plain, answer.orElseThrow()) : plain;
+            if (content.cacheKey().isPresent()) {
+                return new Opened(content, Optional.empty());
+            }
         }
         if (hasLength && announced.orElseThrow().restriction().isPresent()) {
             return keepIfUnshared(get(request));
@@ -134,8 +156,8 @@ public final class Origin implements AutoCloseable {
                         || head.header("Docker-RateLimit-Source").isPresent());
     }
 
-    /** The successful response to HEAD. Other outcomes prove nothing about GET, except that the origin is unreachable or asks to wait. */
-    private Optional<ResponseHead> head(OriginRequest request) throws OriginException {
+    /** The successful response to HEAD, closed. Other outcomes prove nothing about GET, except that the origin is unreachable or asks to wait. */
+    private Optional<OriginAnswer> head(OriginRequest request) throws OriginException {
         boolean isShortened = HEAD_TIMEOUT.compareTo(timeout) < 0;
         RedirectChain chain =
                 new RedirectChain(transport, routes, request, logins, isShortened ? HEAD_TIMEOUT : timeout);
@@ -143,7 +165,7 @@ public final class Origin implements AutoCloseable {
             if (asksToWait(answer.head())) {
                 throw OriginException.refused(request.url(), answer.head());
             }
-            return answer.head().isWhole() ? Optional.of(answer.head()) : Optional.empty();
+            return answer.head().isWhole() ? Optional.of(answer) : Optional.empty();
         } catch (OriginException e) {
             if (e.getCause() instanceof NoHttpResponseException
                     || e.getCause() instanceof ClientProtocolException
@@ -232,6 +254,21 @@ public final class Origin implements AutoCloseable {
         return new OriginContent(request, found, Optional.empty(), answer.targetOf(request));
     }
 
+    /** Identifies the file of a trusted hub by its digest, so that all revisions and {@code hf://} share one copy. */
+    private OriginContent linked(OriginContent plain, OriginAnswer answer) {
+        OriginRequest request = plain.request();
+        return HubFiles.linked(request, answer.responses())
+                .filter(linked -> SharingRules.isPlain(request, answer.head()) && hasTrustedDigest.test(plain))
+                .map(linked -> new OriginContent(
+                        linked,
+                        plain.representation()
+                                .renamed(new Representation.ByDigest(
+                                        linked.digest().orElseThrow())),
+                        Optional.empty(),
+                        plain.target()))
+                .orElse(plain);
+    }
+
     /**
      * Returns the content that a successful response to the request offers. If it is a part without a total, further requests find the length.
      *
@@ -248,7 +285,7 @@ public final class Origin implements AutoCloseable {
                 return checked.content();
             }
         }
-        return content(request, found, answer);
+        return linked(content(request, found, answer), answer);
     }
 
     /**
@@ -309,7 +346,7 @@ public final class Origin implements AutoCloseable {
         OriginContent whole = content;
         if (content.request().digest().isPresent()) {
             Opened checked = check(
-                    new OriginRequest(content.request().url(), content.request().headers(), Optional.empty()));
+                    new OriginRequest(content.request().url(), content.request().headers(), Optional.empty()), false);
             checked.body().ifPresent(Origin::close);
             whole = checked.content();
         }
@@ -370,6 +407,12 @@ public final class Origin implements AutoCloseable {
         return new RedirectChain(transport, routes, request, logins, timeout)
                 .stoppingAt(suffices)
                 .follow("HEAD", extra, routes.toRequested(request.url()));
+    }
+
+    /** Follows a redirect that {@link #headUntil} has returned, and that may be closed. */
+    public OriginAnswer follow(OriginRequest request, OriginAnswer redirect, String method, Map<String, String> extra)
+            throws OriginException {
+        return new RedirectChain(transport, routes, request, logins, timeout).resume(redirect, method, extra);
     }
 
     /** Like {@link #send}, for a POST that only reads. */

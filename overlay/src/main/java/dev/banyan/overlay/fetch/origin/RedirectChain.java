@@ -42,6 +42,8 @@ final class RedirectChain {
     private final CookieJar cookies = new CookieJar();
     private Predicate<ResponseHead> isFinal = response -> false;
 
+    private List<ResponseHead> earlier = List.of();
+
     /** Makes the next request a POST. */
     private Optional<byte[]> body = Optional.empty();
 
@@ -70,6 +72,12 @@ final class RedirectChain {
         return this;
     }
 
+    /** Continues the chain of a redirect that was not followed. */
+    OriginAnswer resume(OriginAnswer redirect, String method, Map<String, String> extra) throws OriginException {
+        earlier = redirect.responses();
+        return follow(method, extra, redirect.route());
+    }
+
     /** Like {@link #follow} with POST. Redirects other than 307 and 308 continue with GET. */
     OriginAnswer post(byte[] content, Map<String, String> extra, Routes.Route first) throws OriginException {
         body = Optional.of(content);
@@ -87,8 +95,13 @@ final class RedirectChain {
         HttpUrl url = request.url();
         Routes.Route route = first;
         ResponseHead requested = null;
-        List<ResponseHead> responses = new ArrayList<>();
-        for (int redirects = 0; redirects <= REDIRECTS_MAX; redirects++) {
+        List<ResponseHead> responses = new ArrayList<>(earlier);
+        for (ResponseHead redirect : earlier) {
+            requested = request.url().sharesCredentialsWith(redirect.url()) ? redirect : requested;
+            cookies.store(redirect.url(), redirect.lines("Set-Cookie"));
+            url = next(redirect.url(), redirect.header("Location").orElseThrow());
+        }
+        for (int redirects = earlier.size(); redirects <= REDIRECTS_MAX; redirects++) {
             OriginAnswer answer;
             try {
                 route = redirects == 0 ? first : routes.toNamed(url, route);

@@ -16,6 +16,15 @@ import java.util.function.Supplier;
  */
 public record HttpMirror(
         MirrorSettings settings, Supplier<FetchRequests> group, FetchResources origins, StoredResponses stored) {
+    /** Trusts the digests that mirrored origins state. A file that exceeds the cache keeps its validator, which segments need. */
+    public HttpMirror {
+        origins.origin()
+                .trustLinkedDigests(content -> content.bytes()
+                                <= origins.settings().bytesMax()
+                        && settings.http().values().stream()
+                                .anyMatch(hub -> content.request().toString().startsWith(hub.base() + "/")));
+    }
+
     /** Returns the handler for one of the configured ports. */
     public HttpHandler handler(int port) {
         return new HttpMirrorHandler(
@@ -25,6 +34,7 @@ public record HttpMirror(
                 group,
                 stored,
                 new OriginWait(origins.blocking()),
+                new HubChecks(origins.settings().reuseAuthorization(), System::nanoTime),
                 new MirrorUsers(settings.users()));
     }
 }

@@ -32,6 +32,7 @@ record HttpMirrorHandler(
         Supplier<FetchRequests> group,
         StoredResponses stored,
         OriginWait originWait,
+        HubChecks hubChecks,
         MirrorUsers users)
         implements HttpHandler {
     private static final Logger LOG = LoggerFactory.getLogger(HttpMirrorHandler.class);

@@ -18,8 +18,16 @@ final class HubRedirect {
 
     /** Other clients need the CDN's validators. */
     static boolean sufficesFor(HttpExchange exchange) {
+        return exchange.isHead() && isHubClient(exchange);
+    }
+
+    static boolean isHubClient(HttpExchange exchange) {
         String agent = exchange.header("User-Agent").orElse("");
-        return exchange.isHead() && (agent.contains("hf_hub/") || agent.contains("huggingface_hub/"));
+        return agent.contains("hf_hub/") || agent.contains("huggingface_hub/");
+    }
+
+    static boolean isOne(OriginAnswer answer) {
+        return describesFile(answer.responses().get(answer.responses().size() - 1));
     }
 
     static boolean describesFile(ResponseHead response) {

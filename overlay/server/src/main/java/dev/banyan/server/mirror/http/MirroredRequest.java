@@ -9,6 +9,7 @@ import dev.banyan.overlay.fetch.origin.OriginAnswer;
 import dev.banyan.overlay.fetch.origin.OriginContent;
 import dev.banyan.overlay.fetch.origin.OriginException;
 import dev.banyan.overlay.fetch.origin.core.HttpUrl;
+import dev.banyan.overlay.fetch.origin.core.HubFiles;
 import dev.banyan.overlay.fetch.origin.core.OriginRequest;
 import dev.banyan.overlay.fetch.origin.core.ResponseHead;
 import dev.banyan.server.http.HttpExchange;
@@ -68,6 +69,9 @@ final class MirroredRequest {
     private final MirroredResponse response;
     private final Optional<OutageCopy> copy;
 
+    /** Whether a hub has authorized the download, so that it needs no probe. */
+    private boolean isHubFile;
+
     MirroredRequest(HttpExchange exchange, URI uri, HttpMirrorHandler mirror) {
         this.exchange = exchange;
         this.mirror = mirror;
@@ -86,7 +90,10 @@ final class MirroredRequest {
     /** @throws IOException if the origin does not respond, or the response must be aborted */
     void serve() throws IOException {
         try {
-            if (isWorthProbing()) {
+            if (isWorthProbing() && HubFiles.isAt(request.url())) {
+                send("HEAD", Map.of(), this::onHubCheck);
+            }
+            if (isWorthProbing() && !isHubFile && !exchange.isCommitted()) {
                 send("GET", FIRST_BYTE, this::onProbe);
             }
             if (!exchange.isCommitted()) {
@@ -171,15 +178,43 @@ final class MirroredRequest {
             extra.putAll(MirroredHeaders.ofRequest(exchange, List.of("Content-Type", "Content-Encoding")));
             return origin.post(request, extra, exchange.requestBody().orElseThrow());
         }
-        return method.equals("HEAD") && HubRedirect.sufficesFor(exchange)
-                ? origin.headUntil(request, extra, HubRedirect::describesFile)
-                : origin.send(request, method, extra);
+        if (!method.equals("HEAD")) {
+            return origin.send(request, method, extra);
+        }
+        OriginWait.Call head = () -> origin.headUntil(request, extra, HubRedirect::describesFile);
+        boolean isPlain = extra.keySet().equals(Set.of("Via"));
+        OriginAnswer answer =
+                isPlain ? mirror.hubChecks().head(request, HubChecks.Step.of(exchange), head) : head.send();
+        if (!HubRedirect.isOne(answer) || HubRedirect.sufficesFor(exchange)) {
+            return answer;
+        }
+        answer.close();
+        OriginAnswer stored = origin.follow(request, answer, "HEAD", extra);
+        if (stored.status() != Status.FORBIDDEN || exchange.isHead()) {
+            return stored;
+        }
+        stored.close();
+        extra.putAll(FIRST_BYTE);
+        return origin.follow(request, answer, "GET", extra);
+    }
+
+    /** A hub's files are shared whatever their size, because they belong together and each request counts towards its limit. */
+    private void onHubCheck(OriginAnswer answer) throws IOException {
+        isHubFile = (answer.status() == Status.OK || answer.status() == Status.PARTIAL_CONTENT)
+                && HubFiles.isDescribed(request, answer.responses());
+        if (isHubFile) {
+            answer.close();
+            copy.ifPresent(known -> known.observe(answer));
+            OriginContent offered = origin.offered(request, answer);
+            isHubFile = offered.cacheKey().isPresent();
+            if (isHubFile && offered.bytes() > 0) {
+                serveShared(answer, offered, offered.cacheKey().orElseThrow());
+            }
+        }
     }
 
     private void onResponse(OriginAnswer answer) throws IOException {
-        if (exchange.isHead()
-                && HubRedirect.describesFile(
-                        answer.responses().get(answer.responses().size() - 1))) {
+        if (exchange.isHead() && HubRedirect.isOne(answer)) {
             copy.ifPresent(known -> known.observeLinked(answer));
             HubRedirect.send(answer, response);
             return;

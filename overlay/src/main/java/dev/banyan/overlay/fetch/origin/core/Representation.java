@@ -36,6 +36,11 @@ public record Representation(
         this(length, identity, restriction, Optional.empty());
     }
 
+    /** The same content, of known length, under an identity that more requests share. */
+    public Representation renamed(Identity other) {
+        return new Representation(length, Optional.of(other), Optional.empty(), cacheKey());
+    }
+
     /** The digest that the content must have; empty if the client gave none. */
     public Optional<String> digest() {
         return identity.filter(ByDigest.class::isInstance).map(known -> ((ByDigest) known).digest());

@@ -25,6 +25,22 @@ public record SharingRules(SignatureParameters signatures) {
 
     /** What a successful response (200 or 206) proves about the content. */
     public Representation describe(OriginRequest request, ResponseHead response) {
+        Representation found = describeAny(request, response);
+        return HubFiles.blob(request, response)
+                .filter(blob -> request.digest().isEmpty() && isPlain(request, response))
+                .map(blob -> new Representation.ByValidator(address(HubFiles.at(request.url(), "-")), blob, ""))
+                .map(found::renamed)
+                .orElse(found);
+    }
+
+    /** Whether the response describes the whole content with its length, and without an encoding. */
+    public static boolean isPlain(OriginRequest request, ResponseHead response) {
+        return !request.isConditional()
+                && response.totalLength().isPresent()
+                && encodings(response).isEmpty();
+    }
+
+    private Representation describeAny(OriginRequest request, ResponseHead response) {
         OptionalLong length = request.isConditional() ? response.contentLength() : response.totalLength();
         Optional<String> unknownLength =
                 length.isPresent() ? Optional.empty() : Optional.of(unknownLength(request, response));

@@ -1,0 +1,96 @@
+package dev.banyan.server.mirror.http;
+
+import dev.banyan.overlay.digest.Sha256;
+import dev.banyan.overlay.fetch.origin.OriginAnswer;
+import dev.banyan.overlay.fetch.origin.OriginException;
+import dev.banyan.overlay.fetch.origin.core.HubFiles;
+import dev.banyan.overlay.fetch.origin.core.OriginRequest;
+import dev.banyan.server.http.HttpExchange;
+import dev.banyan.server.mirror.common.Status;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+
+/** A hub's recent responses to HEAD, for the files of commits. Each holds for one URL and one set of credentials. Thread-safe. */
+final class HubChecks {
+    private static final int ENTRIES_MAX = 4096;
+
+    /** Without the mirror, a client's GET would use the signed URL that its HEAD has received, and the hub would not see it either. */
+    private static final Duration SIGNED_URL_REUSE = Duration.ofSeconds(10);
+
+    /** The hub's client begins every download with HEAD, so a revocation still stops its next one. */
+    enum Step {
+        HUB_CLIENT_HEAD,
+        HUB_CLIENT_GET,
+        OTHER;
+
+        static Step of(HttpExchange exchange) {
+            return !HubRedirect.isHubClient(exchange) ? OTHER : exchange.isHead() ? HUB_CLIENT_HEAD : HUB_CLIENT_GET;
+        }
+    }
+
+    /** @param answer completes empty unless the hub has allowed the request */
+    private record Check(Step step, long startNanos, CompletableFuture<Optional<OriginAnswer>> answer) {}
+
+    private final Duration lifetime;
+    private final LongSupplier nanoClock;
+    private final Map<String, Check> checks = new LinkedHashMap<>();
+
+    /** @param lifetime how long any response is reused; may be zero */
+    HubChecks(Duration lifetime, LongSupplier nanoClock) {
+        this.lifetime = lifetime;
+        this.nanoClock = nanoClock;
+    }
+
+    /** Returns a recent response, waits for that of a concurrent request, or sends the request. Reuse does not extend a lifetime. */
+    OriginAnswer head(OriginRequest request, Step step, OriginWait.Call head) throws OriginException {
+        if (!HubFiles.isAtCommit(request.url())) {
+            return head.send();
+        }
+        String key = Sha256.hex(request.url().toUri() + " " + request.headers());
+        Check own = new Check(step, nanoClock.getAsLong(), new CompletableFuture<>());
+        Optional<OriginAnswer> known = findOrAdd(key, own).flatMap(CompletableFuture::join);
+        if (known.isPresent()) {
+            return known.get();
+        }
+        try {
+            OriginAnswer answer = head.send();
+            answer.close();
+            // A commit never gains a file, and clients ask for many optional ones.
+            boolean isAllowed = answer.status() < Status.BAD_REQUEST
+                    || (answer.status() == Status.NOT_FOUND
+                            && answer.header("X-Repo-Commit").isPresent());
+            own.answer()
+                    .complete(Optional.of(answer)
+                            .filter(any -> isAllowed && HubFiles.isDescribed(request, answer.responses())));
+            return answer;
+        } finally {
+            own.answer().complete(Optional.empty());
+        }
+    }
+
+    private synchronized Optional<CompletableFuture<Optional<OriginAnswer>>> findOrAdd(String key, Check own) {
+        Check known = checks.get(key);
+        if (known != null) {
+            Optional<OriginAnswer> answer = known.answer().getNow(Optional.empty());
+            Duration age = Duration.ofNanos(Math.max(0, own.startNanos() - known.startNanos()));
+            boolean isSigned = known.step() == Step.HUB_CLIENT_HEAD
+                    && own.step() == Step.HUB_CLIENT_GET
+                    && answer.filter(HubRedirect::isOne).isPresent();
+            if ((age.compareTo(lifetime) < 0
+                            && (answer.isPresent() || !known.answer().isDone()))
+                    || (isSigned && age.compareTo(SIGNED_URL_REUSE) < 0)) {
+                return Optional.of(known.answer());
+            }
+        }
+        checks.remove(key);
+        checks.put(key, own);
+        if (checks.size() > ENTRIES_MAX) {
+            checks.remove(checks.keySet().iterator().next());
+        }
+        return Optional.empty();
+    }
+}
