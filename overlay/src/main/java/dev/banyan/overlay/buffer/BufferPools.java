@@ -1,5 +1,6 @@
 package dev.banyan.overlay.buffer;
 
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.PooledByteBufAllocator;
 
@@ -10,6 +11,9 @@ import io.netty.buffer.PooledByteBufAllocator;
  * With 32 nodes in a JVM, that took two thirds of the CPU time of the link threads.
  */
 public final class BufferPools {
+    /** The alignment of offsets, lengths and addresses in direct I/O. */
+    public static final int ALIGNMENT = 4096;
+
     private static final int PAGE_BYTES = 8192;
     private static final int CHUNK_ORDER = 6;
     private static final int CHUNK_BYTES = PAGE_BYTES << CHUNK_ORDER;
@@ -41,6 +45,13 @@ public final class BufferPools {
                 PooledByteBufAllocator.defaultSmallCacheSize(),
                 PooledByteBufAllocator.defaultNormalCacheSize(),
                 PooledByteBufAllocator.defaultUseCacheForAllThreads());
+    }
+
+    /** Allocates an empty buffer of fixed capacity, whose content after {@code headerBytes} needs no copy for direct I/O. */
+    public static ByteBuf aligned(ByteBufAllocator allocator, int bytes, int headerBytes) {
+        ByteBuf memory = allocator.directBuffer(bytes + ALIGNMENT, bytes + ALIGNMENT);
+        int misaligned = memory.nioBuffer(0, ALIGNMENT).alignmentOffset(headerBytes, ALIGNMENT);
+        return memory.slice(ALIGNMENT - misaligned, bytes).clear();
     }
 
     /** Returns the pool for a buffer that has the size of a message. */

@@ -1,12 +1,12 @@
 package dev.banyan.overlay.bulk;
 
+import dev.banyan.overlay.bulk.disk.ChunkRuns;
 import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.link.pacing.Alarm;
 import io.netty.buffer.ByteBuf;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
@@ -148,14 +148,11 @@ final class ChunkWrites {
 
     /** Writes each run of consecutive chunks at once. Runs on the disk pool. */
     private boolean store(NavigableMap<Integer, ByteBuf> batch) throws StoreException {
-        List<ByteBuf> run = new ArrayList<>();
-        for (Map.Entry<Integer, ByteBuf> chunk : batch.entrySet()) {
-            run.add(TransferFile.content(chunk.getValue()));
-            int next = chunk.getKey() + 1;
-            if (!batch.containsKey(next) || header.chunkBytes() >= ALONE_BYTES) {
-                file.storeRun(next - run.size(), run, pages::digests);
-                run.clear();
-            }
+        int countMax = header.chunkBytes() >= ALONE_BYTES ? 1 : batch.size();
+        for (List<Integer> run : ChunkRuns.of(List.copyOf(batch.keySet()), countMax)) {
+            List<ByteBuf> contents =
+                    run.stream().map(batch::get).map(TransferFile::content).toList();
+            file.storeRun(run.get(0), contents, pages::digests);
         }
         return true;
     }

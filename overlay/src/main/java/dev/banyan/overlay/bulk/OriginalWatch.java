@@ -53,8 +53,8 @@ final class OriginalWatch implements ChunkFile {
         return end < content.sizeBytes() && !content.isTouched() ? end : content.sizeBytes();
     }
 
-    StoreException changed() {
-        return content.changed();
+    SourceContent content() {
+        return content;
     }
 
     @Override

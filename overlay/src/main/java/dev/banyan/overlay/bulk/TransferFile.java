@@ -34,6 +34,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -479,17 +480,20 @@ final class TransferFile {
     void checkOriginal(Pages pages) throws StoreException {
         if (source instanceof OriginalWatch original) {
             long end = original.doubtfulBytes();
-            for (int index = 0; (long) index * header.chunkBytes() < end; index++) {
-                ByteBuf frame = read(index);
-                try {
-                    if (header.supportsDelta()
-                            ? ChunkSums.of(content(frame)) != pages.sumsOf(index)
-                            : !pages.isRight(index, content(frame))) {
-                        throw original.changed();
-                    }
-                } finally {
-                    frame.release();
-                }
+            IntStream doubtful =
+                    IntStream.range(0, header.chunkCount()).takeWhile(index -> header.chunkOffset(index) < end);
+            ByteBuf buffer = allocator.directBuffer(header.chunkBytes());
+            try {
+                original.content()
+                        .requireUnchanged(
+                                doubtful,
+                                header.chunkBytes(),
+                                buffer,
+                                header.supportsDelta()
+                                        ? (index, read) -> ChunkSums.of(read) == pages.sumsOf(index)
+                                        : pages::isRight);
+            } finally {
+                buffer.release();
             }
         }
     }

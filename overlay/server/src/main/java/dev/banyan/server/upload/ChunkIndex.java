@@ -91,15 +91,9 @@ public final class ChunkIndex {
      * no time. Skips the chunks that are about to be uploaded, because they are read again and verified anyway.
      */
     public void requireUnchanged(SourceContent content, BitSet uploaded) throws StoreException {
-        ByteBuf buffer = Unpooled.buffer(chunkBytes);
-        for (int chunk = uploaded.nextClearBit(0);
-                content.isMutable() && chunk < count();
-                chunk = uploaded.nextClearBit(chunk + 1)) {
-            content.read(offset(chunk), length(chunk), buffer.clear());
-            if (ChunkSums.of(buffer) != sums(chunk)) {
-                throw content.changed();
-            }
-        }
+        IntStream skipped = IntStream.range(0, count()).filter(chunk -> !uploaded.get(chunk));
+        content.requireUnchanged(
+                skipped, chunkBytes, Unpooled.buffer(chunkBytes), (chunk, read) -> ChunkSums.of(read) == sums(chunk));
     }
 
     /** Parses the result of {@link #encoded}, or throws {@link IllegalArgumentException}. */

@@ -2,6 +2,7 @@ package dev.banyan.server.upload;
 
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.buffer.BufferPools;
+import dev.banyan.overlay.bulk.disk.ChunkRuns;
 import dev.banyan.overlay.bulk.disk.ScratchFile;
 import dev.banyan.overlay.bulk.disk.SourceContent;
 import dev.banyan.overlay.bulk.disk.StoreException;
@@ -97,16 +98,12 @@ public final class Upload {
      * @throws UploadException if the batch is malformed, a chunk has another digest, or the disk is full
      */
     public void append(InputStream batch) {
-        ByteBuf bytes = BufferPools.FILES.directBuffer(
-                (int) Math.min(ChunkBatch.CONTENT_BYTES_MAX, description.index().bytes()));
+        int bytesMax =
+                Math.max(ChunkBatch.CONTENT_BYTES_MAX, description.index().chunkBytes());
+        ByteBuf bytes = BufferPools.aligned(BufferPools.FILES, bytesMax, 0);
         try {
-            List<Integer> chunks = ChunkBatch.decode(batch, description, bytes);
-            int start = 0;
-            for (int end = 1; end <= chunks.size(); end++) {
-                if (end == chunks.size() || chunks.get(end) != chunks.get(end - 1) + 1) {
-                    store(chunks.get(start), end - start, bytes);
-                    start = end;
-                }
+            for (List<Integer> run : ChunkRuns.of(ChunkBatch.decode(batch, description, bytes), Integer.MAX_VALUE)) {
+                store(run.get(0), run.size(), bytes);
             }
         } catch (NoSpaceException e) {
             throw new UploadException(UploadException.Reason.NO_SPACE, String.valueOf(e.getMessage()));

@@ -1,5 +1,7 @@
 package dev.banyan.overlay.bulk.disk;
 
+import static dev.banyan.overlay.buffer.BufferPools.ALIGNMENT;
+
 import com.sun.nio.file.ExtendedOpenOption;
 import dev.banyan.overlay.buffer.BufferPools;
 import dev.banyan.overlay.platform.OperatingSystem;
@@ -23,8 +25,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Writes a large file with direct I/O, which costs a fraction of the CPU time of buffered writes, and evicts nothing
  * from the page cache. Small writes, partial blocks and the first {@link #CACHED_BYTES} of the file go through the
- * ordinary channel, as does everything on a file system that refuses direct I/O. Syncing that channel makes both kinds
- * of write durable. Content that {@linkplain #displacesCache would displace the cache} is also read directly.
+ * ordinary channel, as does everything on a file system that refuses direct I/O or has larger blocks (NFS, ZFS).
+ * Syncing that channel makes both kinds of write durable. Content that {@linkplain #displacesCache would displace the
+ * cache} is also read directly.
  *
  * <p>Blocking and thread-safe. Writes run one at a time, because a buffered and a direct write must not use one page of
  * the cache at once.
@@ -34,9 +37,6 @@ public final class DirectFile implements Closeable {
     public static final long CACHED_BYTES = 16 << 20;
 
     private static final Logger LOG = LoggerFactory.getLogger(DirectFile.class);
-
-    /** Of offsets, lengths and addresses. The JDK refuses most calls if the file system has larger blocks, as NFS and ZFS do. */
-    private static final int ALIGNMENT = 4096;
 
     /** A direct read or write waits for the disk, so smaller ones are left to the kernel, which merges them. */
     private static final int DIRECT_BYTES_MIN = 128 << 10;
@@ -149,16 +149,10 @@ public final class DirectFile implements Closeable {
 
     private void writeDirect(FileChannel channel, long position, ByteBuf bytes) throws IOException {
         boolean isAligned = bytes.hasMemoryAddress() && bytes.memoryAddress() % ALIGNMENT == 0;
-        ByteBuf memory = isAligned ? bytes.retain() : allocate(bytes.readableBytes());
+        ByteBuf memory =
+                isAligned ? bytes.retain() : allocate(bytes.readableBytes()).writeBytes(bytes.duplicate());
         try {
-            ByteBuffer block = aligned(memory, bytes.readableBytes());
-            if (!isAligned) {
-                bytes.getBytes(0, block);
-                block.flip();
-            }
-            while (block.hasRemaining()) {
-                channel.write(block, position + block.position());
-            }
+            Positional.write(channel, position, memory);
             inUse = true;
         } catch (IOException e) {
             refuse(e);
@@ -205,7 +199,7 @@ public final class DirectFile implements Closeable {
         try {
             while (at < end) {
                 long from = roundDown(at);
-                ByteBuffer block = aligned(memory, (int) Math.min(PIECE_BYTES, roundUp(end) - from));
+                ByteBuffer block = memory.nioBuffer(0, (int) Math.min(PIECE_BYTES, roundUp(end) - from));
                 long to = Math.min(end, from + direct.read(block, from));
                 if (to <= at) {
                     break;
@@ -220,11 +214,7 @@ public final class DirectFile implements Closeable {
     }
 
     private static ByteBuf allocate(int bytes) {
-        return BufferPools.FILES.directBuffer(bytes + ALIGNMENT, bytes + ALIGNMENT);
-    }
-
-    private static ByteBuffer aligned(ByteBuf memory, int bytes) {
-        return memory.nioBuffer(0, memory.capacity()).alignedSlice(ALIGNMENT).limit(bytes);
+        return BufferPools.aligned(BufferPools.FILES, bytes, 0);
     }
 
     private static long roundDown(long offset) {

@@ -1,9 +1,12 @@
 package dev.banyan.overlay.bulk.disk;
 
 import dev.banyan.overlay.bulk.transfer.FileMetadata;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.function.BiPredicate;
+import java.util.stream.IntStream;
 
 /**
  * Content that is open for reading: a file, or a whole directory as one stream of bytes. It is either the content that
@@ -34,6 +37,19 @@ public interface SourceContent extends ChunkFile {
         byte[] bytes = new byte[Math.toIntExact(sizeBytes())];
         read(0, bytes.length, Unpooled.wrappedBuffer(bytes).clear());
         return bytes;
+    }
+
+    /** Reads chunks of {@linkplain #isMutable mutable} content again, and fails if one is not as it was first read. */
+    default void requireUnchanged(
+            IntStream chunks, int chunkBytes, ByteBuf buffer, BiPredicate<Integer, ByteBuf> isUnchanged)
+            throws StoreException {
+        for (int chunk : isMutable() ? chunks.toArray() : new int[0]) {
+            long position = (long) chunk * chunkBytes;
+            read(position, (int) Math.min(chunkBytes, sizeBytes() - position), buffer.clear());
+            if (!isUnchanged.test(chunk, buffer)) {
+                throw changed();
+            }
+        }
     }
 
     /** Whether another program can change the content without failing its reads, as through a memory mapping. */

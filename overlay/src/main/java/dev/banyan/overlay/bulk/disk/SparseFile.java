@@ -1,13 +1,11 @@
 package dev.banyan.overlay.bulk.disk;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -22,8 +20,7 @@ public final class SparseFile implements CopyContent {
     /** Holes are aligned to this size, the block size of most file systems. */
     static final int BLOCK_BYTES = 4096;
 
-    private static final byte[] ZEROS = new byte[BLOCK_BYTES];
-    private static final ByteBuf ZERO_BLOCK = Unpooled.unreleasableBuffer(Unpooled.wrappedBuffer(ZEROS));
+    private static final ByteBuffer ZEROS = ByteBuffer.allocate(BLOCK_BYTES);
 
     private final DirectFile file;
     private final FileChannel channel;
@@ -81,69 +78,42 @@ public final class SparseFile implements CopyContent {
     /** Writes all readable bytes at {@code position}, without changing the indices of {@code bytes}. */
     @Override
     public void write(long position, ByteBuf bytes) throws IOException {
-        int length = bytes.readableBytes();
         int from = 0;
-        if (length > 0 && bytes.nioBufferCount() == 1 && hasNoZeroBlock(position, bytes.nioBuffer())) {
-            file.write(position, bytes);
-            writtenBytes.accumulateAndGet(position + length, Math::max);
-            return;
-        }
-        while (from < length) {
-            boolean zeros = isZeroBlock(position, bytes, from);
-            int to = blockEnd(position, from, length);
-            while (to < length && isZeroBlock(position, bytes, to) == zeros) {
-                to = blockEnd(position, to, length);
+        int to = 0;
+        for (ByteBuffer part : bytes.nioBuffers()) {
+            for (int at = part.position(); at < part.limit(); ) {
+                int length = (int) Math.min(part.limit() - at, BLOCK_BYTES - (position + to) % BLOCK_BYTES);
+                // The first byte quickly rejects most blocks that hold data.
+                if (part.get(at) == 0 && isZeros(part.slice(at, length)) && readsAsZeros(position + to, length)) {
+                    writeRange(position, bytes, from, to);
+                    from = to + length;
+                }
+                at += length;
+                to += length;
             }
-            if (!zeros || !readsAsZeros(position + from, to - from)) {
-                file.write(position + from, bytes.slice(bytes.readerIndex() + from, to - from));
-                writtenBytes.accumulateAndGet(position + to, Math::max);
-            }
-            from = to;
+        }
+        writeRange(position, bytes, from, to);
+    }
+
+    private void writeRange(long position, ByteBuf bytes, int from, int to) throws IOException {
+        if (from < to) {
+            file.write(position + from, bytes.slice(bytes.readerIndex() + from, to - from));
+            writtenBytes.accumulateAndGet(position + to, Math::max);
         }
     }
 
-    /** A quick test for the usual case, by the first eight bytes of each block; false if in doubt. */
-    private static boolean hasNoZeroBlock(long position, ByteBuffer bytes) {
-        int last = bytes.limit() - Long.BYTES;
-        int at = bytes.position();
-        while (at <= last && bytes.getLong(at) != 0) {
-            at += BLOCK_BYTES;
-        }
-        return position % BLOCK_BYTES == 0 && at >= bytes.limit();
+    private static boolean isZeros(ByteBuffer block) {
+        return block.equals(ZEROS.slice(0, block.remaining()));
     }
 
-    private static int blockEnd(long position, int from, int length) {
-        return (int) Math.min(length, from + BLOCK_BYTES - (position + from) % BLOCK_BYTES);
-    }
-
-    /**
-     * Whether {@code bytes} has only zeros from {@code from} to the end of that block of the file. The first byte is
-     * tested separately, because that quickly rejects most blocks that hold data.
-     */
-    private static boolean isZeroBlock(long position, ByteBuf bytes, int from) {
-        if (bytes.getByte(bytes.readerIndex() + from) != 0) {
-            return false;
-        }
-        int length = blockEnd(position, from, bytes.readableBytes()) - from;
-        return ByteBufUtil.equals(bytes, bytes.readerIndex() + from, ZERO_BLOCK, 0, length);
-    }
-
-    /**
-     * Whether the range already reads as zeros. Older content must be checked, because it would remain if the write
-     * were skipped.
-     */
+    /** Whether a range within one block already reads as zeros. Older content would remain if the write were skipped. */
     private boolean readsAsZeros(long position, int length) throws IOException {
-        long end = Math.min(position + length, previousBytes);
-        ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES);
-        long at = position;
-        while (at < end) {
-            int count = channel.read(block.clear().limit((int) Math.min(BLOCK_BYTES, end - at)), at);
-            if (count > 0 && !Arrays.equals(block.array(), 0, count, ZEROS, 0, count)) {
-                return false;
-            }
-            at = count < 0 ? end : at + count;
+        if (position >= previousBytes) {
+            return true;
         }
-        return true;
+        ByteBuf previous = Unpooled.wrappedBuffer(new byte[length]).clear();
+        Positional.readUpToEnd(channel, position, length, previous);
+        return isZeros(previous.nioBuffer());
     }
 
     /**
@@ -170,7 +140,7 @@ public final class SparseFile implements CopyContent {
     public void complete() throws IOException {
         requireUncut();
         if (channel.size() < sizeBytes) {
-            Positional.write(channel, sizeBytes - 1, ZERO_BLOCK.slice(0, 1));
+            Positional.write(channel, sizeBytes - 1, Unpooled.wrappedBuffer(new byte[1]));
         }
         if (channel.size() != sizeBytes) {
             throw new IOException("it has " + channel.size() + " bytes instead of " + sizeBytes

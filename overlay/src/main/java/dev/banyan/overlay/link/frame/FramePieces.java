@@ -1,5 +1,6 @@
 package dev.banyan.overlay.link.frame;
 
+import dev.banyan.overlay.buffer.BufferPools;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.CompositeByteBuf;
@@ -19,9 +20,6 @@ final class FramePieces {
 
     /** A chunk of 64 KiB and its index. Larger contiguous payloads are aligned. */
     static final int SMALL_CHUNK_BYTES = TAIL_BYTES + Integer.BYTES;
-
-    /** The alignment that direct I/O needs. */
-    private static final int PAGE_BYTES = 4096;
 
     private final ByteBufAllocator allocator;
     private final boolean contiguous;
@@ -81,7 +79,9 @@ final class FramePieces {
             ByteBuf target = tail;
             if (target == null) {
                 int room = contiguous ? missingBytes : Math.min(missingBytes, TAIL_BYTES);
-                target = room > SMALL_CHUNK_BYTES ? alignedChunk(room) : allocator.ioBuffer(room, room);
+                target = room > SMALL_CHUNK_BYTES
+                        ? BufferPools.aligned(allocator, room, Integer.BYTES)
+                        : allocator.ioBuffer(room, room);
                 tail = target;
             }
             int part = Math.min(left, target.writableBytes());
@@ -92,13 +92,6 @@ final class FramePieces {
                 closeTail();
             }
         }
-    }
-
-    /** Returns a buffer in which the content after the chunk's index begins a page, so that it is written without a copy. */
-    private ByteBuf alignedChunk(int bytes) {
-        ByteBuf memory = allocator.directBuffer(bytes + PAGE_BYTES, bytes + PAGE_BYTES);
-        int misaligned = memory.nioBuffer(0, bytes).alignmentOffset(Integer.BYTES, PAGE_BYTES);
-        return memory.slice(PAGE_BYTES - misaligned, bytes).clear();
     }
 
     private void closeTail() {

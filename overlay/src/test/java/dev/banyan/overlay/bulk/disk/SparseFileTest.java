@@ -112,8 +112,8 @@ class SparseFileTest {
         write(content);
         assertThat(Files.readAllBytes(path)).isEqualTo(content);
         assertThat(channel.writtenBytes)
-                .as("the second piece, and the last byte")
-                .isEqualTo(PIECE + 1);
+                .as("the blocks that held data, and the last byte")
+                .isEqualTo(3 * BLOCK + 1);
     }
 
     @Test
