@@ -74,7 +74,6 @@ final class Connection extends ChannelInboundHandlerAdapter {
     private boolean networkFailure;
     private boolean over;
     private boolean tlsFailed;
-    private boolean encryptsInBulk;
     private final long createdNanos;
     private boolean handshakeExtended;
     private volatile long lastReadNanos;
@@ -254,8 +253,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     /** Prepares TLS for frames above {@link #FILE_WRAP_BYTES}, at the cost of a record for each small one. Repeated calls do nothing. */
     void encryptInBulk() {
-        if (tls != null && !encryptsInBulk) {
-            encryptsInBulk = true;
+        if (tls != null && channel.pipeline().get(BulkEncryption.class) == null) {
             BulkEncryption.install(channel.pipeline(), tls);
         }
     }
