@@ -15,6 +15,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class StoreSpaceTest {
     private LoneStore node;
@@ -205,6 +207,30 @@ class StoreSpaceTest {
 
         assertThat(node.numbers()).hasSize(97).startsWith(4L);
         assertThat(node.freeBytes()).isPositive();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "the store has filled the disk,        146,   , 100, 143",
+        "half of the reserve is free,          100, 512, 100, 97",
+        "a lowered limit frees too little,     100,   0,   4, 83"
+    })
+    void aMigrationThatWouldOverdrawTheDiskIsRefusedWithNothingLost(
+            String situation, int last, Integer freeKib, long limitMib, int kept) throws Exception {
+        storeAsEarlierRelease(last);
+        node.foreignBytes = freeKib == null ? 0 : node.freeBytes() - freeKib * 1024L;
+        node.maxBytes = limitMib * MIB;
+
+        node.start();
+        assertThat(node.store.status().failure()).contains("migration needs");
+        assertThat(node.freeBytes()).isNotNegative();
+
+        node.diskBytes += 12 * MIB;
+        node.start();
+        node.file.connection().checkpoint();
+        assertThat(node.freeBytes()).as("the migration took more than was free").isLessThan(12 * MIB);
+        node.pass(Duration.ofSeconds(1));
+        assertThat(node.numbers()).endsWith((long) last).hasSize(kept);
     }
 
     @Test
