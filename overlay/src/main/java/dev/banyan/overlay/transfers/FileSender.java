@@ -285,7 +285,7 @@ public final class FileSender implements ReleaseSender {
      * Sends piped input while it arrives.
      *
      * @param system runs the stream
-     * @param begun called on the stream's thread when the transfer has started
+     * @param begun called on any thread when the transfer has started
      * @return completes at the end of the input
      */
     public CompletionStage<Transfer> send(
@@ -361,7 +361,7 @@ public final class FileSender implements ReleaseSender {
                 fileName,
                 most,
                 metadata,
-                stream.chunkBytes(),
+                spool.chunkBytes(),
                 stripes(most, recipients),
                 recipients,
                 new TransferKind.Piped(most, stamp));

@@ -14,6 +14,8 @@ import dev.banyan.overlay.storage.DiskBudget;
 import dev.banyan.overlay.storage.NoSpaceException;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.ThreadPerTaskExecutor;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -23,6 +25,8 @@ import java.time.Duration;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import org.apache.pekko.stream.ActorAttributes;
 import org.apache.pekko.stream.Attributes;
 import org.apache.pekko.stream.KillSwitches;
@@ -38,7 +42,10 @@ import org.jspecify.annotations.Nullable;
  * input is sent as an ordinary file. The file is unlinked, so it disappears however the process ends.
  */
 final class Spool {
-    /** The transfer starts after this many bytes. Smaller chunks would suit slow input, and add overhead to long input. The size must not depend on the speed of the input, or a repeated send could not resume. */
+    /**
+     * The transfer starts after this many bytes. Smaller chunks would suit slow input, and add overhead to long input.
+     * The size must not depend on the speed of the input, or a repeated send could not resume.
+     */
     private static final int CHUNK_BYTES = 256 * 1024;
 
     private static final long TRANSFER_BYTES_MAX = (long) TransferHeader.CHUNKS_MAX * TransferHeader.CHUNK_BYTES_MAX;
@@ -48,7 +55,8 @@ final class Spool {
     /** Input is gathered up to these limits, because only large writes bypass the page cache. */
     private static final int WRITE_BYTES = 2 << 20;
 
-    private static final Duration WRITE_DELAY = Duration.ofMillis(250);
+    private static final Executor AFTER_WRITE_DELAY = CompletableFuture.delayedExecutor(
+            250, TimeUnit.MILLISECONDS, new ThreadPerTaskExecutor(new DefaultThreadFactory("banyan-spool", true)));
     private static final ByteString FLUSH = ByteString.emptyByteString();
 
     /** How long a transfer that has closed its file may take to report why. */
@@ -59,9 +67,8 @@ final class Spool {
     private final int chunkBytes;
     private final DiskBudget budget;
 
-    /** Starts transfers; called on the stream's thread. */
+    /** Starts transfers; called on any thread, which it may block. */
     interface Sender {
-
         /** The first chunk is complete, and the input has not ended. */
         OutgoingTransfer begin(StreamedFile stream);
 
@@ -82,6 +89,10 @@ final class Spool {
         return bytesMax;
     }
 
+    int chunkBytes() {
+        return chunkBytes;
+    }
+
     /**
      * Consumes the input as fast as the disk allows.
      *
@@ -98,7 +109,6 @@ final class Spool {
             return CompletableFuture.failedStage(e);
         }
         return content.limitWeighted(bytesMax, bytes -> (long) bytes.size())
-                .merge(Source.tick(WRITE_DELAY, WRITE_DELAY, FLUSH), true)
                 .concatLazy(Source.single(FLUSH))
                 .via(upload.ending.flow())
                 .runWith(
@@ -127,8 +137,9 @@ final class Spool {
                 if (total > bytesMax) {
                     throw new StreamLimitReachedException(bytesMax);
                 }
-                upload.write(ByteString.fromArrayUnsafe(buffer, 0, count)).write(FLUSH);
+                upload.write(ByteString.fromArrayUnsafe(buffer, 0, count));
             }
+            upload.write(FLUSH);
         } catch (Throwable e) {
             return Await.result(upload.fail(e), FAILURE_TIMEOUT);
         }
@@ -157,7 +168,7 @@ final class Spool {
         return settings.directory().orElseGet(Scratch::directory);
     }
 
-    /** One stream, from its first byte to its end. */
+    /** One stream, from its first byte to its end. Thread-safe, because a timer writes while the input pauses. */
     private final class Upload {
         private final String name;
         private final StreamedFile file;
@@ -169,6 +180,8 @@ final class Spool {
         /** Reused, because parts that wait would survive young collections and fill the old generation. */
         private final ByteBuf gathered = Unpooled.buffer();
 
+        private boolean isTimerSet;
+        private @Nullable Exception timerFailure;
         private @Nullable OutgoingTransfer transfer;
         /** Why no transfer could begin. */
         private @Nullable OverlayException refusal;
@@ -182,7 +195,10 @@ final class Spool {
         }
 
         /** Gathers a part. An empty one writes what has been gathered. */
-        Upload write(ByteString part) throws IOException {
+        synchronized Upload write(ByteString part) throws Exception {
+            if (timerFailure != null) {
+                throw timerFailure;
+            }
             for (ByteBuffer bytes : part.getByteBuffers()) {
                 while (bytes.hasRemaining()) {
                     int length = Math.min(bytes.remaining(), WRITE_BYTES - gathered.readableBytes());
@@ -195,13 +211,25 @@ final class Spool {
             }
             if (part.isEmpty() && gathered.isReadable()) {
                 flush();
+            } else if (gathered.isReadable() && !isTimerSet) {
+                isTimerSet = true;
+                AFTER_WRITE_DELAY.execute(this::timerFired);
             }
             return this;
         }
 
+        private synchronized void timerFired() {
+            isTimerSet = false;
+            try {
+                write(FLUSH);
+            } catch (Exception e) {
+                timerFailure = e;
+                ending.abort(e);
+            }
+        }
+
         private void flush() throws IOException {
-            int bytes = gathered.readableBytes();
-            room.write(bytes);
+            room.write(gathered.readableBytes());
             file.append(gathered.nioBuffer());
             gathered.clear();
             if (transfer == null && file.hasChunk()) {
@@ -212,7 +240,7 @@ final class Spool {
         }
 
         /** Whether the transfer has ended, so that further input is useless. */
-        boolean isOver() {
+        synchronized boolean isOver() {
             return transfer != null && transfer.isDone();
         }
 
@@ -225,7 +253,8 @@ final class Spool {
             }
         }
 
-        OutgoingTransfer end() {
+        synchronized OutgoingTransfer end() {
+            gathered.clear();
             room.close();
             OutgoingTransfer begun = transfer;
             if (begun == null) {
@@ -243,7 +272,8 @@ final class Spool {
         }
 
         /** Returns a stage that fails with the exception for the sender. */
-        CompletionStage<OutgoingTransfer> fail(Throwable failure) {
+        synchronized CompletionStage<OutgoingTransfer> fail(Throwable failure) {
+            gathered.clear();
             room.close();
             OutgoingTransfer begun = transfer;
             String reason = reason(failure);

@@ -169,7 +169,7 @@ class PlainJavaTest {
 
     @Test
     void anInputStreamThatFailsOrIsTooLongIsStoredNowhere() {
-        for (int count : new int[] {10, 600_000}) {
+        for (int count : new int[] {10, 2 << 20}) {
             InputStream broken =
                     new SequenceInputStream(new ByteArrayInputStream(bytes(count)), new PipedInputStream());
             assertThatThrownBy(() -> a.send("broken", broken, SendOptions.defaults()))
@@ -190,6 +190,23 @@ class PlainJavaTest {
         assertThat(inbox.resolve("empty")).isEmptyFile();
         assertThat(inbox.resolve("broken")).doesNotExist();
         assertThat(inbox.resolve("long")).doesNotExist();
+    }
+
+    @Test
+    void theBytesOfAnInputStreamAreRelayedWhileItsProducerPauses() {
+        InputStream input = new ByteArrayInputStream(bytes(300_000)) {
+            @Override
+            public synchronized int read(byte[] into, int from, int length) {
+                if (available() == 0) {
+                    await().until(() -> !b.transfers().isEmpty());
+                }
+                return super.read(into, from, length);
+            }
+        };
+
+        assertThat(a.send("paused", input, SendOptions.defaults()).waitFor(SOON).verified())
+                .isEqualTo(1);
+        assertThat(inbox.resolve("paused")).hasBinaryContent(bytes(300_000));
     }
 
     @Test

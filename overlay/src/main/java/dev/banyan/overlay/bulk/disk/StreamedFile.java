@@ -64,11 +64,6 @@ public final class StreamedFile implements ChunkFile {
         this.chunkBytes = chunkBytes;
     }
 
-    /** The size of every chunk but the last. */
-    public int chunkBytes() {
-        return chunkBytes;
-    }
-
     /** The number of bytes appended so far. */
     public long sizeBytes() {
         return sizeBytes;
