@@ -15,99 +15,53 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 
-/** Sends new versions of a few names from changing sources, and single files that the recipients delete. */
-final class Sender implements Workload {
-    private static final Content SMALL = new Content("config", 4 << 10, false);
-    private static final Content DIRECTORY = new Content("site", Content.PATCHED_BYTES / 3, true);
-
-    private static final Content LARGE = new Content("model", 1_500 << 10, false);
-
-    private static final Content HUGE = new Content("weights", Content.DIRECT_BYTES, false);
-
-    private static final int INBOX_BYTES = 1_000 << 10;
-    /** They are watched for as long as their transfers can be on offer. */
-    private static final int INBOX_FILES_MAX = 40;
-
-    /** Stretches a transfer to seconds, so that faults interrupt it. */
-    private static final String SLOW = "2mbit";
-
-    private static final String SLOW_FOR_HUGE = "48mbit";
-
-    private final Clients clients;
-    private final boolean sendsHuge;
-    private final Deque<Content> inbox = new ArrayDeque<>();
+/** Sends new versions of some names from changing sources. */
+abstract class Sender implements Workload {
+    final Clients clients;
+    private final List<Feature> features;
+    private final Duration pause;
+    private final List<Content> names;
     private final Sources sources;
+    int version;
 
-    private int version;
-
-    /** @param sendsHuge whether it sends only a file that recipients write with direct I/O, or all other content */
-    Sender(Clients clients, boolean sendsHuge) {
+    private Sender(Clients clients, List<Feature> features, Duration pause, Content... names) {
         this.clients = clients;
-        this.sendsHuge = sendsHuge;
+        this.features = features;
+        this.pause = pause;
+        this.names = List.of(names);
         sources = new Sources(clients.cluster().scratch());
-        names().forEach(clients.files()::watch);
+        this.names.forEach(clients.files()::watch);
     }
 
-    private List<Content> names() {
-        return sendsHuge ? List.of(HUGE) : List.of(SMALL, DIRECTORY, LARGE);
-    }
+    abstract void sendFrom(Node source) throws IOException;
+
+    /** Returns the rate for the next send. A limit stretches it to seconds, so that faults interrupt it. */
+    abstract Optional<String> limit();
 
     @Override
     public List<Feature> features() {
-        return sendsHuge ? List.of() : List.of(Feature.SEND, Feature.PATCH);
+        return features;
     }
 
     @Override
     public Duration pause() {
-        return Duration.ofSeconds(sendsHuge ? 6 : 2);
+        return pause;
     }
 
     @Override
     public void step() throws IOException {
         Optional<Node> source = clients.any(clients.cluster().writers());
-        if (source.isEmpty()) {
-            return;
-        }
-        if (sendsHuge) {
-            send(source.get(), HUGE);
-            return;
-        }
-        // After the faults, the run only waits for a first patch.
-        switch (clients.faults().ended() && clients.recorder().hasProgressed(Feature.SEND) ? 0 : version % 4) {
-            case 0 -> send(source.get(), LARGE);
-            case 1 -> send(source.get(), DIRECTORY);
-            case 2 -> send(source.get(), SMALL);
-            default -> sendToInbox(source.get());
-        }
-    }
-
-    private void sendToInbox(Node source) throws IOException {
-        Content file = new Content("inbox-" + version, INBOX_BYTES, false);
-        clients.files().watch(file);
-        inbox.add(file);
-        List<String> confirmed = send(source, file);
-        for (Node node : clients.cluster().nodes()) {
-            if (confirmed.contains(node.name())) {
-                clients.files().consume(node, file);
-            }
-        }
-        if (inbox.size() > INBOX_FILES_MAX) {
-            Content oldest = inbox.remove();
-            clients.files().forget(oldest);
-            for (Node node : clients.cluster().nodes()) {
-                clients.files().consume(node, oldest);
-            }
+        if (source.isPresent()) {
+            sendFrom(source.get());
         }
     }
 
     /** Returns the members that the source reports as verified. */
-    private List<String> send(Node source, Content content) throws IOException {
+    final List<String> send(Node source, Content content) throws IOException {
         Path path = sources.add(content.write(sources.directory(), ++version));
         clients.files().sent(content, version);
         List<String> words = new ArrayList<>(List.of("send", path.toString(), "--name", content.name(), "--json"));
-        if (sendsHuge || clients.oneIn(2)) {
-            words.addAll(List.of("--limit", sendsHuge ? SLOW_FOR_HUGE : SLOW));
-        }
+        limit().ifPresent(rate -> words.addAll(List.of("--limit", rate)));
         long start = clients.recorder().now();
         Reply reply = clients.command(source, words.toArray(String[]::new));
         JsonNode report = reply.json();
@@ -150,8 +104,78 @@ final class Sender implements Workload {
 
     @Override
     public void finish() throws IOException {
-        for (Content content : names()) {
+        for (Content content : names) {
             send(clients.oneOf(clients.cluster().writers()), content);
+        }
+    }
+
+    /** Sends a file that recipients write with direct I/O. */
+    static final class Huge extends Sender {
+        private static final Content HUGE = new Content("weights", Content.DIRECT_BYTES, false);
+
+        Huge(Clients clients) {
+            super(clients, List.of(), Duration.ofSeconds(6), HUGE);
+        }
+
+        @Override
+        Optional<String> limit() {
+            return Optional.of("48mbit");
+        }
+
+        @Override
+        void sendFrom(Node source) throws IOException {
+            send(source, HUGE);
+        }
+    }
+
+    /** Sends two files, a directory, and single files that the recipients delete. */
+    static final class Mixed extends Sender {
+        private static final Content SMALL = new Content("config", 4 << 10, false);
+        private static final Content DIRECTORY = new Content("site", Content.PATCHED_BYTES / 3, true);
+        private static final Content LARGE = new Content("model", 1_500 << 10, false);
+        private static final int INBOX_BYTES = 1_000 << 10;
+        /** They are watched for as long as their transfers can be on offer. */
+        private static final int INBOX_FILES_MAX = 40;
+
+        private final Deque<Content> inbox = new ArrayDeque<>();
+
+        Mixed(Clients clients) {
+            super(clients, List.of(Feature.SEND, Feature.PATCH), Duration.ofSeconds(2), SMALL, DIRECTORY, LARGE);
+        }
+
+        @Override
+        Optional<String> limit() {
+            return clients.oneIn(2) ? Optional.of("2mbit") : Optional.empty();
+        }
+
+        @Override
+        void sendFrom(Node source) throws IOException {
+            // After the faults, the run only waits for a first patch.
+            switch (clients.faults().ended() && clients.recorder().hasProgressed(Feature.SEND) ? 0 : version % 4) {
+                case 0 -> send(source, LARGE);
+                case 1 -> send(source, DIRECTORY);
+                case 2 -> send(source, SMALL);
+                default -> sendToInbox(source);
+            }
+        }
+
+        private void sendToInbox(Node source) throws IOException {
+            Content file = new Content("inbox-" + version, INBOX_BYTES, false);
+            clients.files().watch(file);
+            inbox.add(file);
+            List<String> confirmed = send(source, file);
+            for (Node node : clients.cluster().nodes()) {
+                if (confirmed.contains(node.name())) {
+                    clients.files().consume(node, file);
+                }
+            }
+            if (inbox.size() > INBOX_FILES_MAX) {
+                Content oldest = inbox.remove();
+                clients.files().forget(oldest);
+                for (Node node : clients.cluster().nodes()) {
+                    clients.files().consume(node, oldest);
+                }
+            }
         }
     }
 }

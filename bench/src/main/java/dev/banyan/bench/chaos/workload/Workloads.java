@@ -75,8 +75,8 @@ public final class Workloads {
         List<Ack> plain = List.of(Ack.SENT, Ack.ALL);
         workloads.addAll(List.of(
                 new Administrator(clients()),
-                new Sender(clients(), false),
-                new Sender(clients(), true),
+                new Sender.Mixed(clients()),
+                new Sender.Huge(clients()),
                 new Deployer(clients()),
                 new Downloader(clients()),
                 new StateClient(clients()),
