@@ -80,8 +80,8 @@ public final class DeploymentRecords {
         if (id.author().equals(self)) {
             record.ifPresentOrElse(stored -> ownKeys.add(id.key()), () -> ownKeys.remove(id.key()));
         }
-        if (id.key().startsWith(ImageRecords.PREFIX) && isTrusted(id.author())) {
-            images.changed(id, record);
+        if (id.key().startsWith(ImageRecords.PREFIX)) {
+            images.changed(id, record, isTrusted(id.author()));
         }
         if (!id.key().startsWith(LedgerIndex.PREFIX)) {
             return;
@@ -221,6 +221,20 @@ public final class DeploymentRecords {
                     .sorted(Comparator.comparing(
                             page -> Collections.disjoint(page.getValue().images(), added)))
                     .forEachOrdered(page -> write(page.getKey(), page.getValue().encode(), "the images"));
+            // A removal must work on a full disk, but a push is acknowledged as durable. A removal adds only what loses
+            // its tag.
+            boolean isPush = added.stream()
+                    .anyMatch(image -> removed.stream()
+                            .noneMatch(old -> old.digest().equals(image.digest())
+                                    && !old.tag().equals(image.tag())));
+            if (isPush
+                    && changed.keySet().stream()
+                            .anyMatch(key -> service.isUnsaved(new RecordId(self, key))
+                                    .orTimeout(1, TimeUnit.MINUTES)
+                                    .join())) {
+                throw new OverlayException("cannot write the record of the push to the disk of " + self
+                        + ", so a restart may lose it; see the node's log, and push again");
+            }
         }
     }
 

@@ -64,7 +64,7 @@ public final class DeploymentService {
         this.bases = new PatchBases(context, root, supply, wiring.makesPatches());
         this.imageThread = new DeployThread(host.self().name() + "-image");
         DeployContext imageContext = context.on(imageThread);
-        this.images = new ImageFollowers(imageContext, root);
+        this.images = new ImageFollowers(imageContext, root, new TagChecks(context, wiring.queries()));
         this.followers = new Followers(context, root, new NeededImages(context, images));
         MemberSurveys surveys = new MemberSurveys(context, wiring.queries(), this::report);
         this.rollouts = new Rollouts(context, surveys);
@@ -160,8 +160,8 @@ public final class DeploymentService {
         return imageCommands;
     }
 
-    /** The images of a repository that this member is to serve, the newest first. Does not block. */
-    public List<ServedImage> servedImages(String repository) {
-        return images.served(repository);
+    /** The images that this member is to serve. */
+    public MemberImages memberImages() {
+        return images;
     }
 }

@@ -1,12 +1,13 @@
 package dev.banyan.overlay.deploy;
 
+import dev.banyan.overlay.bulk.ContentSink;
 import dev.banyan.overlay.bulk.disk.FileOpener;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.bulk.transfer.TransferKind;
 import dev.banyan.overlay.deploy.core.Content;
 import dev.banyan.overlay.deploy.core.DownloadQueue;
 import dev.banyan.overlay.deploy.core.ImageStaging;
 import dev.banyan.overlay.deploy.core.PushedImage;
-import dev.banyan.overlay.deploy.core.ServedImages;
 import dev.banyan.overlay.deploy.core.SupplyPlan;
 import dev.banyan.overlay.platform.Links;
 import dev.banyan.overlay.release.VersionSupply;
@@ -16,13 +17,14 @@ import dev.banyan.overlay.warning.WarningBackoff;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
-import java.util.stream.Collectors;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,20 +33,8 @@ import org.slf4j.LoggerFactory;
 final class ImageFollower {
     private static final Logger LOG = LoggerFactory.getLogger(ImageFollower.class);
 
-    /**
-     * The state that other threads read.
-     *
-     * @param outgoing see {@link ImageFollower#outgoing}
-     */
-    private record Published(
-            Set<PushedImage> inspected,
-            List<PushedImage> outgoing,
-            Map<Content, StoredVersion> held,
-            Optional<String> failure) {
-        ServedImages served() {
-            return new ServedImages(inspected, outgoing, held.keySet());
-        }
-    }
+    /** The state that other threads read. */
+    private record Published(Set<PushedImage> inspected, Map<Content, StoredVersion> held, Optional<String> failure) {}
 
     private final DeployContext context;
     private final RootRequests root;
@@ -53,7 +43,7 @@ final class ImageFollower {
     /** Shared by all repositories. Guarded by itself, which is locked after {@link #staging}. */
     private final DownloadQueue queue;
 
-    private final Consumer<String> turnPassed;
+    private final Runnable queueChanged;
 
     /** Guarded by itself. */
     private final ImageStaging staging = new ImageStaging();
@@ -61,20 +51,26 @@ final class ImageFollower {
     private final DownloadLog downloads = new DownloadLog();
     private final Set<Content> suspects = ConcurrentHashMap.newKeySet();
     private final WarningBackoff storeWarnings = new WarningBackoff();
-    private final Set<Content> arrived = ConcurrentHashMap.newKeySet();
-    private volatile Published published = new Published(Set.of(), List.of(), Map.of(), Optional.empty());
+    /** One element for each pull that is fetching a large blob by digest. */
+    private final Set<Object> pulls = ConcurrentHashMap.newKeySet();
+
+    private final Map<Content, ArrivingImage> arriving = new ConcurrentHashMap<>();
+
+    private volatile Published published = new Published(Set.of(), Map.of(), Optional.empty());
     private List<PushedImage> known = List.of();
     private List<PushedImage> wanted = List.of();
     private boolean isWaiting;
 
+    /** The version whose layers have been sought for the queue. */
+    private Optional<Content> identified = Optional.empty();
+
     /** Whether this member cannot receive images, so that the root must not wait for its demand. */
     private volatile boolean isRefusing;
 
-    /** @param turnPassed is told the repository that has the turn in the queue */
-    ImageFollower(
-            DeployContext context, RootRequests root, String name, DownloadQueue queue, Consumer<String> turnPassed) {
+    /** @param queueChanged runs when other repositories may have a turn, or need to be compared with this one */
+    ImageFollower(DeployContext context, RootRequests root, String name, DownloadQueue queue, Runnable queueChanged) {
         this.queue = queue;
-        this.turnPassed = turnPassed;
+        this.queueChanged = queueChanged;
         this.context = context;
         this.root = root;
         this.name = name;
@@ -108,7 +104,7 @@ final class ImageFollower {
     void refresh() {
         Map<Content, StoredVersion> held = published.held();
         Optional<String> failure = Optional.empty();
-        List<PushedImage> outgoing = List.of();
+
         try {
             ImageVersions versions =
                     new ImageVersions(context, context.directory().orElseThrow(), name);
@@ -119,14 +115,7 @@ final class ImageFollower {
             List<Content> contents = new ArrayList<>();
             Stream.concat(wanted.stream(), known.stream()).forEach(image -> contents.add(image.content()));
             held = versions.find(contents);
-            outgoing = published.served().outgoing(wanted, held.keySet());
-            if (!outgoing.isEmpty()) {
-                outgoing.forEach(image -> contents.add(image.content()));
-                held = versions.find(contents);
-            }
-            List<Content> pinned = versions.pinned(contents);
-            arrived.addAll(pinned);
-            List<Content> damaged = new ArrayList<>(pinned);
+            List<Content> damaged = new ArrayList<>(versions.pinned(contents));
             damaged.retainAll(contents);
             damaged.removeAll(held.keySet());
             if (held.isEmpty() && wanted.isEmpty()) {
@@ -150,22 +139,9 @@ final class ImageFollower {
         isRefusing = obstacle.isPresent();
         synchronized (staging) {
             staging.lacks(context.host().nowNanos(), obstacle.isPresent() ? List.of() : lacking);
-            published = new Published(Set.copyOf(wanted), outgoing, held, obstacle.isPresent() ? obstacle : failure);
+            published = new Published(Set.copyOf(wanted), held, obstacle.isPresent() ? obstacle : failure);
         }
-        arrived.addAll(present);
-        arrived.retainAll(wanted.stream().map(PushedImage::content).collect(Collectors.toSet()));
         request();
-    }
-
-    /**
-     * Returns the expired images that this member still serves, because the push that has {@linkplain PushedImage#displaces displaced} them has not arrived.
-     * They are not remembered across a restart. Any thread.
-     *
-     * @param selected the images that the records now select for this member, which {@link #update} may not have received yet
-     */
-    List<PushedImage> outgoing(List<PushedImage> selected) {
-        Published last = published;
-        return last.served().outgoing(selected, last.held().keySet());
     }
 
     private void shareBlobs(Map<Content, StoredVersion> held) {
@@ -185,7 +161,9 @@ final class ImageFollower {
                 leaveQueue();
                 return;
             }
-            next = takeTurn() ? staging.request(context.host().nowNanos()) : Optional.empty();
+            next = takeTurn() && pulls.isEmpty()
+                    ? staging.request(context.host().nowNanos())
+                    : Optional.empty();
         }
         next.ifPresent(content -> root.content(DeployMessages.Want.ofImage(name, content)));
         if (!isWaiting) {
@@ -203,13 +181,34 @@ final class ImageFollower {
             return true;
         }
         synchronized (queue) {
-            Optional<String> before = queue.first();
+            List<String> before = queue.head();
             boolean hasTurn = queue.take(context.host().nowNanos(), name);
-            if (!hasTurn && !queue.first().equals(before)) {
-                queue.first().ifPresent(turnPassed);
+            if (!hasTurn && !queue.head().equals(before)) {
+                queueChanged.run();
             }
             return hasTurn;
         }
+    }
+
+    /** Gives the queue the layers of the current download, once for each. They stay unknown if no member delivers the manifest. */
+    void identify(Function<String, CompletionStage<Set<String>>> layers) {
+        Optional<Content> current;
+        synchronized (staging) {
+            current = staging.current();
+        }
+        if (current.isEmpty() || current.equals(identified)) {
+            return;
+        }
+        identified = current;
+        wanted.stream()
+                .filter(image -> image.content().equals(current.get()))
+                .limit(1)
+                .forEach(image -> layers.apply(image.digest()).thenAccept(digests -> {
+                    synchronized (queue) {
+                        queue.identify(context.host().nowNanos(), name, digests);
+                    }
+                    queueChanged.run();
+                }));
     }
 
     /** Small images reuse no layer, and need not wait for each other. */
@@ -219,8 +218,9 @@ final class ImageFollower {
 
     private void leaveQueue() {
         synchronized (queue) {
+            identified = Optional.empty();
             if (queue.leave(context.host().nowNanos(), name)) {
-                queue.first().ifPresent(turnPassed);
+                queueChanged.run();
             }
         }
     }
@@ -248,9 +248,29 @@ final class ImageFollower {
         }
     }
 
-    /** Whether the member has had a version, also before a restart. Any thread. */
-    boolean hasArrived(Content content) {
-        return arrived.contains(content);
+    /** The downloads in progress. Any thread. */
+    Collection<ArrivingImage> arriving() {
+        return arriving.values();
+    }
+
+    /** As {@link MemberImages#isExpected}. Any thread. */
+    boolean isExpected(PushedImage image) {
+        synchronized (staging) {
+            return !published.inspected().contains(image)
+                    || arriving.containsKey(image.content())
+                    || (staging.isExpected(image.content()) && !isHeldBack());
+        }
+    }
+
+    private boolean isHeldBack() {
+        return !pulls.isEmpty() || (needsTurn() && !hasTurn());
+    }
+
+    /** As {@link MemberImages#postpone}. Any thread. */
+    Runnable postpone() {
+        Object pull = new Object();
+        pulls.add(pull);
+        return () -> pulls.remove(pull);
     }
 
     /** The directory of a version, if the member has it. Any thread. */
@@ -284,9 +304,8 @@ final class ImageFollower {
         }
         synchronized (staging) {
             return staging.demand(context.host().nowNanos(), content)
-                    .map(demand -> demand.need() == SupplyPlan.Need.LACKING && needsTurn() && !hasTurn()
-                            ? SupplyPlan.Demand.NONE
-                            : demand)
+                    .map(demand ->
+                            demand.need() == SupplyPlan.Need.LACKING && isHeldBack() ? SupplyPlan.Demand.NONE : demand)
                     .or(() -> layout(content).map(held -> SupplyPlan.Demand.NONE));
         }
     }
@@ -297,12 +316,16 @@ final class ImageFollower {
             return staging.lacking().stream()
                     .filter(content -> DeployedName.announces(header, name, content))
                     .findFirst()
-                    .filter(staging::accept)
-                    .map(content -> arrival(content, header.source().name()));
+                    .filter(content -> pulls.isEmpty() && staging.accept(content))
+                    .map(content -> arrival(content, header));
         }
     }
 
-    private VersionSupply.Arrival arrival(Content content, String holder) {
+    private VersionSupply.Arrival arrival(Content content, TransferHeader header) {
+        String holder = header.source().name();
+        ArrivingImage stream =
+                new ArrivingImage(TransferKind.Directory.of(header).directory().manifestBytes());
+        arriving.put(content, stream);
         synchronized (queue) {
             queue.receiving(name);
         }
@@ -313,7 +336,13 @@ final class ImageFollower {
             }
 
             @Override
+            public ContentSink sink() {
+                return stream;
+            }
+
+            @Override
             public void ended(Optional<String> failure) {
+                stream.end();
                 downloads.ended(context.host().nowNanos(), "an image of " + name, failure);
                 context.thread().execute(() -> received(content, holder, failure));
             }
@@ -329,6 +358,7 @@ final class ImageFollower {
         // First, so that a version that has arrived is never reported as lacking.
         refresh();
         synchronized (staging) {
+            arriving.remove(content);
             staging.received(context.host().nowNanos(), content, holder, failure);
         }
         request();

@@ -8,22 +8,27 @@ import dev.banyan.overlay.release.VersionSupply;
 import dev.banyan.overlay.release.receive.Reservations;
 import dev.banyan.overlay.release.store.StoredImages;
 import dev.banyan.overlay.release.store.VersionLayout;
+import java.io.Closeable;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** This member's part in the pushed images of a group: keeps an {@link ImageFollower} for each repository, and responds for them. Thread-safe. */
-final class ImageFollowers {
+final class ImageFollowers implements MemberImages {
     private static final Logger LOG = LoggerFactory.getLogger(ImageFollowers.class);
 
     /** The interval at which the presence of the versions is checked. */
@@ -31,6 +36,7 @@ final class ImageFollowers {
 
     private final DeployContext context;
     private final RootRequests root;
+    private final TagChecks checks;
 
     /** By {@link StoredImages#name}. */
     private final Map<String, ImageFollower> followers = new ConcurrentHashMap<>();
@@ -40,6 +46,7 @@ final class ImageFollowers {
     private final Runnable listener = this::changed;
     private final Reservations.Source reserved = (directory, name) -> StoredImages.isName(name);
     private volatile boolean isStarted;
+    private volatile Function<String, CompletionStage<Set<String>>> layers = image -> new CompletableFuture<>();
 
     /** 0 if the member has no mirror. */
     private volatile int mirrorPort;
@@ -50,7 +57,8 @@ final class ImageFollowers {
     /** Confined to the thread. */
     private boolean isRefreshing;
 
-    ImageFollowers(DeployContext context, RootRequests root) {
+    ImageFollowers(DeployContext context, RootRequests root, TagChecks checks) {
+        this.checks = checks;
         this.context = context;
         this.root = root;
     }
@@ -62,6 +70,7 @@ final class ImageFollowers {
     void start(int port) {
         mirrorPort = port;
         isStarted = true;
+        watchRecords();
         context.storage().directories().reservations().add(reserved);
         context.records().images().listen(listener);
         context.records().restored().thenRun(() -> {
@@ -91,7 +100,7 @@ final class ImageFollowers {
         view.repositories()
                 .forEach((name, repository) -> followers
                         .computeIfAbsent(
-                                name, absent -> new ImageFollower(context, root, name, queue, this::turnPassed))
+                                name, absent -> new ImageFollower(context, root, name, queue, this::queueChanged))
                         .update(view.trusted().of(repository), selected(repository)));
         Map.copyOf(followers).forEach((name, follower) -> {
             if (!view.repositories().containsKey(name)) {
@@ -107,6 +116,7 @@ final class ImageFollowers {
 
     private void refresh() {
         isRefreshing = false;
+        watchRecords();
         update();
         followers.values().forEach(ImageFollower::refresh);
         Path directory = context.directory().orElseThrow();
@@ -122,8 +132,31 @@ final class ImageFollowers {
         }
     }
 
-    private void turnPassed(String name) {
-        context.thread().execute(() -> Optional.ofNullable(followers.get(name)).ifPresent(ImageFollower::request));
+    private void watchRecords() {
+        if (follows()) {
+            checks.watch();
+        }
+    }
+
+    private void queueChanged() {
+        context.thread().execute(() -> {
+            List<String> head;
+            synchronized (queue) {
+                head = queue.head();
+            }
+            for (String name : head) {
+                Optional.ofNullable(followers.get(name)).ifPresent(follower -> {
+                    follower.request();
+                    if (head.size() > 1) {
+                        follower.identify(layers);
+                    }
+                });
+            }
+        });
+    }
+
+    private boolean follows() {
+        return canServe() && !context.settings().from().isEmpty();
     }
 
     private boolean canServe() {
@@ -140,12 +173,48 @@ final class ImageFollowers {
         return selected(context.images().followed().withAuxiliary(repository));
     }
 
-    List<ServedImage> served(String repository) {
-        List<PushedImage> selected = selectedWithAuxiliary(repository);
-        return Stream.concat(selected.stream(), of(repository).stream().flatMap(one -> one.outgoing(selected).stream()))
-                .sorted(PushedImage.ORDER)
-                .map(this::copyOf)
+    @Override
+    public List<ServedImage> served(String repository) {
+        return selectedWithAuxiliary(repository).stream().map(this::copyOf).toList();
+    }
+
+    @Override
+    public Optional<String> awaitCurrent() throws InterruptedException {
+        if (!follows()) {
+            return Optional.empty();
+        }
+        return hasRecords ? checks.awaitCurrent() : Optional.of("this member is replacing damaged records");
+    }
+
+    @Override
+    public Optional<InputStream> arriving(String digest, long position, boolean mayWait) {
+        return followers.values().stream()
+                .flatMap(follower -> follower.arriving().stream())
+                .flatMap(image -> image.open(digest, position, mayWait).stream())
+                .findFirst();
+    }
+
+    @Override
+    public boolean isExpected(String repository, String imageDigest) {
+        return selectedWithAuxiliary(repository).stream()
+                .filter(image -> image.digest().equals(imageDigest))
+                .anyMatch(image ->
+                        of(image.repository()).map(one -> one.isExpected(image)).orElse(true));
+    }
+
+    @Override
+    public Closeable postpone(String repository) {
+        List<Runnable> ends = selectedWithAuxiliary(repository).stream()
+                .flatMap(image -> of(image.repository()).stream())
+                .distinct()
+                .map(ImageFollower::postpone)
                 .toList();
+        return () -> ends.forEach(Runnable::run);
+    }
+
+    @Override
+    public void findLayersWith(Function<String, CompletionStage<Set<String>>> finder) {
+        layers = finder;
     }
 
     /** This member's copy of an image, which it may lack. */
@@ -155,7 +224,6 @@ final class ImageFollowers {
                 image.tag(),
                 image.digest(),
                 follower.flatMap(one -> one.layout(image.content())),
-                follower.filter(one -> one.hasArrived(image.content())).isPresent(),
                 () -> follower.filter(one -> one.isComplete(image.content())).isPresent(),
                 () -> follower.ifPresent(one -> one.verify(image.content())));
     }
@@ -231,8 +299,7 @@ final class ImageFollowers {
         ImageRecords.View view = context.images();
         String repository = view.repositories().getOrDefault(want.name(), "");
         Predicate<PushedImage> isWanted = image -> image.content().equals(want.content());
-        boolean mayNeed = canServe()
-                && !context.settings().from().isEmpty()
+        boolean mayNeed = follows()
                 && (view.trusted().of(repository).stream().noneMatch(isWanted)
                         || selected(repository).stream().anyMatch(isWanted));
         return of(repository)

@@ -44,12 +44,20 @@ final class ImageRecords {
         this.settings = settings;
     }
 
-    /** A record of this node or of an author that it follows has changed. */
-    void changed(RecordId id, Optional<DurableRecord> record) {
+    /**
+     * A record has changed.
+     *
+     * @param isTrusted whether its author is this node or one that it follows; other records count only towards revisions
+     */
+    void changed(RecordId id, Optional<DurableRecord> record, boolean isTrusted) {
         synchronized (this) {
+            sequences.remove(id);
+            record.ifPresent(stored -> sequences.put(id, stored.stamp().sequence()));
+            if (!isTrusted) {
+                return;
+            }
             views.clear();
             pages.remove(id);
-            sequences.remove(id);
             record.ifPresent(this::add);
         }
         listeners.forEach(Runnable::run);
@@ -58,7 +66,6 @@ final class ImageRecords {
     private void add(DurableRecord record) {
         try {
             pages.put(record.id(), ImagePage.decode(record.id().author(), record.body()));
-            sequences.put(record.id(), record.stamp().sequence());
         } catch (IllegalArgumentException e) {
             LOG.warn("ignoring the image record {}: {}", record, e.getMessage());
         }
@@ -101,11 +108,14 @@ final class ImageRecords {
     }
 
     /** The number of an author's writes that this node has received. */
-    synchronized long revision(String group, String author) {
-        String normalized = CertificateNames.normalized(author);
+    long revision(String group, String author) {
+        return revisions(group).getOrDefault(CertificateNames.normalized(author), 0L);
+    }
+
+    /** The {@link #revision}s of all authors. */
+    synchronized Map<String, Long> revisions(String group) {
         return sequences.entrySet().stream()
-                .filter(one -> one.getKey().author().equals(normalized) && isIn(group, one.getKey()))
-                .mapToLong(Map.Entry::getValue)
-                .sum();
+                .filter(one -> isIn(group, one.getKey()))
+                .collect(Collectors.toMap(one -> one.getKey().author(), Map.Entry::getValue, Long::sum));
     }
 }

@@ -76,8 +76,9 @@ final class IncomingCopy implements ContentSink, SharedCopy {
 
     @Override
     public void complete(VerifiedFile source, boolean digestChecked) throws StoreException {
-        String identity =
-                key.startsWith(CacheKeys.UNSIZED) && bytes > 0 ? key.substring(CacheKeys.UNSIZED.length()) : key;
+        String identity = (key.startsWith(CacheKeys.UNSIZED) && bytes > 0) || key.startsWith(CacheKeys.PUSHED)
+                ? key.substring(key.indexOf(' ') + 1)
+                : key;
         if (!digestChecked && identity.startsWith(Digests.KEY)) {
             requireDigest(source, identity);
         }

@@ -3,6 +3,7 @@ package dev.banyan.overlay.release;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.Questions;
 import dev.banyan.overlay.TopicCodec;
+import dev.banyan.overlay.bulk.ContentSink;
 import dev.banyan.overlay.bulk.transfer.RollbackTarget;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferKind;
@@ -57,6 +58,11 @@ public final class VersionSupply {
     public interface Arrival {
         /** The content ID that authorises the version; empty if its signature must. */
         Optional<String> contentId();
+
+        /** Receives the stream of the version as it arrives. */
+        default ContentSink sink() {
+            return ContentSink.NONE;
+        }
 
         /** The transfer has ended. Must not block. */
         void ended(Optional<String> failure);

@@ -182,6 +182,11 @@ final class KindHandlers implements TransferKind.Visitor<KindHandler> {
             return arrival.flatMap(VersionSupply.Arrival::contentId).isPresent();
         }
 
+        @Override
+        public ContentSink openSink(CompletableFuture<Void> closed) {
+            return arrival.map(VersionSupply.Arrival::sink).orElse(ContentSink.NONE);
+        }
+
         /** Any holder may supply it; its signature or its content ID decides. */
         @Override
         Optional<String> refusal() {

@@ -236,6 +236,7 @@ class PackageDirectionTest {
                         "overlay.transfers",
                         "overlay",
                         "overlay.buffer",
+                        "overlay.bulk",
                         "overlay.bulk.disk",
                         "overlay.bulk.transfer",
                         "overlay.deploy.core",
@@ -281,6 +282,7 @@ class PackageDirectionTest {
                 Part.of(
                         "overlay.release",
                         "overlay",
+                        "overlay.bulk",
                         "overlay.bulk.coordinator",
                         "overlay.bulk.transfer",
                         "overlay.group",
@@ -495,7 +497,9 @@ class PackageDirectionTest {
                         "server.mirror.oci",
                         "server.mirror.setup",
                         "server.http",
-                        "overlay.deploy.."),
+                        "overlay",
+                        "overlay.deploy..",
+                        "overlay.fetch.origin.core"),
                 Part.of(
                         "server.mirror.registry",
                         "server.mirror.common",

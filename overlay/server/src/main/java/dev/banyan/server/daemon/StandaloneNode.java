@@ -142,7 +142,7 @@ public final class StandaloneNode implements AutoCloseable {
                     server.mirror(),
                     standalone.group::downloads,
                     node.origins(),
-                    standalone.group.deploymentService()::servedImages);
+                    standalone.group.deploymentService().memberImages());
             standalone.hosts.start(server.mirror(), node.origins().settings().caFile());
             standalone.startIssuer(() -> issuer, server.issuer(), ControlSystem.START_TIMEOUT);
             standalone.metrics = MetricsServer.start(server.metrics(), standalone.backend);

@@ -1,7 +1,7 @@
 package dev.banyan.server.mirror;
 
 import dev.banyan.overlay.OverlayException;
-import dev.banyan.overlay.deploy.ServedImage;
+import dev.banyan.overlay.deploy.MemberImages;
 import dev.banyan.overlay.fetch.FetchRequests;
 import dev.banyan.overlay.fetch.FetchResources;
 import dev.banyan.server.http.HttpHandler;
@@ -10,6 +10,7 @@ import dev.banyan.server.http.HttpServer;
 import dev.banyan.server.mirror.common.StoredResponses;
 import dev.banyan.server.mirror.config.MirrorSettings;
 import dev.banyan.server.mirror.http.HttpMirror;
+import dev.banyan.server.mirror.pushed.PendingImages;
 import dev.banyan.server.mirror.pushed.PushedRegistry;
 import dev.banyan.server.mirror.registry.RegistryMirror;
 import dev.banyan.server.mirror.setup.RegistryCertificates;
@@ -45,20 +46,24 @@ public final class MirrorServer implements AutoCloseable {
      * Binds the configured ports, if any, and starts serving.
      *
      * @param group downloads and shares manifests and blobs
-     * @param pushed the pushed images of a repository
      * @throws OverlayException if a port cannot be bound
      */
     public static MirrorServer start(
-            MirrorSettings settings,
-            Supplier<FetchRequests> group,
-            FetchResources origins,
-            Function<String, List<ServedImage>> pushed) {
+            MirrorSettings settings, Supplier<FetchRequests> group, FetchResources origins, MemberImages pushed) {
         StoredResponses stored = new StoredResponses(group);
         origins.useRegistryTls(RegistryCertificates.from(settings));
         MirrorServer mirror = settings.isOn()
                 ? start(
                         settings.allPorts(),
-                        RegistryMirror.of(settings, group, origins, stored, new PushedRegistry(settings, pushed)))
+                        RegistryMirror.of(
+                                settings,
+                                group,
+                                origins,
+                                stored,
+                                new PushedRegistry(
+                                        settings,
+                                        new PendingImages(
+                                                pushed, key -> group.get().cached(key), origins.blocking()))))
                 : new MirrorServer();
         if (!settings.http().isEmpty()) {
             mirror.listen(

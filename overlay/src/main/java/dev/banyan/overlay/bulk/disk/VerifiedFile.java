@@ -105,6 +105,11 @@ public final class VerifiedFile implements ChunkFile {
         }
     }
 
+    /** Like {@link #read}, for a caller that verifies the bytes itself. */
+    public void readUnverified(long position, int length, ByteBuf into) throws StoreException {
+        file.read(position, length, into);
+    }
+
     /**
      * Reads the whole file, and passes each chunk to {@code reader} in a buffer that is valid only until {@code reader}
      * returns.

@@ -1,60 +1,95 @@
 package dev.banyan.overlay.deploy.core;
 
-import java.util.ArrayDeque;
-import java.util.Deque;
-import java.util.Optional;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Lets a member download the images of one repository at a time, so that a layer which several share arrives once. A repository whose download does not
- * start loses its turn. A pure state machine; not thread-safe.
+ * Decides which repositories a member downloads at once. Those that share a layer take turns, so that it arrives once, and so do those whose layers are
+ * unknown. A repository whose download does not start loses its turn. A pure state machine; not thread-safe.
  */
 public final class DownloadQueue {
     /** Long enough for a request and its repetition. */
     static final long TURN_NANOS = Staging.REQUEST_NANOS + Staging.REQUEST_NANOS / 2;
 
-    /** The repositories that lack an image; the first has the turn. */
-    private final Deque<String> waiting = new ArrayDeque<>();
+    /** The repositories at the head of the queue that may have a turn. */
+    static final int TURNS_MAX = 8;
 
-    private long turnStartNanos;
-    private boolean isReceiving;
+    private static final class Entry {
+        @Nullable
+        Set<String> layers;
 
-    /** Queues a repository unless it is queued, and returns whether it has the turn. */
+        boolean hasTurn;
+        long turnStartNanos;
+        boolean isReceiving;
+
+        boolean mayShareWith(Entry other) {
+            return layers == null || other.layers == null || !Collections.disjoint(layers, other.layers);
+        }
+    }
+
+    /** The repositories that lack an image, in order of arrival. */
+    private final Map<String, Entry> entries = new LinkedHashMap<>();
+
+    /** Queues a repository unless it is queued, and returns whether it has a turn. */
     public boolean take(long nowNanos, String name) {
-        if (waiting.isEmpty()) {
-            turnStartNanos = nowNanos;
+        entries.computeIfAbsent(name, absent -> new Entry());
+        for (String other : head()) {
+            Entry entry = entries.get(other);
+            if (entry != null && entry.hasTurn && !entry.isReceiving && nowNanos - entry.turnStartNanos >= TURN_NANOS) {
+                entry.hasTurn = false;
+                entries.remove(other);
+                entries.put(other, entry);
+            }
         }
-        if (!waiting.contains(name)) {
-            waiting.add(name);
-        }
-        if (!isReceiving && nowNanos - turnStartNanos >= TURN_NANOS) {
-            waiting.add(waiting.remove());
-            turnStartNanos = nowNanos;
-        }
+        grant(nowNanos);
         return hasTurn(name);
     }
 
-    public boolean hasTurn(String name) {
-        return name.equals(waiting.peek());
+    private void grant(long nowNanos) {
+        List<Entry> head = entries.values().stream().limit(TURNS_MAX).toList();
+        for (Entry entry : head) {
+            if (!entry.hasTurn && head.stream().noneMatch(other -> other.hasTurn && other.mayShareWith(entry))) {
+                entry.hasTurn = true;
+                entry.turnStartNanos = nowNanos;
+            }
+        }
     }
 
-    /** The repository that has the turn. */
-    public Optional<String> first() {
-        return Optional.ofNullable(waiting.peek());
+    /** Sets the digests of the large blobs that a queued repository downloads. */
+    public void identify(long nowNanos, String name, Set<String> layers) {
+        Entry entry = entries.get(name);
+        if (entry != null) {
+            entry.layers = layers;
+            grant(nowNanos);
+        }
+    }
+
+    public boolean hasTurn(String name) {
+        Entry entry = entries.get(name);
+        return entry != null && entry.hasTurn;
+    }
+
+    /** The repositories that have a turn or may get one. */
+    public List<String> head() {
+        return entries.keySet().stream().limit(TURNS_MAX).toList();
     }
 
     /** A download has started, so the repository keeps its turn until {@link #leave}. */
     public void receiving(String name) {
-        isReceiving |= hasTurn(name);
+        Entry entry = entries.get(name);
+        if (entry != null) {
+            entry.isReceiving = entry.hasTurn;
+        }
     }
 
-    /** The repository's download has ended, or it needs none. Returns whether the turn has passed on. */
+    /** The repository's download has ended, or it needs none. Returns whether it was queued. */
     public boolean leave(long nowNanos, String name) {
-        boolean hadTurn = hasTurn(name);
-        waiting.remove(name);
-        if (hadTurn) {
-            isReceiving = false;
-            turnStartNanos = nowNanos;
-        }
-        return hadTurn;
+        boolean wasQueued = entries.remove(name) != null;
+        grant(nowNanos);
+        return wasQueued;
     }
 }

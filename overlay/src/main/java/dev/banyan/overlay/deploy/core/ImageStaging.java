@@ -62,6 +62,21 @@ public final class ImageStaging {
         Optional.ofNullable(copies.get(content)).ifPresent(copy -> copy.received(nowNanos, holder, failure));
     }
 
+    /** The version that is arriving, or else the newest one that is lacking. */
+    public Optional<Content> current() {
+        return copies.entrySet().stream()
+                .min(Comparator.comparing(one -> !one.getValue().receiving))
+                .map(Map.Entry::getKey);
+    }
+
+    /** Whether a version is arriving, or is the next to be requested and has not failed. */
+    public boolean isExpected(Content content) {
+        Copy copy = copies.get(content);
+        return copy != null
+                && current().equals(Optional.of(content))
+                && (copy.receiving || (copy.isExpected() && copy.failedHolders().isEmpty()));
+    }
+
     public List<Content> lacking() {
         return List.copyOf(copies.keySet());
     }

@@ -2,6 +2,7 @@ package dev.banyan.overlay.deploy.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class DownloadQueueTest {
@@ -14,7 +15,7 @@ class DownloadQueueTest {
 
         assertThat(queue.take(10 * DownloadQueue.TURN_NANOS, "b")).isFalse();
         assertThat(queue.leave(10 * DownloadQueue.TURN_NANOS, "a")).isTrue();
-        assertThat(queue.first()).contains("b");
+        assertThat(queue.hasTurn("b")).isTrue();
     }
 
     @Test
@@ -24,5 +25,32 @@ class DownloadQueueTest {
         assertThat(queue.take(1, "b")).isFalse();
         assertThat(queue.take(DownloadQueue.TURN_NANOS, "b")).isTrue();
         assertThat(queue.take(DownloadQueue.TURN_NANOS + 1, "lost")).isFalse();
+    }
+
+    @Test
+    void onlyRepositoriesThatShareALayerWaitForEachOther() {
+        enter("model", "base", "weights");
+        enter("tuned", "weights", "adapter");
+        enter("fix", "app");
+
+        assertThat(queue.head().stream().filter(queue::hasTurn)).containsExactly("model", "fix");
+        queue.leave(0, "model");
+        assertThat(queue.hasTurn("tuned")).isTrue();
+    }
+
+    @Test
+    void theNumberOfConcurrentDownloadsIsBounded() {
+        for (int i = 0; i <= DownloadQueue.TURNS_MAX; i++) {
+            enter("r" + i, "layer" + i);
+        }
+
+        assertThat(queue.hasTurn("r" + DownloadQueue.TURNS_MAX)).isFalse();
+        queue.leave(0, "r3");
+        assertThat(queue.hasTurn("r" + DownloadQueue.TURNS_MAX)).isTrue();
+    }
+
+    private void enter(String name, String... layers) {
+        queue.take(0, name);
+        queue.identify(0, name, Set.of(layers));
     }
 }

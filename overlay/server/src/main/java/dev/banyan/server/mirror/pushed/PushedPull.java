@@ -13,82 +13,119 @@ import dev.banyan.server.mirror.oci.RegistryPath;
 import dev.banyan.server.mirror.oci.RegistryQuery;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.DigestInputStream;
 import java.security.MessageDigest;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Predicate;
 
 /**
  * Serves one request from the pushed images of its repository.
  *
  * @param images the newest first
+ * @param group supplies what the node has not stored
  */
-public record PushedPull(Exchange exchange, RegistryPath path, List<ServedImage> images) {
+public record PushedPull(Exchange exchange, RegistryPath path, List<ServedImage> images, Optional<Group> group) {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final Comparator<String> TAG_ORDER =
             String.CASE_INSENSITIVE_ORDER.thenComparing(Comparator.naturalOrder());
-    private static final int BUFFER_BYTES = 64 * 1024;
+    private static final int BUFFER_BYTES = 256 * 1024;
+
+    /** The access of a target to the images of a repository that are on their way. */
+    public record Group(PendingImages images, String repository) {}
+
+    /** Serves only what the node has stored. */
+    public PushedPull(Exchange exchange, RegistryPath path, List<ServedImage> images) {
+        this(exchange, path, images, Optional.empty());
+    }
 
     /** Returns false if nothing was sent, because no image has what is requested. */
     public boolean serve() throws IOException {
         return switch (path.kind()) {
-            case RegistryPath.MANIFESTS -> content() || pending();
+            case RegistryPath.MANIFESTS -> content();
             case RegistryPath.BLOBS -> path.hasDigest() && content();
             case RegistryPath.TAGS -> tags();
             case RegistryPath.REFERRERS -> {
-                new PushedReferrers(exchange, path, images).serve();
-                yield true;
+                try {
+                    new PushedReferrers(this).serve();
+                    yield true;
+                } catch (IOException e) {
+                    yield failed(e);
+                }
             }
             default -> false;
         };
-    }
-
-    /** Responds with 503 and returns true if a blob that was not found may belong to an image that is being repaired. */
-    boolean awaitsRepair() throws IOException {
-        return path.kind().equals(RegistryPath.BLOBS)
-                && images.stream()
-                        .anyMatch(image ->
-                                image.hasArrived() && !image.isComplete().getAsBoolean())
-                && unavailable("this member's copy of an image is incomplete, and is being replaced");
     }
 
     private boolean isNamed(ServedImage image) {
         return path.reference().equals(path.hasDigest() ? image.digest() : image.tag());
     }
 
-    /** As in a registry, a tag stays with its previous image until the next one has arrived. */
     private boolean content() throws IOException {
-        for (ServedImage image : images) {
-            if (image.layout().isPresent() && (path.hasDigest() || isNamed(image))) {
-                String digest = path.hasDigest() ? path.reference().toLowerCase(Locale.ROOT) : image.digest();
-                Path file = image.blob(digest).orElse(null);
-                if (file != null) {
-                    if (isNamed(image) && !image.isComplete().getAsBoolean()) {
-                        return damaged(image.verify());
-                    }
-                    return path.kind().equals(RegistryPath.BLOBS)
-                            ? serveBlob(file, image.verify())
-                            : manifest(image, digest, file);
-                }
-                if (isNamed(image)) {
+        // A tag never resolves to an earlier image.
+        List<ServedImage> candidates = path.hasDigest()
+                ? images
+                : images.stream().filter(this::isNamed).limit(1).toList();
+        if (candidates.isEmpty()) {
+            return false;
+        }
+        String digest = path.hasDigest()
+                ? path.reference().toLowerCase(Locale.ROOT)
+                : candidates.get(0).digest();
+        for (ServedImage image : candidates) {
+            Path file = image.blob(digest).orElse(null);
+            if (file != null) {
+                // Starts the repair of a copy that has lost files, before the client requests them.
+                if (isNamed(image) && !image.isComplete().getAsBoolean() && group.isEmpty()) {
                     return damaged(image.verify());
                 }
-            }
-            // A copy that is being repaired must not send the tag back to an earlier image.
-            if (!path.hasDigest() && isNamed(image) && image.hasArrived()) {
-                return false;
+                return path.kind().equals(RegistryPath.BLOBS)
+                        ? serveBlob(file, image.verify())
+                        : manifest(image, digest, file);
             }
         }
-        return false;
+        List<String> lacking = candidates.stream()
+                .filter(image -> !image.isComplete().getAsBoolean())
+                .map(ServedImage::digest)
+                .distinct()
+                .toList();
+        return group.isPresent()
+                ? fromGroup(group.get(), lacking, digest)
+                : lacking.contains(digest) && unavailable("this node's copy of the image is being replaced");
     }
 
-    private boolean pending() throws IOException {
-        return images.stream().anyMatch(this::isNamed) && unavailable("the image is on its way to this member");
+    private boolean fromGroup(Group source, List<String> lacking, String digest) throws IOException {
+        try {
+            PendingImages.Part part = source.images().find(lacking, digest).orElse(null);
+            if (part == null) {
+                return false;
+            }
+            if (path.kind().equals(RegistryPath.MANIFESTS)) {
+                return part.isManifest() && manifest(digest, source.images().manifest(digest));
+            }
+            long bytes = part.isManifest() ? source.images().manifest(digest).length : part.bytes();
+            if (exchange.isHead()) {
+                return serveBlob(InputStream.nullInputStream(), bytes, false, () -> {});
+            }
+            try (InputStream in = new PendingBlob(
+                    source.images(), source.repository(), new PendingImages.Part(part.image(), digest, bytes, false))) {
+                return serveBlob(in, bytes, false, () -> {});
+            }
+        } catch (IOException e) {
+            return failed(e);
+        }
+    }
+
+    private boolean failed(IOException cause) throws IOException {
+        if (exchange.isCommitted() || group.isEmpty()) {
+            throw cause;
+        }
+        return unavailable("the image is on its way to this member, and " + cause.getMessage());
     }
 
     private boolean damaged(Runnable repair) throws IOException {
@@ -96,7 +133,7 @@ public record PushedPull(Exchange exchange, RegistryPath path, List<ServedImage>
         return unavailable("this member's copy of the image is damaged, and is being replaced");
     }
 
-    private boolean unavailable(String reason) throws IOException {
+    boolean unavailable(String reason) throws IOException {
         ErrorResponse.send(exchange, Status.SERVICE_UNAVAILABLE, reason + "; see 'banyan image status', and try again");
         return true;
     }
@@ -106,9 +143,10 @@ public record PushedPull(Exchange exchange, RegistryPath path, List<ServedImage>
             return isNamed(image) && damaged(image.verify());
         }
         byte[] body = Files.readAllBytes(file);
-        if (!Sha256.of(body).equals(digest)) {
-            return damaged(image.verify());
-        }
+        return Sha256.of(body).equals(digest) ? manifest(digest, body) : damaged(image.verify());
+    }
+
+    private boolean manifest(String digest, byte[] body) throws IOException {
         Optional<String> type = typeOf(body);
         if (type.isPresent()) {
             exchange.responseHeaders().set("Content-Type", type.get()).set("Docker-Content-Digest", digest);
@@ -131,8 +169,14 @@ public record PushedPull(Exchange exchange, RegistryPath path, List<ServedImage>
      * @param repair is run if the file does not have the requested digest
      */
     public boolean serveBlob(Path file, Runnable repair) throws IOException {
+        try (InputStream in = Files.newInputStream(file)) {
+            return serveBlob(in, Files.size(file), true, repair);
+        }
+    }
+
+    /** @param wasVerified whether a range may be sent without reading the whole blob */
+    private boolean serveBlob(InputStream in, long blobBytes, boolean wasVerified, Runnable repair) throws IOException {
         String digest = path.reference().toLowerCase(Locale.ROOT);
-        long blobBytes = Files.size(file);
         if (blobBytes == 0 && !digest.equals(Sha256.of(new byte[0]))) {
             return damaged(repair);
         }
@@ -147,27 +191,34 @@ public record PushedPull(Exchange exchange, RegistryPath path, List<ServedImage>
                 .set("Content-Type", "application/octet-stream")
                 .set("Accept-Ranges", "bytes")
                 .set("Docker-Content-Digest", digest);
-        try (InputStream in = Files.newInputStream(file)) {
-            in.skipNBytes(range.from());
-            exchange.respond(requested.isPresent() ? Status.PARTIAL_CONTENT : Status.OK, range.bytes());
-            return exchange.isHead()
-                    || copy(in, range.bytes(), sent -> range.bytes() < blobBytes || sent.equals(digest))
-                    || damaged(repair);
-        }
+        exchange.respond(requested.isPresent() ? Status.PARTIAL_CONTENT : Status.OK, range.bytes());
+        return exchange.isHead()
+                || copy(in, range, wasVerified && range.bytes() < blobBytes ? Optional.empty() : Optional.of(digest))
+                || damaged(repair);
     }
 
-    /** Returns false, and withholds the last bytes, if the digest of all is not accepted. */
-    private boolean copy(InputStream in, long bytes, Predicate<String> isAccepted) throws IOException {
+    /** Sends a range. Returns false, and withholds its last bytes, if the whole stream does not have the expected digest. */
+    private boolean copy(InputStream in, ByteRange range, Optional<String> expected) throws IOException {
         MessageDigest digest = Sha256.create();
-        byte[] buffer = new byte[BUFFER_BYTES];
-        for (long left = bytes; left > 0; ) {
-            int count = in.readNBytes(buffer, 0, (int) Math.min(left, buffer.length));
-            digest.update(buffer, 0, count);
-            left -= count;
-            if (count == 0 || (left == 0 && !isAccepted.test(Sha256.text(digest.digest())))) {
+        InputStream source = expected.isPresent() ? new DigestInputStream(in, digest) : in;
+        byte[] buffer = new byte[(int) Math.min(BUFFER_BYTES, range.to())];
+        long position = expected.isPresent() ? 0 : in.skip(range.from());
+        while (position < range.to()) {
+            long until = position < range.from() ? range.from() : range.to();
+            int count = source.read(buffer, 0, (int) Math.min(until - position, buffer.length));
+            if (count < 0) {
                 return false;
             }
-            exchange.write(buffer, count);
+            position += count;
+            if (position == range.to() && expected.isPresent()) {
+                source.transferTo(OutputStream.nullOutputStream());
+                if (!Sha256.text(digest.digest()).equals(expected.get())) {
+                    return false;
+                }
+            }
+            if (position > range.from()) {
+                exchange.write(buffer, count);
+            }
         }
         return true;
     }

@@ -26,12 +26,17 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** Serves one request of the referrers API from the pushed images of its repository. */
-record PushedReferrers(Exchange exchange, RegistryPath path, List<ServedImage> images) {
+record PushedReferrers(
+        Exchange exchange, RegistryPath path, List<ServedImage> images, Optional<PushedPull.Group> group) {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String ARTIFACT_TYPE = "artifactType";
 
     /** A page is an index, and must stay below the size that clients accept for one. */
     private static final int PAGE_BYTES_MAX = 1 << 20;
+
+    PushedReferrers(PushedPull pull) {
+        this(pull.exchange(), pull.path(), pull.images(), pull.group());
+    }
 
     /** Whether any referrer of the subject has been pushed. */
     boolean exist() {
@@ -91,7 +96,7 @@ record PushedReferrers(Exchange exchange, RegistryPath path, List<ServedImage> i
     private SortedMap<String, ServedImage> candidates() throws IOException {
         SortedMap<String, ServedImage> candidates = new TreeMap<>();
         for (ServedImage image : images) {
-            if (describesSubject(image) && image.layout().isPresent()) {
+            if (describesSubject(image)) {
                 candidates.put(image.digest(), image);
             }
         }
@@ -133,7 +138,10 @@ record PushedReferrers(Exchange exchange, RegistryPath path, List<ServedImage> i
     }
 
     /** Empty if the manifest is absent or damaged; a damaged one is replaced. */
-    private static Optional<byte[]> read(ServedImage image, String digest) throws IOException {
+    private Optional<byte[]> read(ServedImage image, String digest) throws IOException {
+        if (image.layout().isEmpty() && group.isPresent()) {
+            return Optional.of(group.get().images().manifest(digest));
+        }
         Optional<Path> file = image.blob(digest);
         if (file.isEmpty() || Files.size(file.get()) > ManifestTypes.BYTES_MAX) {
             return Optional.empty();

@@ -1,6 +1,5 @@
 package dev.banyan.server.mirror.pushed;
 
-import dev.banyan.overlay.deploy.ServedImage;
 import dev.banyan.server.http.HttpExchange;
 import dev.banyan.server.mirror.common.Loopback;
 import dev.banyan.server.mirror.common.MirrorUsers;
@@ -12,21 +11,18 @@ import dev.banyan.server.mirror.oci.RegistryPath;
 import dev.banyan.server.mirror.oci.RegistryQuery;
 import dev.banyan.server.mirror.setup.DockerDaemon;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Routes the requests for pushed images. The node is their registry: they are served on {@code banyan.mirror.port} to requests that name no other one, and
  * under the name of another registry only if {@code banyan.mirror.pushed-names} says so.
- *
- * @param images those of a repository that this member is to serve, the newest first
  */
-public record PushedRegistry(MirrorSettings settings, Function<String, List<ServedImage>> images) {
+public record PushedRegistry(MirrorSettings settings, PendingImages pending) {
     private static final Logger LOG = LoggerFactory.getLogger(PushedRegistry.class);
 
     /** Returns false if nothing was sent, because the request is for a mirrored registry. */
@@ -40,8 +36,7 @@ public record PushedRegistry(MirrorSettings settings, Function<String, List<Serv
             if (path.isEmpty() || !isOverridden(registry.get(), path.get())) {
                 return false;
             }
-            PushedPull pull = pull(exchange, registry.get(), path.get());
-            return refuses(exchange, pull) || override(pull);
+            return serve(exchange, registry.get(), path.get(), PushedRegistry::override);
         }
         exchange.responseHeaders().set("Docker-Distribution-Api-Version", "registry/2.0");
         if (path.isPresent()
@@ -58,17 +53,44 @@ public record PushedRegistry(MirrorSettings settings, Function<String, List<Serv
             exchange.respond(Status.OK, 0);
             return true;
         }
-        PushedPull pull = path.map(known -> pull(exchange, "localhost", known)).orElse(null);
-        if (pull != null && !refuses(exchange, pull) && !pull.serve() && !pull.awaitsRepair()) {
-            String message = new PushedName(pull.path().name(), pull.path().reference())
-                    + " has not been pushed to this member, and the request names no registry in banyan.mirror; see 'banyan image list'";
-            if (pull.images().isEmpty()) {
-                ErrorResponse.send(exchange, Status.NOT_FOUND, "NAME_UNKNOWN", message);
-            } else {
-                ErrorResponse.send(exchange, Status.NOT_FOUND, message);
-            }
+        return path.isPresent() && serve(exchange, "localhost", path.get(), pull -> pull.serve() || unknown(pull));
+    }
+
+    @FunctionalInterface
+    private interface Responder {
+        /** Returns false if nothing was sent. */
+        boolean respond(PushedPull pull) throws IOException;
+    }
+
+    /** Only content that is requested by digest, and found, does not depend on the latest push. */
+    private boolean serve(HttpExchange exchange, String registry, RegistryPath path, Responder responder)
+            throws IOException {
+        PushedPull known = pull(exchange, registry, path);
+        boolean isByDigest = path.hasDigest() && !path.kind().equals(RegistryPath.REFERRERS);
+        if (refuses(exchange, known) || (isByDigest && known.serve())) {
+            return true;
         }
-        return path.isPresent();
+        Optional<String> doubt;
+        try {
+            doubt = pending.member().awaitCurrent();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted");
+        }
+        PushedPull current = pull(exchange, registry, path);
+        return refuses(exchange, current)
+                || (doubt.isPresent() ? current.unavailable(doubt.get()) : responder.respond(current));
+    }
+
+    private static boolean unknown(PushedPull pull) throws IOException {
+        String message = new PushedName(pull.path().name(), pull.path().reference())
+                + " has not been pushed to this member, and the request names no registry in banyan.mirror; see 'banyan image list'";
+        if (pull.images().isEmpty()) {
+            ErrorResponse.send(pull.exchange(), Status.NOT_FOUND, "NAME_UNKNOWN", message);
+        } else {
+            ErrorResponse.send(pull.exchange(), Status.NOT_FOUND, message);
+        }
+        return true;
     }
 
     /** Responds with 403 if the repository has pushed images that the client's user may not read. */
@@ -84,8 +106,7 @@ public record PushedRegistry(MirrorSettings settings, Function<String, List<Serv
 
     /** An empty list of referrers would hide those of the registry. */
     private static boolean override(PushedPull pull) throws IOException {
-        return (!pull.path().kind().equals(RegistryPath.REFERRERS)
-                        || new PushedReferrers(pull.exchange(), pull.path(), pull.images()).exist())
+        return (!pull.path().kind().equals(RegistryPath.REFERRERS) || new PushedReferrers(pull).exist())
                 && pull.serve();
     }
 
@@ -114,6 +135,11 @@ public record PushedRegistry(MirrorSettings settings, Function<String, List<Serv
     }
 
     private PushedPull pull(HttpExchange exchange, String registry, RegistryPath path) {
-        return new PushedPull(exchange, path, images.apply(PushedName.repositoryOf(registry, path.name())));
+        String repository = PushedName.repositoryOf(registry, path.name());
+        return new PushedPull(
+                exchange,
+                path,
+                pending.member().served(repository),
+                Optional.of(new PushedPull.Group(pending, repository)));
     }
 }

@@ -27,6 +27,8 @@ import dev.banyan.server.mirror.common.Relay;
 import dev.banyan.server.mirror.common.StoredResponses;
 import dev.banyan.server.mirror.config.MirrorSettings;
 import dev.banyan.server.mirror.config.Registry;
+import dev.banyan.server.mirror.pushed.FakeMemberImages;
+import dev.banyan.server.mirror.pushed.PendingImages;
 import dev.banyan.server.mirror.pushed.PushedRegistry;
 import dev.banyan.tree.config.Section;
 import java.io.ByteArrayInputStream;
@@ -209,7 +211,9 @@ class MirrorFailureTest {
                         settings,
                         named -> new RegistryClient(named, origins, downloads, none, Duration.ZERO),
                         new Tags(settings.withoutOrigin(), key -> notShared(), origins),
-                        new PushedRegistry(settings, repository -> List.of())));
+                        new PushedRegistry(
+                                settings,
+                                new PendingImages(new FakeMemberImages(), key -> notShared(), Runnable::run))));
     }
 
     private CompletionStage<FetchedContent> fromGroup(FetchOptions options) {

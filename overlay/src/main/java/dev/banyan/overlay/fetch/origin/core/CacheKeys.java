@@ -16,6 +16,9 @@ public final class CacheKeys {
     /** The prefix of the keys of content whose origin does not state its length. */
     public static final String UNSIZED = "unsized ";
 
+    /** The prefix of the digest of a pushed blob. No client can request such a key, so a digest alone does not open a pushed image. */
+    public static final String PUSHED = "pushed ";
+
     private static final Pattern SEGMENT = Pattern.compile(" segment \\d+\\+\\d+$");
 
     private CacheKeys() {}

@@ -1,0 +1,183 @@
+package dev.banyan.server.mirror.pushed;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.banyan.overlay.FetchedContent;
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.deploy.MemberImages;
+import dev.banyan.overlay.digest.Sha256;
+import dev.banyan.overlay.fetch.origin.core.CacheKeys;
+import dev.banyan.server.mirror.oci.ManifestTypes;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/**
+ * Fetches the parts of pushed images that this member has not stored yet through the group. A digest is fetched only if the manifests of such an image list
+ * it. Blocking; thread-safe.
+ */
+public final class PendingImages {
+    /** The size from which a blob is worth a wait, so that it crosses the member's link only once. */
+    static final long LARGE_BYTES = TransferHeader.REUSE_BYTES_MIN;
+
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    /** The manifests that one search fetches. */
+    private static final int FETCHES_MAX = 32;
+
+    private static final int REMEMBERED_MAX = 128;
+
+    /**
+     * A blob or manifest.
+     *
+     * @param image the digest of the pushed image that contains it
+     * @param bytes as its descriptor states; 0 for the image's own manifest
+     */
+    record Part(String image, String digest, long bytes, boolean isManifest) {}
+
+    private final MemberImages member;
+    private final Function<String, CompletionStage<FetchedContent>> group;
+
+    /** The descriptors in recently read manifests, by the digest of the manifest. */
+    private final Map<String, List<Part>> listed = Collections.synchronizedMap(new LinkedHashMap<>(16, 0.75f, true) {
+        @Override
+        protected boolean removeEldestEntry(Map.Entry<String, List<Part>> eldest) {
+            return size() > REMEMBERED_MAX;
+        }
+    });
+
+    /**
+     * @param group returns the content of a cache key from this node or another member
+     * @param blocking runs the searches that background downloads request
+     */
+    public PendingImages(
+            MemberImages member, Function<String, CompletionStage<FetchedContent>> group, Executor blocking) {
+        this.member = member;
+        this.group = group;
+        member.findLayersWith(image -> CompletableFuture.supplyAsync(() -> largeBlobs(image), blocking));
+    }
+
+    MemberImages member() {
+        return member;
+    }
+
+    private Set<String> largeBlobs(String image) {
+        Set<String> digests = new HashSet<>();
+        try {
+            search(List.of(image), FETCHES_MAX, part -> {
+                if (part.bytes() >= LARGE_BYTES) {
+                    digests.add(part.digest());
+                }
+                return false;
+            });
+        } catch (IOException e) {
+            // An index may list platforms that were not pushed.
+            if (digests.isEmpty()) {
+                throw new CompletionException(e);
+            }
+        }
+        return digests;
+    }
+
+    /**
+     * Finds a digest in some images.
+     *
+     * @throws IOException if it may be in a manifest that no member has delivered
+     */
+    Optional<Part> find(List<String> images, String digest) throws IOException {
+        Predicate<Part> isSought = part -> part.digest().equals(digest);
+        try {
+            // A client reads a manifest before its blobs, so that one is normally remembered.
+            return search(images, 0, isSought);
+        } catch (IOException e) {
+            return search(images, FETCHES_MAX, isSought);
+        }
+    }
+
+    private Optional<Part> search(List<String> images, int fetchesMax, Predicate<Part> isSought) throws IOException {
+        Deque<Part> open = new ArrayDeque<>();
+        images.forEach(image -> open.add(new Part(image, image, 0, true)));
+        Set<String> seen = new HashSet<>();
+        IOException failure = null;
+        int fetches = 0;
+        for (Part part = open.poll(); part != null; part = open.poll()) {
+            if (isSought.test(part)) {
+                return Optional.of(part);
+            }
+            if (!part.isManifest() || !seen.add(part.digest())) {
+                continue;
+            }
+            if (!listed.containsKey(part.digest())) {
+                try {
+                    if (fetches++ >= fetchesMax) {
+                        throw new IOException("too many images are on their way to this member");
+                    }
+                    manifest(part.digest());
+                } catch (IOException e) {
+                    // Each further attempt could wait for a timeout.
+                    fetches = fetchesMax;
+                    failure = failure == null ? e : failure;
+                }
+            }
+            for (Part child : listed.getOrDefault(part.digest(), List.of())) {
+                open.add(new Part(part.image(), child.digest(), child.bytes(), child.isManifest()));
+            }
+        }
+        if (failure != null) {
+            throw failure;
+        }
+        return Optional.empty();
+    }
+
+    /** Fetches and verifies a manifest. */
+    byte[] manifest(String digest) throws IOException {
+        Optional<InputStream> arrived = member.arriving(digest, 0, false);
+        byte[] body;
+        try (InputStream in = arrived.isPresent() ? arrived.get() : fetch(digest).stream(0)) {
+            body = in.readNBytes(ManifestTypes.BYTES_MAX);
+        }
+        if (!Sha256.of(body).equals(digest)) {
+            throw new IOException("the manifest " + digest + " does not match its digest");
+        }
+        JsonNode manifest = JSON.readTree(body);
+        List<JsonNode> descriptors = new ArrayList<>(List.of(manifest.path("config")));
+        manifest.path("layers").forEach(descriptors::add);
+        manifest.path("manifests").forEach(descriptors::add);
+        listed.put(
+                digest,
+                descriptors.stream()
+                        .filter(one -> one.path("digest").asText().matches("sha256:[0-9a-f]{64}"))
+                        .map(one -> new Part(
+                                digest,
+                                one.path("digest").asText(),
+                                Math.max(0, one.path("size").asLong()),
+                                one.path("mediaType").asText().matches(".*\\.(manifest|index)\\..*json")))
+                        .toList());
+        return body;
+    }
+
+    /** Returns a blob or manifest from the cache, or from a member that has stored it. */
+    FetchedContent fetch(String digest) throws IOException {
+        try {
+            return group.apply(CacheKeys.PUSHED + digest).toCompletableFuture().join();
+        } catch (CompletionException | OverlayException e) {
+            throw new IOException("no member has delivered " + digest, e);
+        }
+    }
+}
