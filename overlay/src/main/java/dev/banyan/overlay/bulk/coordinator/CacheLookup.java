@@ -127,7 +127,8 @@ final class CacheLookup {
      * @param expectsKeeper whether a member probably has the content, so that it is worth waiting for distant and busy
      *     members
      */
-    void begin(String key, Site target, boolean expectsKeeper, long nowNanos) {
+    void begin(TransferMessage.ClaimFetch claim, Site target, boolean expectsKeeper, long nowNanos) {
+        String key = claim.key();
         lastNumber++;
         Lookup lookup = new Lookup(lastNumber, null);
         lookup.target = target;
@@ -135,15 +136,16 @@ final class CacheLookup {
         if (Bundle.isKey(key)) {
             lookup.earlyResultNanos = nowNanos + BUNDLE_TIMEOUT.toNanos();
         }
-        query(key, lookup, nowNanos);
+        query(new TransferMessage.ContentSought(key, lookup.number, claim.authorized()), lookup, nowNanos);
     }
 
     /** Relays a neighbour's query, and searches this node's cache. */
     void sought(TransferMessage.ContentSought message, NodeId askedBy, long nowNanos) {
-        query(message.key(), new Lookup(message.lookup(), askedBy), nowNanos);
+        query(message, new Lookup(message.lookup(), askedBy), nowNanos);
     }
 
-    private void query(String key, Lookup lookup, long nowNanos) {
+    private void query(TransferMessage.ContentSought message, Lookup lookup, long nowNanos) {
+        String key = message.key();
         remember(key, lookup);
         lookup.mayHaveParts.add(neighbourhood.self);
         if (Bundle.isKey(key)) {
@@ -153,8 +155,9 @@ final class CacheLookup {
         Stream.concat(Stream.of(neighbourhood.self), neighbourhood.children())
                 .filter(node -> !node.equals(lookup.askedBy) && !overdue.contains(node))
                 .forEach(node -> lookup.awaited.put(node, nowNanos + timeout().toNanos()));
-        neighbourhood.passOn(new TransferMessage.ContentSought(key, lookup.number), lookup.askedBy);
-        effects.accept(new CoordinatorEffect.LookInStore(key));
+        neighbourhood.passOn(message, lookup.askedBy);
+        effects.accept(
+                new CoordinatorEffect.LookInStore(key, message.authorized().orElse(false)));
     }
 
     private Duration timeout() {

@@ -235,8 +235,10 @@ public sealed interface CoordinatorEffect {
     /**
      * Searches this node's cache for content that a member needs. The shell responds with {@link
      * TransferCoordinator#lookedUp}.
+     *
+     * @param isAuthorized see {@link TransferCoordinator#authorize}
      */
-    record LookInStore(String key) implements CoordinatorEffect {
+    record LookInStore(String key, boolean isAuthorized) implements CoordinatorEffect {
         @Override
         public void accept(Visitor visitor) {
             visitor.lookInStore(this);

@@ -104,6 +104,9 @@ final class FetchLeases {
         /** When this node last showed that it obtains the content without chunks from its source, as with a patch. */
         long aliveNanos = NEVER_YET;
 
+        /** See {@link TransferCoordinator#authorize}. */
+        Optional<Boolean> authorized = Optional.empty();
+
         Want(long nowNanos) {
             heardNanos = nowNanos;
         }
@@ -183,6 +186,11 @@ final class FetchLeases {
     /** Registers local demand for the content. With {@code mayFetch}, this node may be chosen to download it. */
     void want(String key, boolean mayFetch, long nowNanos) {
         wanted(key, nowNanos).mayFetch |= mayFetch;
+    }
+
+    /** See {@link TransferCoordinator#authorize}. */
+    void authorize(String key, long nowNanos) {
+        wanted(key, nowNanos).authorized = Optional.of(true);
     }
 
     private Want wanted(String key, long nowNanos) {
@@ -296,7 +304,10 @@ final class FetchLeases {
         if (want.mayFetch && (offer == null || isStalled(want, nowNanos)) && isDue(want, nowNanos)) {
             want.saidNanos = nowNanos;
             long stalled = Math.max(want.lastGrant, offer == null ? 0 : grantOf(offer));
-            claimed(new TransferMessage.ClaimFetch(key, neighbourhood.self, stalled, want.preloads), null, nowNanos);
+            claimed(
+                    new TransferMessage.ClaimFetch(key, neighbourhood.self, stalled, want.preloads, want.authorized),
+                    null,
+                    nowNanos);
         }
     }
 
@@ -424,7 +435,7 @@ final class FetchLeases {
         // member of the other tree may then have the content although this node knows no offer, because this node
         // learns of new members before it learns of their offers.
         boolean expectsKeeper = transfers.mayHaveBeenOffered(key) || claimedNanos >= REPEAT.toNanos();
-        cacheLookup.begin(key, roster.siteOf(claim.member()), expectsKeeper, nowNanos);
+        cacheLookup.begin(claim, roster.siteOf(claim.member()), expectsKeeper, nowNanos);
     }
 
     /** Whether the claimant can expect the content without a new lease. */

@@ -382,6 +382,15 @@ public final class TransferCoordinator {
     }
 
     /**
+     * Precedes a {@link #want} or {@link #preload} whose client has proved its right to read a blob, and not just named its digest. Members then
+     * also look for the blob outside their caches.
+     */
+    public List<CoordinatorEffect> authorize(long nowNanos, String key) {
+        leases.authorize(key, nowNanos);
+        return List.of();
+    }
+
+    /**
      * Like {@link #want}, but if this node downloads the content, it also sends it to members that have not requested
      * it.
      */

@@ -306,8 +306,15 @@ public sealed interface TransferMessage {
      *     member knows of no such lease
      * @param preloads whether the requesting member will also send the content to members that have not requested it.
      *     If so, a member that reports a cached copy after the lease has been granted does not take over the download
+     * @param authorized present if members may also supply the content from outside their caches
      */
-    record ClaimFetch(String key, NodeId member, long stalledGrant, boolean preloads) implements TransferMessage {
+    record ClaimFetch(String key, NodeId member, long stalledGrant, boolean preloads, Optional<Boolean> authorized)
+            implements TransferMessage {
+        /** Creates a claim for which only caches are searched. */
+        public ClaimFetch(String key, NodeId member, long stalledGrant, boolean preloads) {
+            this(key, member, stalledGrant, preloads, Optional.empty());
+        }
+
         @Override
         public void accept(Visitor visitor) {
             visitor.claimFetch(this);
@@ -374,8 +381,14 @@ public sealed interface TransferMessage {
      * Queries the caches of all members. Those that have the content send {@link ContentKept}.
      *
      * @param lookup the number that the response, {@link CachesSearched}, repeats
+     * @param authorized as in the {@link ClaimFetch}
      */
-    record ContentSought(String key, long lookup) implements TransferMessage {
+    record ContentSought(String key, long lookup, Optional<Boolean> authorized) implements TransferMessage {
+        /** Creates a query of the caches alone. */
+        public ContentSought(String key, long lookup) {
+            this(key, lookup, Optional.empty());
+        }
+
         @Override
         public void accept(Visitor visitor) {
             visitor.contentSought(this);
