@@ -12,6 +12,7 @@ import dev.banyan.server.cli.deploy.DeployCommand;
 import dev.banyan.server.cli.deploy.DeploymentCommand;
 import dev.banyan.server.cli.download.GetCommand;
 import dev.banyan.server.cli.download.MirrorCommand;
+import dev.banyan.server.cli.download.PinCommand;
 import dev.banyan.server.cli.download.PreloadCommand;
 import dev.banyan.server.cli.download.StoreCommand;
 import dev.banyan.server.cli.help.CommandGroup;
@@ -107,6 +108,7 @@ public final class Main implements Runnable {
                         .with("preload", PreloadCommand.class)
                         .with("release", ReleaseCommand.class, Prominence.NAME)
                         .with("receive", ReceiveCommand.class, Prominence.NAME)
+                        .with("pin", PinCommand.class, Prominence.NAME)
                         .with("store", StoreCommand.class, Prominence.NAME)
                         .with("mirror", MirrorCommand.class, Prominence.NAME),
                 new CommandGroup("Monitor and troubleshoot")

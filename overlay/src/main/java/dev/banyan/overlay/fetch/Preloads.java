@@ -4,17 +4,21 @@ import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.Transfer;
 import dev.banyan.overlay.bulk.disk.StoreException;
+import dev.banyan.overlay.bulk.disk.StoredName;
 import dev.banyan.overlay.bulk.transfer.OriginFetch;
 import dev.banyan.overlay.bulk.transfer.RecipientSet;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferKind;
 import dev.banyan.overlay.fetch.cache.CachedFile;
+import dev.banyan.overlay.fetch.cache.ContentCache;
 import dev.banyan.overlay.fetch.origin.Origin;
 import dev.banyan.overlay.fetch.origin.OriginContent;
 import dev.banyan.overlay.fetch.origin.OriginException;
 import dev.banyan.overlay.fetch.origin.Retries;
+import dev.banyan.overlay.fetch.origin.core.HttpUrl;
 import dev.banyan.overlay.fetch.origin.core.Representation;
 import dev.banyan.overlay.group.GroupContext;
+import dev.banyan.overlay.storage.DiskBudget;
 import dev.banyan.overlay.transfers.Announcer;
 import dev.banyan.overlay.transfers.GroupTransfers;
 import dev.banyan.overlay.transfers.OutgoingTransfer;
@@ -22,11 +26,16 @@ import dev.banyan.overlay.transfers.TransferWiring;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Sends downloaded content to members before their clients request it. */
@@ -34,6 +43,24 @@ public final class Preloads {
     private static final Duration RETRY_AFTER_MAX = Duration.ofMinutes(10);
     /** A damaged copy is evicted and downloaded again, once. */
     private static final int ATTEMPTS_MAX = 2;
+
+    /** The number of concurrent checks at the origins of a set. */
+    private static final int CHECKS_MAX = 4;
+
+    /**
+     * A file of a set.
+     *
+     * @param bytes empty if it is not known
+     */
+    public record Item(URI uri, FetchOptions options, Optional<Long> bytes) {}
+
+    /**
+     * The cache entries of a set.
+     *
+     * @param lengths in bytes, by the name of the entry
+     * @param skipped the number of files that their origin refuses, or that cannot be shared
+     */
+    public record Entries(Map<String, Long> lengths, int skipped) {}
 
     private final Fetches fetches;
     private final TransferWiring wiring;
@@ -70,6 +97,51 @@ public final class Preloads {
                         : prepare(check(uri, options), options, preload))
                 .exceptionally(failure -> preload.begun().completeExceptionally(failure));
         return preload.begun();
+    }
+
+    /**
+     * Identifies files without downloading them. An origin is contacted only if the digest or the length is unknown. Any thread.
+     *
+     * @return fails with an {@link OverlayException} if a file could not pass through this node's cache
+     */
+    public CompletionStage<Entries> identify(List<Item> items) {
+        Queue<Item> remaining = new ConcurrentLinkedQueue<>(items);
+        Map<String, Long> lengths = new ConcurrentHashMap<>();
+        AtomicInteger skipped = new AtomicInteger();
+        FetchRequests.Task<Boolean> drain = () -> {
+            for (Item item = remaining.poll(); item != null; item = remaining.poll()) {
+                try {
+                    identify(item, lengths);
+                } catch (IOException e) {
+                    // The preload of the file reports the cause.
+                    skipped.incrementAndGet();
+                }
+            }
+            return true;
+        };
+        return CompletableFuture.allOf(
+                        Stream.generate(() -> fetches.requests().submit(drain).toCompletableFuture())
+                                .limit(CHECKS_MAX)
+                                .toArray(CompletableFuture<?>[]::new))
+                .thenApply(done -> new Entries(lengths, skipped.get()));
+    }
+
+    private void identify(Item item, Map<String, Long> lengths) throws IOException {
+        OriginContent content =
+                item.options().digest().isPresent() && item.bytes().isPresent()
+                        ? null
+                        : check(item.uri(), item.options());
+        String key = (content == null ? item.options().digest() : content.cacheKey())
+                .orElseThrow(() -> new NotSharedException("it has no cache key"));
+        long bytes = content == null ? item.bytes().orElseThrow() : content.bytes();
+        ContentCache store = fetches.requests().store();
+        if (!store.space().accepts(key, bytes) && !store.has(key)) {
+            throw new OverlayException(HttpUrl.of(item.uri()) + " has " + DiskBudget.text(bytes)
+                    + " and must pass through this node's cache, which has room for "
+                    + DiskBudget.text(store.space().limitBytes())
+                    + "; raise banyan.origin.limit, or preload from another node");
+        }
+        lengths.put(StoredName.of(key), bytes);
     }
 
     /** Checks the request at the origin, waiting through short outages. Blocks. */

@@ -344,6 +344,10 @@ public final class GroupMember implements Group {
         return features.usage.get();
     }
 
+    public PinSurvey pins() {
+        return features.pins.get();
+    }
+
     public DeploymentService deploymentService() {
         return features.deployments.get();
     }

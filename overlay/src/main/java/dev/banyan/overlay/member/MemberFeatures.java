@@ -61,6 +61,7 @@ final class MemberFeatures {
     final Lazy<TrafficSurvey> traffic;
     final Lazy<BottleneckSurvey> bottlenecks;
     final Lazy<StorageSurvey> usage;
+    final Lazy<PinSurvey> pins;
     final Topics topics;
     final InterruptionWatch interruptions;
     final DurableTopics durableTopics;
@@ -141,6 +142,8 @@ final class MemberFeatures {
                 members::names,
                 id -> session().features().sample(id)));
         this.usage = new Lazy<>(() -> new StorageSurvey(state.questions(), services.usage()));
+        this.pins = new Lazy<>(() -> new PinSurvey(
+                self, state.questions(), () -> services.fetch().get().store().map(cache -> cache.pins())));
         this.interruptions = new InterruptionWatch(streams);
         this.topics = new Topics(
                 name, streams, settings.topic(), host.nanoClock(), addressees, durableTopics, state.questions());
@@ -205,6 +208,7 @@ final class MemberFeatures {
         queries.startOnQuery(QueryService.RESERVED + "release", releases);
         queries.startOnQuery(TrafficSurvey.TOPIC, traffic);
         queries.startOnQuery(StorageSurvey.TOPIC, usage);
+        queries.startOnQuery(PinSurvey.PREFIX, pins);
         queries.startOnQuery(BottleneckSurvey.TOPIC, bottlenecks);
         queries.respondTo(Patches.OFFER, query -> session().features().patches().offered(query));
         queries.respondTo(

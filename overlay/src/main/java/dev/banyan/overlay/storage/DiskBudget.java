@@ -401,7 +401,8 @@ public final class DiskBudget {
         return largest + (imagesLead ? "; see 'banyan image remove'" : "; see 'banyan store usage'");
     }
 
-    private static String text(long bytes) {
+    /** Formats a size for a message, in decimal units. */
+    public static String text(long bytes) {
         int power = (String.valueOf(bytes).length() - 1) / 3;
         return power == 0
                 ? bytes + " bytes"

@@ -1,9 +1,13 @@
 package dev.banyan.server.admin;
 
 import dev.banyan.overlay.Selector;
+import dev.banyan.overlay.fetch.Preloads;
+import dev.banyan.overlay.fetch.cache.Pins;
 import dev.banyan.overlay.storage.PruneReport;
 import dev.banyan.overlay.storage.StorageKind;
+import dev.banyan.server.admin.json.PinReport;
 import dev.banyan.server.admin.json.StorageReport;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -18,4 +22,13 @@ public interface StorageBackend {
 
     /** Removes this node's unprotected items of some kinds. */
     CompletionStage<PruneReport> prune(Set<StorageKind> kinds, boolean dryRun);
+
+    /** Pins files under the name and version of {@code pin}, on the selected members other than this node. An empty selection means all. */
+    CompletionStage<PinReport.Added> pin(Pins.Pin pin, List<Preloads.Item> files, List<String> to);
+
+    /** Removes a pin from the selected members. */
+    CompletionStage<PinReport.Removed> unpin(String name, List<String> to);
+
+    /** Asks all members for the pins whose names have a prefix. */
+    CompletionStage<PinReport.Listed> pins(String prefix);
 }

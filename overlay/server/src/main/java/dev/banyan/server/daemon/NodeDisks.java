@@ -1,12 +1,15 @@
 package dev.banyan.server.daemon;
 
 import dev.banyan.overlay.Selector;
+import dev.banyan.overlay.fetch.Preloads;
+import dev.banyan.overlay.fetch.cache.Pins;
 import dev.banyan.overlay.group.Callbacks;
 import dev.banyan.overlay.member.GroupMember;
 import dev.banyan.overlay.node.OverlayNode;
 import dev.banyan.overlay.storage.PruneReport;
 import dev.banyan.overlay.storage.StorageKind;
 import dev.banyan.server.admin.StorageBackend;
+import dev.banyan.server.admin.json.PinReport;
 import dev.banyan.server.admin.json.StorageReport;
 import java.util.List;
 import java.util.Map;
@@ -43,5 +46,37 @@ record NodeDisks(OverlayNode node, GroupMember group) implements StorageBackend 
     @Override
     public CompletionStage<PruneReport> prune(Set<StorageKind> kinds, boolean dryRun) {
         return CompletableFuture.supplyAsync(() -> node.storage().budget().prune(kinds, dryRun), Callbacks.POOL);
+    }
+
+    /** If files were skipped, the earlier set is kept too, because it may have them. */
+    @Override
+    public CompletionStage<PinReport.Added> pin(Pins.Pin pin, List<Preloads.Item> files, List<String> to) {
+        return group.fetches()
+                .preloads()
+                .identify(files)
+                .thenCompose(found -> group.pins()
+                        .pin(new Pins.Pin(pin.name(), pin.version(), found.lengths()), found.skipped() > 0, to)
+                        .thenApply(answers -> new PinReport.Added(
+                                answers.byMember(), found.skipped(), answers.without(), answers.silent())));
+    }
+
+    @Override
+    public CompletionStage<PinReport.Removed> unpin(String name, List<String> to) {
+        return group.pins()
+                .unpin(name, to)
+                .thenApply(answers -> new PinReport.Removed(
+                        answers.byMember().entrySet().stream()
+                                .filter(Map.Entry::getValue)
+                                .map(Map.Entry::getKey)
+                                .toList(),
+                        answers.without(),
+                        answers.silent()));
+    }
+
+    @Override
+    public CompletionStage<PinReport.Listed> pins(String prefix) {
+        return group.pins()
+                .list(prefix, List.of())
+                .thenApply(answers -> new PinReport.Listed(answers.byMember(), answers.without(), answers.silent()));
     }
 }

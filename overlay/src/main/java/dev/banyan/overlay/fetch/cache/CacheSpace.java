@@ -27,7 +27,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 /**
- * Keeps the cache within its size limit by evicting the least recently used content, and claims its disk space from the node's budget. Any thread.
+ * Keeps the cache within its size limit by evicting the least recently used content that is not pinned, and claims its disk space from the node's budget. Any thread.
  */
 public final class CacheSpace implements StorageArea {
     /** Free space for the resume file, the digests and the label, beside a share of the content's length. */
@@ -83,9 +83,14 @@ public final class CacheSpace implements StorageArea {
         users.remove(user);
     }
 
-    /** Returns the size limit of all content. */
+    /** Returns the part of the size limit that is not pinned. Does not block. */
     public long limitBytes() {
-        return bytesMax;
+        return Math.max(0, bytesMax - store.pins().bytes());
+    }
+
+    /** Whether content is pinned, or fits beside the pins. Does not block. */
+    public boolean accepts(String key, long bytes) {
+        return bytes <= (store.pins().holds(store.path(key)) ? bytesMax : limitBytes());
     }
 
     /** Whether content of this length is within the size limit. */
@@ -164,7 +169,11 @@ public final class CacheSpace implements StorageArea {
         listedNanos = System.nanoTime();
         if (freed < excess) {
             return Optional.of("the cache has no room for " + bytes
-                    + " bytes in addition to the content in use; raise banyan.origin.limit");
+                    + " bytes in addition to the content in use"
+                    + (store.pins().bytes() > 0
+                            ? " and " + store.pins().bytes() + " pinned bytes (see 'banyan pin list')"
+                            : "")
+                    + "; raise banyan.origin.limit");
         }
         reservations.put(name, bytes);
         return Optional.empty();
@@ -215,6 +224,7 @@ public final class CacheSpace implements StorageArea {
 
     private boolean isBusy(Path file) {
         return reservations.containsKey(ContentCache.nameOf(file))
+                || store.pins().holds(file)
                 || users.stream().anyMatch(user -> user.isInUse(file));
     }
 

@@ -89,6 +89,7 @@ public final class ContentCache {
 
     private final Path directory;
     private final CacheSpace space;
+    private final Pins pins;
     private final DownloadHistory history;
     private final DiskBudget budget;
     private final AtomicFile.Opener opener;
@@ -114,6 +115,7 @@ public final class ContentCache {
         this.budget = budget;
         this.directory = directory;
         this.opener = opener;
+        this.pins = new Pins(directory, bytesMax, budget);
         this.space = new CacheSpace(this, bytesMax, budget);
         this.history = new DownloadHistory(this);
         budget.add(space);
@@ -127,6 +129,11 @@ public final class ContentCache {
     /** Finds the earlier versions of content. */
     public DownloadHistory history() {
         return history;
+    }
+
+    /** Exempts entries from eviction. */
+    public Pins pins() {
+        return pins;
     }
 
     /** Reserves room and evicts. */

@@ -251,6 +251,9 @@ final class AdminRoutes extends AllDirectives implements PortRoutes {
                 path(
                         segment("v1").slash("storage"),
                         () -> get(() -> parameters(StorageRoutes.PARAMETERS, storage::usage))),
+                path(
+                        segment("v1").slash("pins"),
+                        () -> get(() -> parameters(List.of(StorageRoutes.PREFIX), storage::pins))),
                 path(segment("v1").slash("durable"), () -> get(() -> withoutParameters(durable::report))),
                 path(
                         segment("v1").slash("durable").slash("purges"),
@@ -412,6 +415,13 @@ final class AdminRoutes extends AllDirectives implements PortRoutes {
                 path(
                         segment("v1").slash("storage").slash("prune"),
                         () -> post(() -> withoutParameters(() -> body(storage::prune)))),
+                path(
+                        segment("v1").slash("pins"),
+                        () -> post(() -> withSizeLimit(
+                                StorageRoutes.PIN_BYTES_MAX, () -> withoutParameters(() -> body(storage::pin))))),
+                path(
+                        segment("v1").slash("pins").slash("remove"),
+                        () -> post(() -> withoutParameters(() -> body(storage::unpin)))),
                 path(segment("v1").slash("reload"), () -> post(() -> withoutParameters(() -> body(this::reload)))),
                 path(segment("v1").slash("leave"), () -> post(() -> withoutParameters(() -> body(this::leave)))));
     }

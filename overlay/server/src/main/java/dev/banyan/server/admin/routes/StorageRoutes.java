@@ -4,9 +4,11 @@ import dev.banyan.overlay.Selector;
 import dev.banyan.overlay.storage.StorageKind;
 import dev.banyan.server.admin.AdminBackend;
 import dev.banyan.server.admin.request.BackupRequest;
+import dev.banyan.server.admin.request.PinRequest;
 import dev.banyan.server.admin.request.PruneRequest;
 import dev.banyan.server.admin.request.RequestReader;
 import dev.banyan.server.admin.request.RequestValues;
+import dev.banyan.server.admin.request.UnpinRequest;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +23,10 @@ import org.apache.pekko.http.javadsl.server.Route;
 /** Handles the requests about disk space and backups. Their responses are deferred, because they walk or copy files. */
 final class StorageRoutes extends AllDirectives {
     static final List<String> PARAMETERS = List.of("all", RequestValues.WHERE);
+    static final String PREFIX = "prefix";
+
+    /** A pin lists all its files, with their URLs and headers. */
+    static final long PIN_BYTES_MAX = 32 << 20;
 
     private final AdminBackend backend;
     private final DeferredResponses deferred;
@@ -44,6 +50,21 @@ final class StorageRoutes extends AllDirectives {
         PruneRequest request = RequestReader.read(body, PruneRequest.class);
         Set<StorageKind> kinds = request.selected();
         return later(() -> backend.storage().prune(kinds, request.dryRun()));
+    }
+
+    Route pin(byte[] body) {
+        PinRequest request = RequestReader.read(body, PinRequest.class);
+        return later(() -> backend.storage().pin(request.pin(), request.items(), request.to()));
+    }
+
+    Route unpin(byte[] body) {
+        UnpinRequest request = RequestReader.read(body, UnpinRequest.class);
+        return later(() -> backend.storage().unpin(request.name(), request.to()));
+    }
+
+    Route pins(Map<String, List<String>> parameters) {
+        return later(() -> backend.storage()
+                .pins(new QueryParameters(parameters).text(PREFIX).orElse("")));
     }
 
     Route backUp(byte[] body) {

@@ -2,8 +2,15 @@ package dev.banyan.server.cli.client;
 
 import dev.banyan.overlay.Selector;
 import dev.banyan.overlay.storage.PruneReport;
+import dev.banyan.server.admin.json.PinReport;
 import dev.banyan.server.admin.json.StorageReport;
+import dev.banyan.server.admin.request.PinRequest;
 import dev.banyan.server.admin.request.PruneRequest;
+import dev.banyan.server.admin.request.RecipientFields;
+import dev.banyan.server.admin.request.UnpinRequest;
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.util.List;
 import java.util.Optional;
 
 /** The admin API calls for disk space. See {@link AdminClient} for threads and errors. */
@@ -23,5 +30,28 @@ public final class StorageClient {
 
     public PruneReport prune(PruneRequest request) {
         return connection.postDeferred("/v1/storage/prune", request, PruneReport.class);
+    }
+
+    /** Pins a set on members. Returns empty if the node runs an earlier release, which has no pins. */
+    public Optional<PinReport.Added> pin(PinRequest request) {
+        try {
+            PlainHttp.Response response = connection.exchange("/v1/pins", request);
+            return response.status() == HttpURLConnection.HTTP_NOT_FOUND
+                    ? Optional.empty()
+                    : Optional.of(connection.readDeferred(response, PinReport.Added.class));
+        } catch (IOException e) {
+            throw connection.unreachable(e);
+        }
+    }
+
+    /** Removes a pin from the selected members, or from all. */
+    public PinReport.Removed unpin(String name, List<String> to) {
+        return connection.postDeferred(
+                "/v1/pins/remove", new UnpinRequest(name, RecipientFields.of(to)), PinReport.Removed.class);
+    }
+
+    /** The pins of all members whose names have a prefix. */
+    public PinReport.Listed pins(String prefix) {
+        return connection.getDeferred("/v1/pins?prefix=" + UrlText.encoded(prefix), PinReport.Listed.class);
     }
 }

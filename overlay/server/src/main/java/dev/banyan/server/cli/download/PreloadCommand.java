@@ -2,9 +2,18 @@ package dev.banyan.server.cli.download;
 
 import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.digest.Sha256;
+import dev.banyan.overlay.fetch.cache.Pins;
 import dev.banyan.overlay.fetch.origin.Origin;
 import dev.banyan.overlay.fetch.origin.OriginException;
+import dev.banyan.overlay.fetch.origin.core.HttpUrl;
+import dev.banyan.overlay.fetch.origin.core.SharingRules;
+import dev.banyan.overlay.lazy.Lazy;
+import dev.banyan.server.admin.json.MemberLine;
+import dev.banyan.server.admin.json.PinReport;
 import dev.banyan.server.admin.json.SendReport;
+import dev.banyan.server.admin.request.PinRequest;
+import dev.banyan.server.admin.request.RecipientFields;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.ExitCode;
@@ -12,10 +21,13 @@ import dev.banyan.server.cli.JvmSignals;
 import dev.banyan.server.cli.Progress;
 import dev.banyan.server.cli.Signals;
 import dev.banyan.server.cli.client.AdminClient;
+import dev.banyan.server.cli.client.StorageClient;
 import dev.banyan.server.cli.options.LimitConverter;
 import dev.banyan.server.cli.options.NodeOptions;
 import dev.banyan.server.cli.options.TargetOptions;
 import dev.banyan.server.cli.options.WaitArguments;
+import dev.banyan.server.cli.text.Format;
+import dev.banyan.server.cli.text.ShellWord;
 import dev.banyan.server.cli.transfer.TransferMonitor;
 import dev.banyan.server.cli.transfer.WaitTarget;
 import dev.banyan.server.mirror.config.MirrorSettings;
@@ -25,12 +37,17 @@ import dev.banyan.server.mirror.registry.ImageRegistry;
 import dev.banyan.server.mirror.registry.StoredCredentials;
 import dev.banyan.tree.config.BitRate;
 import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -44,10 +61,12 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "preload",
         description = {
-            "Copy a URL or a container image into members' caches.",
+            "Copy a URL, a model or an image into members' caches.",
             "The origin sends the content once, and the command waits until the members have it. 'banyan"
                     + " get' and the registry mirror then find it in the cache. Private images use your 'docker"
                     + " login' or 'podman login'.",
+            "The content is pinned: the recipients keep it until 'banyan pin remove', or until a preload of the same name replaces it."
+                    + " If it does not fit on every recipient, nothing is sent.",
             "An interrupt or --timeout does not stop the running transfer, but skips the remaining layers of an image or entries of a list. --detach takes a single URL, and prints the transfer ID.",
             "--to also accepts 'all' (the default) or a count of members, chosen at random among those"
                     + " that match --where."
@@ -56,11 +75,18 @@ import picocli.CommandLine.Spec;
             "banyan preload https://example.org/model.bin",
             "banyan preload https://example.org/model.bin --to 5",
             "banyan preload -i urls.txt",
-            "banyan preload ghcr.io/team/app:1.2 --where role=web"
+            "banyan preload hf://acme/chat@v2 --exclude '*.bin'",
+            "banyan preload ghcr.io/team/app:1.2 --where role=web",
+            "banyan preload ghcr.io/team/app:1.3 --pin app --platform all"
         })
 public final class PreloadCommand implements Runnable {
     private static final String ALL = "all";
     private static final Pattern NUMBER = Pattern.compile("[1-9][0-9]{0,8}");
+
+    private static final int LIST_HASH_CHARS = 12;
+
+    /** The pinned share of a cache from which the command mentions it. */
+    private static final int PERCENT_NOTED = 50;
 
     private final Console console;
     private final Signals signals;
@@ -68,7 +94,8 @@ public final class PreloadCommand implements Runnable {
     @Parameters(
             paramLabel = "URL|IMAGE",
             arity = "0..1",
-            description = "An http:// or https:// URL, or an image name as for 'docker pull'.")
+            description =
+                    "An http:// or https:// URL, hf://OWNER/NAME as for 'banyan get', or an image name as for 'docker pull'.")
     private String content = "";
 
     @Mixin
@@ -97,8 +124,20 @@ public final class PreloadCommand implements Runnable {
     @Option(
             names = "--platform",
             paramLabel = "OS/ARCH",
-            description = "The image's platform, such as linux/arm64 (default: this machine's).")
-    private @Nullable String platform;
+            split = ",",
+            description =
+                    "A platform of the image, such as linux/arm64, or 'all' (default: this machine's). Repeatable.")
+    private List<String> platforms = List.of();
+
+    @Option(
+            names = "--pin",
+            paramLabel = "NAME",
+            description =
+                    "The name of the pin (default: the image, the model, the URL, or the path of the list). Use one name for successive versions.")
+    private @Nullable String pinName;
+
+    @Option(names = "--no-pin", description = "Let the recipients evict the content like any other download.")
+    private boolean noPin;
 
     @Mixin
     private final WaitArguments waiting = new WaitArguments();
@@ -112,6 +151,9 @@ public final class PreloadCommand implements Runnable {
 
     @Mixin
     private final NodeOptions node = new NodeOptions();
+
+    private final Lazy<SharingRules> sharing =
+            new Lazy<>(() -> node.originSettings().http().sharing());
 
     /** The number of arbitrary recipients, or 0 if they are named. */
     private int members;
@@ -130,10 +172,13 @@ public final class PreloadCommand implements Runnable {
     @Override
     public void run() {
         list.validate(spec, List.of("--digest", "--platform"), List.of("--parallel"));
-        if (waiting.detaches() && (list.isGiven() || !content.contains("://"))) {
+        if (waiting.detaches() && (list.isGiven() || HubReference.isOne(content) || !content.contains("://"))) {
             throw new ParameterException(
                     spec.commandLine(),
-                    "--detach needs a single URL, because this command starts each transfer of an image or a list");
+                    "--detach needs a single URL, because this command starts each transfer of an image, a model or a list");
+        }
+        if (noPin && pinName != null) {
+            throw new ParameterException(spec.commandLine(), "--pin and --no-pin exclude each other; omit one");
         }
         startNanos = System.nanoTime();
         List<String> to = targets.to();
@@ -145,6 +190,14 @@ public final class PreloadCommand implements Runnable {
         names = targets.isGiven()
                 ? targets.others(isNumber || to.equals(List.of(ALL)) ? List.of() : to, console, node.client())
                 : List.of();
+        if (isNumber && names.isEmpty() && !noPin) {
+            // All files of a set go to the same members.
+            String self = node.client().status().name();
+            names = node.client().members().stream()
+                    .map(MemberLine::name)
+                    .filter(name -> !name.equals(self))
+                    .toList();
+        }
         if (isNumber && !names.isEmpty()) {
             List<String> shuffled = new ArrayList<>(names);
             Collections.shuffle(shuffled);
@@ -157,10 +210,23 @@ public final class PreloadCommand implements Runnable {
                     false,
                     limit == null ? 0 : limit.bitsPerSecond());
             if (list.isGiven()) {
-                preloadAll(list.read(System.in, options, false));
+                DownloadList entries = list.read(System.in, options, false);
+                preloadAll(nameOf(entries), "", entries, entry -> Optional.empty());
+            } else if (HubReference.isOne(content)) {
+                HubSnapshot model = list.resolve(content, options, console, node, System.getenv());
+                preloadAll(
+                        content,
+                        model.commit(),
+                        model.selected(),
+                        entry -> Optional.of(model.file(entry).bytes()));
             } else if (content.contains("://")) {
                 URI uri = Origin.requireUri(content);
-                preload(node.client(), uri, Netrc.read(console, System.getenv()).addLogin(uri, options));
+                FetchOptions login = Netrc.read(console, System.getenv()).addLogin(uri, options);
+                pinned(
+                        address(HttpUrl.of(uri)),
+                        "",
+                        List.of(PinRequest.File.of(uri, login, Optional.empty())),
+                        () -> preload(node.client(), uri, login));
             } else {
                 preload(ImageName.parse(content), options);
             }
@@ -169,15 +235,101 @@ public final class PreloadCommand implements Runnable {
         }
     }
 
-    private void preloadAll(DownloadList entries) {
+    /** The path of a list, or a hash of its URLs if it was piped. */
+    private String nameOf(DownloadList entries) {
+        String path = spec.commandLine().getParseResult().matchedOptionValue("-i", "");
+        if (!path.equals("-") && !path.startsWith("/dev/") && Files.isRegularFile(Path.of(path))) {
+            return Path.of(path).toAbsolutePath().normalize().toString();
+        }
+        String urls =
+                noPin ? "" : entries.stream().map(entry -> address(entry.url())).collect(Collectors.joining(" "));
+        return "list-" + Sha256.hex(urls).substring(0, LIST_HASH_CHARS);
+    }
+
+    private void preloadAll(
+            String name,
+            String version,
+            List<DownloadList.Entry> entries,
+            Function<DownloadList.Entry, Optional<Long>> bytes) {
+        if (entries.size() > Pins.ENTRIES_MAX && !noPin) {
+            throw new IllegalArgumentException(
+                    "a pin has at most " + Pins.ENTRIES_MAX + " files, not " + entries.size() + "; add --no-pin");
+        }
         AdminClient client = node.client();
         Netrc netrc = Netrc.read(console, System.getenv());
-        try (Progress bar = console.progress("sending", 1)) {
-            new ListRunner(console, entries, bar).run(list.parallel(), (entry, progress) -> {
-                URI uri = entry.url().toUri();
-                SendReport begun = start(client, uri, netrc.addLogin(uri, entry.options()));
-                monitor().follow(client, begun, progress);
+        List<PinRequest.File> files = entries.stream()
+                .limit(noPin ? 0 : entries.size())
+                .map(entry -> PinRequest.File.of(
+                        entry.url().toUri(), netrc.addLogin(entry.url().toUri(), entry.options()), bytes.apply(entry)))
+                .toList();
+        pinned(name, version, files, () -> {
+            try (Progress bar = console.progress("sending", 1)) {
+                new ListRunner(console, entries, bar).run(list.parallel(), (entry, progress) -> {
+                    URI uri = entry.url().toUri();
+                    SendReport begun = start(client, uri, netrc.addLogin(uri, entry.options()));
+                    monitor().follow(client, begun, progress);
+                });
+            }
+        });
+    }
+
+    /** The URL without secrets, but distinct for each query that selects other content. */
+    private String address(HttpUrl url) {
+        return sharing.get().address(url);
+    }
+
+    /**
+     * Runs the transfers of a set, after pinning it unless {@code --no-pin} was given.
+     *
+     * @param defaultName of the pin
+     * @param version identifies the content, so that further parts of it extend the pin; empty if nothing does
+     */
+    private void pinned(String defaultName, String version, List<PinRequest.File> files, Runnable transfers) {
+        if (noPin || files.isEmpty()) {
+            transfers.run();
+            return;
+        }
+        String name = Objects.requireNonNullElse(pinName, defaultName);
+        StorageClient storage = node.client().storage();
+        Optional<PinReport.Added> pin =
+                storage.pin(new PinRequest(name, Optional.of(version), files, RecipientFields.of(names)));
+        pin.ifPresentOrElse(
+                added -> describe(name, added),
+                () -> console.note("banyan: not pinned: the node runs an earlier release; upgrade or restart it"));
+        transfers.run();
+        if (pin.isEmpty()) {
+            return;
+        }
+        List<String> lacking = new ArrayList<>(pin.get().unreported());
+        if (!waiting.detaches()
+                && files.stream().anyMatch(file -> file.download().digest().isEmpty())) {
+            // A file that has changed at its origin since it was pinned has arrived under another key.
+            storage.pins(name).members().forEach((member, listing) -> {
+                if (pin.get().members().containsKey(member)
+                        && listing.pins().stream().anyMatch(one -> one.name().equals(name) && one.missingBytes() > 0)) {
+                    lacking.add(member);
+                }
             });
+        }
+        if (pin.get().skipped() > 0 || !lacking.isEmpty()) {
+            throw new CommandFailedException(name + " was sent, but is not completely pinned"
+                    + (lacking.isEmpty() ? "" : " on " + Format.names(lacking)) + "; repeat the command");
+        }
+    }
+
+    private void describe(String name, PinReport.Added pin) {
+        if (!pin.members().isEmpty()) {
+            int percent = Collections.max(pin.members().values());
+            console.note("banyan: pinned on " + Format.count(pin.members().size(), "member", "members")
+                    + " until 'banyan pin remove "
+                    + ShellWord.of(name) + node.typed() + "'"
+                    + (percent < PERCENT_NOTED
+                            ? ""
+                            : "; pins take up to " + percent + "% of a cache, and other downloads share the rest"));
+        }
+        if (!pin.unsupported().isEmpty()) {
+            console.note("banyan: not pinned on " + Format.names(pin.unsupported())
+                    + ": an earlier release, which may evict the content");
         }
     }
 
@@ -232,30 +384,53 @@ public final class PreloadCommand implements Runnable {
             console.note("banyan: this node does not mirror " + image.registry()
                     + ", so its clients pull from it directly; see banyan.mirror");
         }
-        Platform machines = platform == null ? Platform.ofThisMachine() : Platform.parse(platform);
+        List<Platform> machines = platforms.isEmpty()
+                ? List.of(Platform.ofThisMachine())
+                : platforms.stream().map(Platform::parse).toList();
         AdminClient client = node.client();
         StoredCredentials logins =
                 new StoredCredentials(System.getenv(), warning -> console.note("banyan: " + warning));
         try (Origin origin = Origin.of(node.originSettings())) {
             ImageRegistry registry = ImageRegistry.of(origin, image, mirror, options.headers(), logins);
-            CommandFailedException failure = null;
-            for (ImageRegistry.Part part : registry.parts(machines)) {
-                ImageRegistry.Part now = registry.renewed(part);
-                try {
-                    preload(client, now.uri(), now.options().withLimit(options.limitBitsPerSecond()));
-                } catch (CommandFailedException e) {
-                    if (e.exitCode() != ExitCode.FAILED) {
-                        throw e;
-                    }
-                    // Continue, so that the healthy members receive the whole image.
-                    failure = e;
-                }
+            ImageRegistry.Contents contents = registry.contents(platforms.contains(ALL) ? List.of() : machines);
+            if (!contents.omitted().isEmpty()) {
+                console.note("banyan: left out "
+                        + Format.names(contents.omitted().stream()
+                                .map(Platform::toString)
+                                .toList()) + "; add them with --platform, or use --platform all");
             }
-            if (failure != null) {
-                throw failure;
-            }
+            List<PinRequest.File> files = contents.parts().stream()
+                    .map(part -> PinRequest.File.of(part.uri(), part.options(), part.bytes()))
+                    .toList();
+            pinned(
+                    image.toString(),
+                    contents.digest(),
+                    files,
+                    () -> preloadParts(client, registry, contents.parts(), options));
         } catch (OriginException | OverlayException e) {
             throw new CommandFailedException(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    private void preloadParts(
+            AdminClient client, ImageRegistry registry, List<ImageRegistry.Part> parts, FetchOptions options) {
+        CommandFailedException failure = null;
+        for (ImageRegistry.Part part : parts) {
+            try {
+                ImageRegistry.Part now = registry.renewed(part);
+                preload(client, now.uri(), now.options().withLimit(options.limitBitsPerSecond()));
+            } catch (OriginException e) {
+                throw new CommandFailedException(String.valueOf(e.getMessage()), e);
+            } catch (CommandFailedException e) {
+                if (e.exitCode() != ExitCode.FAILED) {
+                    throw e;
+                }
+                // Continue, so that the healthy members receive the whole image.
+                failure = e;
+            }
+        }
+        if (failure != null) {
+            throw failure;
         }
     }
 }

@@ -98,7 +98,7 @@ final class StorageText {
     }
 
     /** Other members and senders choose these texts. */
-    private static String printable(String text) {
+    static String printable(String text) {
         return text.replaceAll("\\p{Cc}", " ");
     }
 }

@@ -15,6 +15,7 @@ import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.ExitCode;
 import dev.banyan.server.cli.options.NodeOptions;
 import dev.banyan.server.cli.text.Format;
+import dev.banyan.server.cli.text.ShellWord;
 import dev.banyan.server.cli.text.Table;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -35,7 +36,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Show and free disk space, and manage the cache.",
             "The cache (banyan.origin.directory) contains files and image layers downloaded from"
-                    + " origins. When it reaches banyan.origin.limit, the least recently used entries are evicted."
+                    + " origins. When it reaches banyan.origin.limit, the least recently used entries are evicted, unless they are pinned."
                     + " 'list', 'verify' and 'remove' concern only the cache, and do not need a running node."
         },
         footer = {
@@ -272,6 +273,13 @@ public final class StoreCommand {
             if (matching.isEmpty()) {
                 throw new CommandFailedException("no cache entry matches '" + text + "'; 'banyan store list"
                         + node.typed() + "' lists the entries");
+            }
+            Optional<String> pin = matching.stream()
+                    .flatMap(item -> store.pins().holderOf(item.path()).stream())
+                    .findFirst();
+            if (pin.isPresent()) {
+                throw new CommandFailedException("'" + text + "' is pinned; first run 'banyan pin remove "
+                        + ShellWord.of(pin.get()) + node.typed() + "'");
             }
             for (Item item : matching) {
                 remove(store, item);

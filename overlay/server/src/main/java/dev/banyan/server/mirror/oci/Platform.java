@@ -2,52 +2,116 @@ package dev.banyan.server.mirror.oci;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.banyan.overlay.platform.OperatingSystem;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.OptionalInt;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The operating system and processor that an image is built for.
+ * The operating system and processor that an image is built for. The constructor normalizes aliases and default variants as containerd does.
  *
  * @param os such as {@code linux}
+ * @param osVersion such as {@code 10.0.17763}; empty for any
  * @param architecture such as {@code amd64}
- * @param variant such as {@code v7}; empty for any
+ * @param variant such as {@code v7}; empty for the architecture's baseline
  */
-public record Platform(String os, String architecture, String variant) {
-    private static final Pattern FORM = Pattern.compile("[a-z0-9]+/[a-z0-9_]+(/[a-z0-9]+)?");
+public record Platform(String os, String osVersion, String architecture, String variant) {
+    private static final Pattern FORM =
+            Pattern.compile("(?:([\\w-]+)(?:\\(([\\w.-]+)\\))?/)?([\\w-]+)(?:/([\\w.-]+))?");
+    private static final Pattern LEVEL = Pattern.compile("(?:v|power|rva)(\\d{1,3})(?:\\.(\\d{1,2})|u64)?");
+    private static final int MINORS = 100;
+    private static final int LAST_RESORT = 1_000_000;
+
+    public Platform {
+        os = os.toLowerCase(Locale.ROOT).replaceFirst("^macos$", "darwin");
+        architecture = architecture.toLowerCase(Locale.ROOT);
+        variant = variant.toLowerCase(Locale.ROOT).replaceFirst("^(?=\\d)", "v").replaceFirst("\\.0$", "");
+        variant = switch (architecture + "/" + variant) {
+            case "amd64/v1", "x86_64/v1", "x86-64/v1", "arm64/v8", "aarch64/v8", "ppc64le/power8", "riscv64/rva20u64" ->
+                "";
+            case "arm/", "armhf/" -> "v7";
+            case "armel/" -> "v6";
+            default -> variant;
+        };
+        architecture = switch (architecture) {
+            case "x86_64", "x86-64" -> "amd64";
+            case "aarch64" -> "arm64";
+            case "armhf", "armel" -> "arm";
+            case "i386", "x86" -> "386";
+            default -> architecture;
+        };
+    }
 
     /**
-     * Reads {@code linux/arm64} or {@code linux/arm/v7}.
+     * Reads {@code linux/arm64}, {@code linux/arm/v7} or {@code windows(10.0.17763)/amd64}. An architecture alone implies Linux, and a system alone this machine's architecture.
      *
      * @throws IllegalArgumentException if it is not a valid platform
      */
     public static Platform parse(String text) {
-        if (!FORM.matcher(text).matches()) {
+        Matcher form = FORM.matcher(
+                text.matches("linux|windows|darwin|freebsd")
+                        ? text + "/" + ofThisMachine().architecture()
+                        : text);
+        if (!form.matches()) {
             throw new IllegalArgumentException(
                     "'" + text + "' is not a valid platform; write it as linux/amd64 or linux/arm/v7");
         }
-        String[] parts = text.split("/", -1);
-        return new Platform(parts[0], parts[1], parts.length > 2 ? parts[2] : "");
+        return new Platform(
+                Objects.requireNonNullElse(form.group(1), "linux"),
+                Objects.requireNonNullElse(form.group(2), ""),
+                form.group(3),
+                Objects.requireNonNullElse(form.group(4), ""));
+    }
+
+    /** Reads the {@code platform} object of an image index. */
+    public static Platform of(JsonNode json) {
+        return new Platform(
+                json.path("os").asText(""),
+                json.path("os.version").asText(""),
+                json.path("architecture").asText(""),
+                json.path("variant").asText(""));
     }
 
     /** The platform of containers on this machine. */
     public static Platform ofThisMachine() {
-        String name = OperatingSystem.architecture();
-        String architecture = switch (name) {
-            case "x86_64" -> "amd64";
-            case "aarch64" -> "arm64";
-            default -> name;
-        };
-        return new Platform("linux", architecture, "");
+        return new Platform("linux", "", OperatingSystem.architecture(), "");
     }
 
-    /** Whether the {@code platform} object of an image index matches this one. */
-    public boolean fits(JsonNode platform) {
-        return platform.path("os").asText().equals(os)
-                && platform.path("architecture").asText().equals(architecture)
-                && (variant.isEmpty() || platform.path("variant").asText().equals(variant));
+    /**
+     * Ranks an image for machines of this platform; the lowest number fits best, and empty means that it does not fit. A machine also runs
+     * earlier variants. If no variant was specified, a later one is the last resort.
+     */
+    public OptionalInt distanceTo(Platform image) {
+        if (!os.equals(image.os)
+                || !architecture.equals(image.architecture)
+                || !(osVersion.isEmpty()
+                        || image.osVersion.isEmpty()
+                        || (image.osVersion + ".").startsWith(osVersion + "."))) {
+            return OptionalInt.empty();
+        }
+        int distance = level() - image.level();
+        if (variant.equals(image.variant) || (distance > 0 && image.level() >= 0)) {
+            return OptionalInt.of(distance);
+        }
+        return variant.isEmpty() || image.variant.isEmpty()
+                ? OptionalInt.of(LAST_RESORT + image.level())
+                : OptionalInt.empty();
+    }
+
+    /** 0 for the baseline, and -1 for a variant that has no known order. */
+    private int level() {
+        Matcher level = LEVEL.matcher(variant);
+        if (!level.matches()) {
+            return variant.isEmpty() ? 0 : -1;
+        }
+        return MINORS * Integer.parseInt(level.group(1))
+                + Integer.parseInt(Objects.requireNonNullElse(level.group(2), "0"));
     }
 
     @Override
     public String toString() {
-        return os + "/" + architecture + (variant.isEmpty() ? "" : "/" + variant);
+        return os + (osVersion.isEmpty() ? "" : "(" + osVersion + ")") + "/" + architecture
+                + (variant.isEmpty() ? "" : "/" + variant);
     }
 }

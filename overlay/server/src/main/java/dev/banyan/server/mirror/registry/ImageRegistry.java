@@ -20,9 +20,13 @@ import dev.banyan.server.mirror.oci.RegistryPath;
 import java.io.IOException;
 import java.net.URI;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /** Lists the manifests and blobs of an image, as a client that pulls it would. Blocking; used by one thread. */
 public final class ImageRegistry {
@@ -34,15 +38,31 @@ public final class ImageRegistry {
             "application/vnd.oci.image.manifest.v1+json",
             "application/vnd.docker.distribution.manifest.v2+json");
 
+    /** Of the indexes below an image's index. */
+    private static final int NESTED_MAX = 64;
+
+    /** The platform of attestations. */
+    private static final String UNKNOWN = "unknown";
+
     /**
      * A manifest or blob of an image.
      *
      * @param options with its digest and the headers for the registry
+     * @param bytes empty if its descriptor states no length
      */
-    public record Part(URI uri, FetchOptions options) {}
+    public record Part(URI uri, FetchOptions options, Optional<Long> bytes) {}
+
+    /**
+     * The files of an image.
+     *
+     * @param digest of its manifest or index
+     * @param parts each manifest precedes its configuration and layers
+     * @param omitted its platforms that were not selected
+     */
+    public record Contents(String digest, List<Part> parts, List<Platform> omitted) {}
 
     /** @param digest of the bytes */
-    private record Document(JsonNode json, String digest) {}
+    private record Document(JsonNode json, String digest, long bytes) {}
 
     private final ImageName image;
     private final Registry registry;
@@ -74,51 +94,122 @@ public final class ImageRegistry {
     }
 
     /**
-     * Everything that a client downloads of the image: manifests, the configuration, then the layers.
+     * Everything that clients download of the image.
      *
+     * @param platforms empty for all entries of an index, including attestations
      * @throws OriginException if the registry does not respond
-     * @throws OverlayException if it refuses the image, or has none for that platform
+     * @throws OverlayException if it refuses the image, or has none for one of the platforms
      */
-    public List<Part> parts(Platform platform) throws OriginException {
-        List<RegistryPath> paths = new ArrayList<>();
-        Document manifest = manifest(image.manifest());
-        paths.add(path(RegistryPath.MANIFESTS, manifest.digest()));
-        if (manifest.json().has("manifests")) {
-            RegistryPath chosen =
-                    path(RegistryPath.MANIFESTS, choose(manifest.json().get("manifests"), platform));
-            manifest = manifest(chosen);
-            paths.add(chosen);
+    public Contents contents(List<Platform> platforms) throws OriginException {
+        Map<RegistryPath, Optional<Long>> files = new LinkedHashMap<>();
+        Document root = add(image.manifest(), files);
+        List<JsonNode> entries = entriesOf(root, files);
+        List<JsonNode> chosen = platforms.isEmpty() || !root.json().has("manifests")
+                ? entries
+                : platforms.stream()
+                        .flatMap(platform -> choose(entries, platform).stream())
+                        .distinct()
+                        .toList();
+        if (!root.json().has("manifests")) {
+            addBlobs(root, files);
         }
-        JsonNode config = manifest.json().path("config");
-        if (!config.has("digest")) {
-            throw new OverlayException(image + " has an unsupported manifest; OCI and Docker schema 2 are supported");
-        }
-        paths.add(path(RegistryPath.BLOBS, config.get("digest").asText()));
-        for (JsonNode layer : manifest.json().path("layers")) {
-            // Clients download foreign layers from their URLs, not from the registry.
-            if (layer.path("urls").isEmpty()) {
-                paths.add(path(RegistryPath.BLOBS, layer.path("digest").asText()));
+        for (JsonNode entry : chosen) {
+            if (isManifest(entry)) {
+                addBlobs(add(path(RegistryPath.MANIFESTS, entry.path("digest").asText()), files), files);
+            } else {
+                addBlob(entry, files);
             }
         }
-        return paths.stream()
+        List<Platform> included = platformsOf(chosen);
+        return new Contents(
+                root.digest(),
+                files.entrySet().stream()
+                        .map(file -> new Part(
+                                registry.at(file.getKey().toString()),
+                                session.options().withDigest(file.getKey().reference()),
+                                file.getValue()))
+                        .toList(),
+                platformsOf(entries).stream()
+                        .filter(platform -> !included.contains(platform))
+                        .toList());
+    }
+
+    /** Returns the descriptors of an index, with those of nested indexes in their place. */
+    private List<JsonNode> entriesOf(Document index, Map<RegistryPath, Optional<Long>> files) throws OriginException {
+        List<JsonNode> entries = new ArrayList<>();
+        for (JsonNode entry : index.json().path("manifests")) {
+            if (!isManifest(entry) || !entry.path("mediaType").asText().matches(".*\\.(index|list)\\..*")) {
+                entries.add(entry);
+                continue;
+            }
+            RegistryPath nested =
+                    path(RegistryPath.MANIFESTS, entry.path("digest").asText());
+            if (files.size() > NESTED_MAX) {
+                throw new OverlayException(image + " has more than " + NESTED_MAX + " nested indexes");
+            }
+            if (!files.containsKey(nested)) {
+                entries.addAll(entriesOf(add(nested, files), files));
+            }
+        }
+        return entries;
+    }
+
+    private static boolean isManifest(JsonNode descriptor) {
+        String type = descriptor.path("mediaType").asText();
+        return type.isEmpty() || List.of(MANIFEST_TYPES.split(", ")).contains(type);
+    }
+
+    /** Returns all entries that fit best, because clients choose among them by other criteria, such as compression or a Windows build. */
+    private List<JsonNode> choose(List<JsonNode> entries, Platform platform) {
+        TreeMap<Integer, List<JsonNode>> byDistance = new TreeMap<>();
+        for (JsonNode entry : entries) {
+            // A manifest without a platform runs on any.
+            OptionalInt distance = entry.hasNonNull("platform")
+                    ? platform.distanceTo(Platform.of(entry.get("platform")))
+                    : OptionalInt.of(Integer.MAX_VALUE);
+            if (distance.isPresent() && isManifest(entry)) {
+                byDistance
+                        .computeIfAbsent(distance.getAsInt(), any -> new ArrayList<>())
+                        .add(entry);
+            }
+        }
+        if (byDistance.isEmpty()) {
+            throw new OverlayException(image + " is not available for " + platform + ", only for "
+                    + platformsOf(entries).stream().map(Platform::toString).collect(Collectors.joining(", "))
+                    + "; choose with --platform, or use --platform all");
+        }
+        return byDistance.firstEntry().getValue();
+    }
+
+    private static List<Platform> platformsOf(List<JsonNode> entries) {
+        return entries.stream()
+                .map(entry -> Platform.of(entry.path("platform")))
+                .filter(platform -> !platform.os().isEmpty() && !platform.os().equals(UNKNOWN))
                 .distinct()
-                .map(path ->
-                        new Part(registry.at(path.toString()), session.options().withDigest(path.reference())))
                 .toList();
     }
 
-    private String choose(JsonNode manifests, Platform platform) {
-        List<String> others = new ArrayList<>();
-        for (JsonNode entry : manifests) {
-            JsonNode its = entry.path("platform");
-            if (platform.fits(its)) {
-                return entry.path("digest").asText();
-            }
-            others.add(its.path("os").asText() + "/" + its.path("architecture").asText());
+    private Document add(RegistryPath manifest, Map<RegistryPath, Optional<Long>> files) throws OriginException {
+        Document document = manifest(manifest);
+        files.put(path(RegistryPath.MANIFESTS, document.digest()), Optional.of(document.bytes()));
+        return document;
+    }
+
+    private void addBlobs(Document manifest, Map<RegistryPath, Optional<Long>> files) {
+        if (!manifest.json().path("config").has("digest")) {
+            throw new OverlayException(image + " has an unsupported manifest; OCI and Docker schema 2 are supported");
         }
-        others.removeIf("unknown/unknown"::equals);
-        throw new OverlayException(image + " is not available for " + platform + ", only for "
-                + String.join(", ", others) + "; choose one with --platform");
+        addBlob(manifest.json().get("config"), files);
+        manifest.json().path("layers").forEach(layer -> addBlob(layer, files));
+    }
+
+    private void addBlob(JsonNode descriptor, Map<RegistryPath, Optional<Long>> files) {
+        // Clients download foreign layers from their URLs, not from the registry.
+        if (descriptor.path("urls").isEmpty()) {
+            files.putIfAbsent(
+                    path(RegistryPath.BLOBS, descriptor.path("digest").asText()),
+                    Optional.of(descriptor.path("size").asLong(-1)).filter(bytes -> bytes >= 0));
+        }
     }
 
     private RegistryPath path(String kind, String digest) {
@@ -133,7 +224,7 @@ public final class ImageRegistry {
     public Part renewed(Part part) throws OriginException {
         session.ask(part.uri(), "HEAD").close();
         return new Part(
-                part.uri(), session.options().withDigest(part.options().digest().orElseThrow()));
+                part.uri(), session.options().withDigest(part.options().digest().orElseThrow()), part.bytes());
     }
 
     private Document manifest(RegistryPath path) throws OriginException {
@@ -152,7 +243,7 @@ public final class ImageRegistry {
                 throw new OverlayException("the registry returned a manifest of " + image + " with the digest " + digest
                         + " instead of " + path.reference());
             }
-            return new Document(JSON.readTree(body), digest);
+            return new Document(JSON.readTree(body), digest, body.length);
         } catch (JsonProcessingException e) {
             throw new OverlayException(image + " has a manifest that is not JSON", e);
         } catch (OriginException e) {

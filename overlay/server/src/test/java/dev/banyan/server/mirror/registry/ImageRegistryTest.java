@@ -124,7 +124,8 @@ class ImageRegistryTest {
     @Test
     void anImageIsItsManifestsItsConfigurationAndItsLayers() throws Exception {
         ImageRegistry registry = registry(":v1");
-        List<ImageRegistry.Part> parts = registry.parts(Platform.parse("linux/amd64"));
+        List<ImageRegistry.Part> parts =
+                registry.contents(List.of(Platform.parse("linux/amd64"))).parts();
         assertThat(parts)
                 .extracting(part -> part.uri().getPath())
                 .containsExactly(
@@ -152,7 +153,9 @@ class ImageRegistryTest {
                 answer(exchange, 401, "");
             });
             ImageRegistry registry = registry(":private", Map.of("Authorization", "Basic c2VjcmV0"));
-            assertThatThrownBy(() -> registry.parts(Platform.ofThisMachine())).hasMessageContaining("give a token");
+            assertThatThrownBy(() ->
+                            registry.contents(List.of(Platform.ofThisMachine())).parts())
+                    .hasMessageContaining("give a token");
             assertThat(shown).containsExactly("null");
         }
     }
@@ -172,7 +175,9 @@ class ImageRegistryTest {
             answer(exchange, 200, "{\"access_token\":\"" + (isUser ? validToken : "anonymous") + "\"}");
         });
         ImageRegistry registry = registry(":v1");
-        ImageRegistry.Part layer = registry.parts(Platform.parse("linux/amd64")).get(3);
+        ImageRegistry.Part layer = registry.contents(List.of(Platform.parse("linux/amd64")))
+                .parts()
+                .get(3);
         validToken = "t2";
         assertThat(registry.renewed(layer).options().headers()).containsEntry("Authorization", "Bearer t2");
     }
@@ -186,14 +191,19 @@ class ImageRegistryTest {
                         exchange,
                         exchange.getRequestHeaders().containsKey("Authorization") ? 401 : 200,
                         "{\"token\":\"t1\"}"));
-        assertThat(registry(":v1").parts(Platform.parse("linux/amd64"))).hasSize(4);
+        assertThat(registry(":v1")
+                        .contents(List.of(Platform.parse("linux/amd64")))
+                        .parts())
+                .hasSize(4);
     }
 
     @Test
     void saysThatAGivenTokenHasExpired() throws Exception {
         validToken = "typed";
         ImageRegistry registry = registry(":v1", Map.of("Authorization", "Bearer typed"));
-        ImageRegistry.Part layer = registry.parts(Platform.parse("linux/amd64")).get(3);
+        ImageRegistry.Part layer = registry.contents(List.of(Platform.parse("linux/amd64")))
+                .parts()
+                .get(3);
         validToken = "t2";
         assertThatThrownBy(() -> registry.renewed(layer)).hasMessageContainingAll("expired", "docker login");
     }
@@ -208,7 +218,9 @@ class ImageRegistryTest {
                         .set("Location", other.uri("/there").toString());
                 answer(exchange, 307, "");
             });
-            assertThatThrownBy(() -> registry(":moved").parts(Platform.ofThisMachine()))
+            assertThatThrownBy(() -> registry(":moved")
+                            .contents(List.of(Platform.ofThisMachine()))
+                            .parts())
                     .hasMessageContaining("redirects to " + other.uri("").getAuthority());
             assertThat(server.requests()).doesNotContain("GET /token");
         }
@@ -217,7 +229,9 @@ class ImageRegistryTest {
     @Test
     void aManifestWithAnotherDigestThanRequestedIsRefused() {
         server.answer("/v2/app/manifests/" + amd, exchange -> answer(exchange, 200, "{}"));
-        assertThatThrownBy(() -> registry("@" + amd).parts(Platform.ofThisMachine()))
+        assertThatThrownBy(() -> registry("@" + amd)
+                        .contents(List.of(Platform.ofThisMachine()))
+                        .parts())
                 .hasMessageContaining("instead of " + amd);
     }
 
@@ -230,7 +244,9 @@ class ImageRegistryTest {
             answer(exchange, number == 2 ? 200 : 429, "");
         });
         ImageRegistry registry = registry(":v1");
-        ImageRegistry.Part layer = registry.parts(Platform.parse("linux/amd64")).get(3);
+        ImageRegistry.Part layer = registry.contents(List.of(Platform.parse("linux/amd64")))
+                .parts()
+                .get(3);
         registry.renewed(layer);
         assertThat(count).hasValue(2);
         assertThatThrownBy(() -> registry.renewed(layer)).hasMessageContainingAll("429", "21600 s");
@@ -238,18 +254,25 @@ class ImageRegistryTest {
 
     @Test
     void anImageByItsDigestIsThatOneAlone() throws Exception {
-        assertThat(registry("@" + amd).parts(Platform.parse("linux/arm64"))).hasSize(3);
+        assertThat(registry("@" + amd)
+                        .contents(List.of(Platform.parse("linux/arm64")))
+                        .parts())
+                .hasSize(3);
     }
 
     @Test
     void saysForWhichMachinesAnImageIs() {
-        assertThatThrownBy(() -> registry(":v1").parts(Platform.parse("linux/s390x")))
+        assertThatThrownBy(() -> registry(":v1")
+                        .contents(List.of(Platform.parse("linux/s390x")))
+                        .parts())
                 .hasMessageContaining("is not available for linux/s390x, only for linux/arm64, linux/amd64");
     }
 
     @Test
     void saysThatThereIsNoSuchImage() {
-        assertThatThrownBy(() -> registry(":v2").parts(Platform.ofThisMachine()))
+        assertThatThrownBy(() -> registry(":v2")
+                        .contents(List.of(Platform.ofThisMachine()))
+                        .parts())
                 .hasMessageContaining("status 404");
     }
 }

@@ -1,0 +1,25 @@
+package dev.banyan.server.admin.json;
+
+import dev.banyan.overlay.member.PinSurvey;
+import java.util.List;
+import java.util.SortedMap;
+
+/**
+ * The responses of {@code /v1/pins}. In each, {@code unsupported} names the members that run an earlier release, and
+ * {@code unreported} those that have not responded.
+ */
+public interface PinReport {
+    /**
+     * A set was pinned.
+     *
+     * @param members the percentage of each member's cache that is pinned
+     * @param skipped the number of files that are not pinned, because their origin has not identified them
+     */
+    record Added(SortedMap<String, Integer> members, int skipped, List<String> unsupported, List<String> unreported) {}
+
+    /** The members that had a pin, which is now removed. */
+    record Removed(List<String> removed, List<String> unsupported, List<String> unreported) {}
+
+    /** The pins of each member. */
+    record Listed(SortedMap<String, PinSurvey.Listing> members, List<String> unsupported, List<String> unreported) {}
+}

@@ -1,0 +1,52 @@
+package dev.banyan.server.admin.request;
+
+import static dev.banyan.server.admin.request.RequestReader.invalid;
+
+import dev.banyan.overlay.FetchOptions;
+import dev.banyan.overlay.fetch.Preloads;
+import dev.banyan.overlay.fetch.cache.Pins;
+import java.net.URI;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The body of {@code POST /v1/pins}. */
+@RequestBody(
+        usage =
+                "send {\"name\": \"model\", \"files\": [{\"url\": \"https://host/file\"}]}; optional fields: \"version\","
+                        + " \"to\" and \"where\", and for a file \"digest\", \"bytes\" and \"headers\"")
+public record PinRequest(String name, Optional<String> version, List<File> files, RecipientFields recipients) {
+    /** A file of the set. With a digest and a length, its origin is not contacted. */
+    public record File(DownloadFields download, Optional<Long> bytes) {
+        public static File of(URI uri, FetchOptions options, Optional<Long> bytes) {
+            return new File(DownloadFields.of(uri, options), bytes);
+        }
+    }
+
+    /** Returns the validated name and version, as a set without entries. */
+    public Pins.Pin pin() {
+        try {
+            return new Pins.Pin(name, version.orElse(""), Map.of());
+        } catch (IllegalArgumentException e) {
+            throw invalid(getClass(), String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Returns the validated files. */
+    public List<Preloads.Item> items() {
+        if (files.isEmpty()
+                || files.size() > Pins.ENTRIES_MAX
+                || files.stream().anyMatch(file -> file.bytes().orElse(0L) < 0)) {
+            throw invalid(getClass(), "'files' needs 1 to " + Pins.ENTRIES_MAX + " elements, without negative lengths");
+        }
+        return files.stream()
+                .map(file -> new Preloads.Item(
+                        file.download().uri(getClass()), file.download().options(getClass(), false), file.bytes()))
+                .toList();
+    }
+
+    /** Returns the validated selection; empty for all members. */
+    public List<String> to() {
+        return recipients.options(getClass()).receivers();
+    }
+}
