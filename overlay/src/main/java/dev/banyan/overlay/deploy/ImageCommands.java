@@ -1,5 +1,10 @@
 package dev.banyan.overlay.deploy;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import java.util.Optional;
+import java.util.function.Supplier;
+import dev.banyan.overlay.deploy.core.Retention;
 import dev.banyan.overlay.DirectoryOptions;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.Savings;
@@ -36,6 +41,7 @@ import java.util.stream.Stream;
 
 /** Pushes and removes images, after checking that the members would follow. Thread-safe; no method blocks. */
 public final class ImageCommands {
+    private static final Logger LOG = LoggerFactory.getLogger(ImageCommands.class);
     private static final SecureRandom RANDOM = new SecureRandom();
     private static final int NAMES_MAX = 5;
 
@@ -55,8 +61,15 @@ public final class ImageCommands {
      * @param selector empty for all members
      * @param keep empty for that of the last push
      * @param maxFailures the number of matching members that may refuse
+     * @param precondition runs atomically with the change, and throws to prevent it
      */
-    public record Options(String selector, OptionalInt keep, boolean pin, int maxFailures) {}
+    public record Options(
+            String selector, OptionalInt keep, boolean pin, int maxFailures, Retention retention, Runnable precondition) {
+        /** An unconditional push under the recorded rules of expiry. */
+        public Options(String selector, OptionalInt keep, boolean pin, int maxFailures) {
+            this(selector, keep, pin, maxFailures, Retention.RECORDED, () -> {});
+        }
+    }
 
     /**
      * A recorded push.
@@ -195,6 +208,7 @@ public final class ImageCommands {
     }
 
     private Result record(List<Source> sources, Options options) {
+        options.precondition().run();
         Map<String, Content> stored = new HashMap<>();
         Function<Source, Content> content =
                 source -> stored.computeIfAbsent(source.repository() + "@" + source.digest(), key -> store(source));
@@ -212,23 +226,27 @@ public final class ImageCommands {
                         source.tag(),
                         source.digest(),
                         content.apply(source),
-                        options.pin() || catalog.isPinned(source.repository(), source.tag(), selector),
+                        options.pin() || options.retention().pins().test(source.tag()) || catalog.isPinned(source.repository(), source.tag(), selector),
                         options.keep()
                                 .orElseGet(() -> catalog.keep(AuxiliaryImages.ownerOf(source.repository()), selector))))
                 .toList();
         List<PushedImage> repeated = catalog.repeatedBy(added);
-        List<PushedImage> expired =
-                withAuxiliary(catalog.expiredBy(added, context.neededImages().keySet()), added, sources);
+        List<PushedImage> expired = withAuxiliary(
+                catalog.expiredBy(added, context.neededImages().keySet(), options.retention()),
+                added,
+                sources,
+                options.retention().keep());
         context.records()
                 .writeImages(
                         context.host().group(),
                         added,
                         Stream.concat(expired.stream(), repeated.stream()).toList());
+        expired.forEach(image -> LOG.info("{}@{} has expired under --keep", image.name(), image.digest()));
         return new Result(added, expired, catalog.newestWithTagsOf(added), repeated);
     }
 
     /** Adds the auxiliary images that go with a change, within its selectors. Blocking. */
-    private List<PushedImage> withAuxiliary(List<PushedImage> removed, List<PushedImage> added, List<Source> sources) {
+    private List<PushedImage> withAuxiliary(List<PushedImage> removed, List<PushedImage> added, List<Source> sources, OptionalInt keep) {
         List<PushedImage> remaining = new ArrayList<>(catalog().all());
         remaining.removeAll(catalog().repeatedBy(added));
         remaining.addAll(added);
@@ -251,7 +269,7 @@ public final class ImageCommands {
                         .after(
                                 next.withAuxiliary(one.repository()),
                                 gone.withAuxiliary(one.repository()),
-                                one.selector())
+                                one.selector(), keep.orElseGet(() -> next.keep(one.repository(), one.selector())))
                         .stream());
         return Stream.concat(removed.stream(), auxiliary).distinct().toList();
     }
@@ -273,26 +291,72 @@ public final class ImageCommands {
         }
     }
 
-    /** Removes the images that {@link ImageCatalog#named} returns. Completes when the members that respond no longer serve them. */
-    public CompletableFuture<List<PushedImage>> remove(String repository, String reference) {
-        return remove(repository, reference, "");
+    /**
+     * Removes an image, with the platforms and referrers that belong to no other. The earlier images of its tags remain available by digest. Completes when
+     * the members that respond no longer serve it.
+     *
+     * @param reference a tag or a digest; empty for the whole repository
+     * @param limit only the images whose selector implies this one are removed
+     */
+    public CompletableFuture<List<PushedImage>> remove(String repository, String reference, String limit) {
+        return remove(repository, reference, limit, false, () -> {});
     }
 
-    /** As {@link #remove(String, String)}, for only the images whose selector implies {@code limit}. */
-    public CompletableFuture<List<PushedImage>> remove(String repository, String reference, String limit) {
+    /**
+     * As {@link #remove(String, String, String)}.
+     *
+     * @param isExact whether nothing but the tag or the manifest goes, as in a registry
+     * @param precondition runs atomically with the change, and throws to prevent it
+     */
+    public CompletableFuture<List<PushedImage>> remove(
+            String repository, String reference, String limit, boolean isExact, Runnable precondition) {
+        Supplier<List<PushedImage>> named = () -> within(limit, catalog().named(repository, reference));
         return upToDate("")
-                .thenCompose(replies -> requireAuthorised(
-                        catalog().named(repository, reference).stream()
-                                .filter(image -> Selectors.implies(image.selector(), limit))
-                                .toList(),
-                        replies))
-                .thenCompose(named -> context.thread().call(Duration.ZERO, () -> {
-                    requireUnneeded(named);
-                    List<PushedImage> images = withAuxiliary(named, List.of(), List.of());
-                    context.records().writeImages(context.host().group(), List.of(), images);
-                    return images;
+                .thenCompose(replies -> requireAuthorised(named.get(), replies))
+                .thenCompose(checked -> context.thread().call(Duration.ZERO, () -> {
+                    precondition.run();
+                    indexOf(reference, within(limit, catalog().withAuxiliary(repository))).ifPresent(index -> {
+                        throw new OverlayException("nothing was removed, because " + reference + " is part of "
+                                + index.digest() + "; remove that image first");
+                    });
+                    return erase(named.get(), reference, isExact);
                 }))
                 .thenCompose(images -> removalConfirmed().thenApply(confirmed -> images));
+    }
+
+    private static List<PushedImage> within(String limit, List<PushedImage> images) {
+        return images.stream()
+                .filter(image -> Selectors.implies(image.selector(), limit))
+                .toList();
+    }
+
+    /** One of these images that has another digest as a part, and would go on serving it. Only this node's copies are searched. Blocking. */
+    public Optional<PushedImage> indexOf(String digest, List<PushedImage> images) {
+        return images.stream()
+                .filter(image ->
+                        !image.digest().equals(digest) && copyOf(image).blob(digest).isPresent())
+                .findFirst();
+    }
+
+    private List<PushedImage> erase(List<PushedImage> named, String reference, boolean isExact) {
+        ImageCatalog catalog = catalog();
+        List<PushedImage> gone = named.stream()
+                .filter(image -> reference.isEmpty()
+                        || image.digest().equals(reference)
+                        || (image.tag().equals(reference) && !catalog.isReplaced(image)))
+                .toList();
+        requireUnneeded(gone);
+        List<PushedImage> spared = named.stream()
+                .filter(image -> !gone.contains(image) || (isExact && image.tag().equals(reference)))
+                .toList();
+        List<PushedImage> removed =
+                isExact ? gone : withAuxiliary(gone, List.of(), List.of(), OptionalInt.of(ImageCatalog.KEEP_ALL));
+        List<PushedImage> ended =
+                Stream.concat(removed.stream(), spared.stream()).distinct().toList();
+        String self = CertificateNames.normalized(context.self());
+        context.records()
+                .writeImages(context.host().group(), catalog.untagged(spared, ended, self, RANDOM::nextLong), ended);
+        return removed;
     }
 
     /** A tag may go if the image remains under another one for the same members. */

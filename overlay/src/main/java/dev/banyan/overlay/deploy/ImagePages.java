@@ -76,7 +76,7 @@ record ImagePages(Map<RecordId, ImagePage> pages) {
                         own.size() < PAGES_MAX && freeKeys.hasNext() ? Optional.of(freeKeys.next()) : Optional.empty())
                 .orElseThrow(
                         () -> new OverlayException(
-                                "this node has no room to record more tags; remove some with 'banyan image remove', push with --keep N to keep only the last N pushes of the repository, or use another deployer"));
+                                "this node has no room to record more tags; remove some with 'banyan image remove', push with --keep N to keep only the last N images of the repository, or use another deployer"));
         own.merge(key, entry, ImagePage::plus);
     }
 }

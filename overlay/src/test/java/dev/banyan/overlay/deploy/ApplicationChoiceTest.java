@@ -1,5 +1,6 @@
 package dev.banyan.overlay.deploy;
 
+import dev.banyan.overlay.deploy.core.Retention;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -102,7 +103,7 @@ class ApplicationChoiceTest {
         PushedImage unrelated = image(4, "other", "");
         ImageCatalog catalog = new ImageCatalog(List.of(needed, between, image(3, "main", ""), unrelated));
 
-        assertThat(catalog.expiredBy(List.of(image(5, "next", "")), List.of(Application.Image.of(needed))))
+        assertThat(catalog.expiredBy(List.of(image(5, "next", "")), List.of(Application.Image.of(needed)), Retention.RECORDED))
                 .containsExactlyInAnyOrder(between, unrelated);
     }
 

@@ -1,5 +1,10 @@
 package dev.banyan.overlay.deploy;
 
+import dev.banyan.overlay.deploy.core.Retention;
+import dev.banyan.overlay.deploy.core.AuxiliaryImages;
+import java.util.OptionalInt;
+import java.util.Random;
+import java.util.HashMap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -29,6 +34,7 @@ class ImagePagesTest {
 
     private final Map<RecordId, ImagePage> records = new TreeMap<>();
     private long pushes;
+    private Retention retention = Retention.RECORDED;
 
     private ImageCatalog catalog() {
         return new ImagePages(records).catalog(author -> true);
@@ -61,8 +67,91 @@ class ImagePagesTest {
 
     private PushedImage push(String author, String tag, String selector, boolean pinned) {
         PushedImage image = image(author, "shop", tag, selector, pinned);
-        write(author, List.of(image), catalog().expiredBy(List.of(image)));
+        write(author, List.of(image), catalog().expiredBy(List.of(image), List.of(), retention));
         return image;
+    }
+
+    /** Pushes one tag at a time, as a registry client does. */
+    private void build(String content, int keep, String... tags) {
+        String hex = Sha256.hex(content);
+        for (String tag : tags) {
+            List<PushedImage> added = List.of(new PushedImage(
+                    new PushedImage.Push(++pushes, "ci", pushes, ""),
+                    "shop",
+                    tag,
+                    Sha256.PREFIX + hex,
+                    new Content(hex, hex, 1, false, "", List.of()),
+                    false,
+                    keep));
+            write(
+                    "ci",
+                    added,
+                    Stream.concat(
+                                    catalog().expiredBy(added, List.of(), retention).stream(),
+                                    catalog().repeatedBy(added).stream())
+                            .toList());
+        }
+    }
+
+    private List<String> currentTags() {
+        ImageCatalog catalog = catalog();
+        return catalog.all().stream()
+                .filter(image -> !catalog.isReplaced(image))
+                .map(PushedImage::tag)
+                .toList();
+    }
+
+    @Test
+    void theNumberToKeepCountsDigestsHoweverManyTagsTheyHave() {
+        build("live", 4, "prod");
+        List.of("1", "2", "3").forEach(n -> build(n, 4, "commit-" + n, "2.0." + n, "2.0", "latest"));
+        assertThat(currentTags()).contains("prod", "commit-1");
+
+        build("4", 4, "latest");
+        assertThat(currentTags()).doesNotContain("prod").contains("commit-1");
+    }
+
+    @Test
+    void aPushersOwnRulesSpareTagsThatWereNotPinnedAndAreNotInherited() {
+        build("live", ImageCatalog.KEEP_ALL, "prod");
+        retention = new Retention(OptionalInt.of(1), "prod"::equals);
+        List.of("1", "2", "3").forEach(n -> build(n, ImageCatalog.KEEP_ALL, n));
+
+        assertThat(currentTags()).containsExactly("3", "prod");
+        assertThat(catalog().keep("shop", "")).isEqualTo(ImageCatalog.KEEP_ALL);
+    }
+
+    @Test
+    void aTagResolvesToItsLastPushOrToNothingWhateverExpires() {
+        Random random = new Random(1);
+        Map<String, String> last = new HashMap<>();
+        for (int step = 0; step < 300; step++) {
+            String tag = "t" + random.nextInt(5);
+            String content = "c" + random.nextInt(6);
+            build(content, 3, tag);
+            last.put(tag, Sha256.PREFIX + Sha256.hex(content));
+
+            ImageCatalog catalog = catalog();
+            assertThat(catalog.all())
+                    .filteredOn(image -> !catalog.isReplaced(image))
+                    .allMatch(image -> image.digest().equals(last.get(image.tag())));
+            assertThat(catalog.all().stream().map(PushedImage::digest).distinct())
+                    .hasSizeLessThanOrEqualTo(3);
+        }
+    }
+
+    @Test
+    void theEarlierImagesOfARemovedTagStayByDigestWhoeverHasPushedThem() {
+        build("first", 9, "prod", "1.0");
+        build("second", 9, "prod");
+        build("bad", 9, "prod");
+        List<PushedImage> named = catalog().named("shop", Sha256.PREFIX + Sha256.hex("bad"));
+
+        write("operator", catalog().untagged(named.subList(1, 3), named, "operator", () -> ++pushes), named);
+
+        assertThat(currentTags())
+                .containsExactly(AuxiliaryImages.untaggedTag(named.get(1).digest()), "1.0");
+        assertThat(catalog().all().get(0).content()).isEqualTo(named.get(1).content());
     }
 
     @Test
@@ -110,7 +199,7 @@ class ImagePagesTest {
                     CONTENT,
                     false,
                     catalog().keep("shop", "")));
-            write("ci", added, catalog().expiredBy(added));
+            write("ci", added, catalog().expiredBy(added, List.of(), retention));
         }
         assertThat(catalog().all()).hasSize(30);
 
@@ -164,7 +253,7 @@ class ImagePagesTest {
     }
 
     @Test
-    void removingTheDigestOfATagRemovesItsEarlierImages() {
+    void removingTheDigestOfATagEndsTheEarlierRecordsOfTheTag() {
         PushedImage first = push("ci", "latest", "", false);
         PushedImage second = push("ci", "latest", "", false);
         assertThat(catalog().named("shop", first.digest())).containsExactly(first);

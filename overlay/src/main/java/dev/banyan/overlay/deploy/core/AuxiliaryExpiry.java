@@ -30,8 +30,9 @@ public record AuxiliaryExpiry(Layouts layouts, Predicate<PushedImage> isNeeded) 
      * @param remaining the images of a repository and its side repositories after the change, the newest first
      * @param removed those that the change removes
      * @param limit only images whose selector implies this one are removed
+     * @param keep the number of those to keep that belong to no image and have exactly this selector
      */
-    public List<PushedImage> after(List<PushedImage> remaining, List<PushedImage> removed, String limit) {
+    public List<PushedImage> after(List<PushedImage> remaining, List<PushedImage> removed, String limit, int keep) {
         List<PushedImage> live = new ArrayList<>(remaining);
         List<PushedImage> gone = new ArrayList<>(removed);
         // A signature of an SBOM goes in the round after the SBOM.
@@ -46,7 +47,7 @@ public record AuxiliaryExpiry(Layouts layouts, Predicate<PushedImage> isNeeded) 
             List<PushedImage> next = loose.stream()
                     .filter(image ->
                             gone.stream().anyMatch(other -> holds(other, image).orElse(false))
-                                    || isSurplus(image, loose, live.get(0)))
+                                    || (image.selector().equals(limit) && isSurplus(image, loose, live.get(0), keep)))
                     .toList();
             if (next.isEmpty()) {
                 return List.copyOf(gone.subList(removed.size(), gone.size()));
@@ -74,12 +75,12 @@ public record AuxiliaryExpiry(Layouts layouts, Predicate<PushedImage> isNeeded) 
         return holder.digest().equals(digest) ? Optional.of(true) : layouts.contains(holder, digest);
     }
 
-    private static boolean isSurplus(PushedImage image, List<PushedImage> loose, PushedImage newest) {
+    private static boolean isSurplus(PushedImage image, List<PushedImage> loose, PushedImage newest, int keep) {
         List<PushedImage> series = loose.stream()
                 .filter(other -> other.repository().equals(image.repository())
                         && other.selector().equals(image.selector()))
                 .toList();
-        return series.indexOf(image) >= series.get(0).keep() && isLongAfter(newest, image);
+        return series.indexOf(image) >= keep && isLongAfter(newest, image);
     }
 
     private static boolean isLongAfter(PushedImage later, PushedImage earlier) {

@@ -24,7 +24,7 @@ public final class AuxiliaryImages {
 
     private AuxiliaryImages() {}
 
-    /** The generated tag of a manifest that is pushed by digest. */
+    /** The generated tag of a manifest that is pushed by digest, or whose tag was removed. */
     public static String untaggedTag(String digest) {
         return "_digest-" + hex(digest);
     }
@@ -48,7 +48,7 @@ public final class AuxiliaryImages {
         return UNTAGGED.matcher(tag).matches() || REFERRER.matcher(tag).matches();
     }
 
-    /** Whether a tag is generated or a fallback tag. Such tags do not count as pushes to keep. */
+    /** Whether a tag is generated or a fallback tag. Such tags do not count as images to keep. */
     public static boolean isAuxiliary(String tag) {
         return isGenerated(tag) || FALLBACK.matcher(tag).matches();
     }

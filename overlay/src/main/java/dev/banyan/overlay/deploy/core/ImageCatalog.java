@@ -1,5 +1,11 @@
 package dev.banyan.overlay.deploy.core;
 
+import java.util.Map;
+import java.util.LinkedHashMap;
+import java.util.Set;
+import java.util.HashSet;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -12,7 +18,7 @@ import java.util.stream.Stream;
  * other. Immutable.
  */
 public final class ImageCatalog {
-    /** The number of pushes to keep of a repository and selector until a push names one: nothing expires. */
+    /** The number of images to keep of a repository and selector until a push names one: nothing expires. */
     public static final int KEEP_ALL = Integer.MAX_VALUE;
 
     /** The highest number that a push can name. */
@@ -83,7 +89,7 @@ public final class ImageCatalog {
         return all().stream().mapToLong(image -> image.push().millis() + 1).reduce(nowMillis, Math::max);
     }
 
-    /** The number of pushes to keep, which a push inherits unless it names another. */
+    /** The number of images to keep, which a push inherits unless it names another. */
     public int keep(String repository, String selector) {
         return series(repository, selector).findFirst().map(PushedImage::keep).orElse(KEEP_ALL);
     }
@@ -97,7 +103,7 @@ public final class ImageCatalog {
         return of(repository).stream().filter(image -> image.selector().equals(selector));
     }
 
-    /** The images that a push only repeats. They do not count as pushes to keep. The same index with other platforms is no repetition. */
+    /** The images that a push only repeats. The same index with other platforms is no repetition. */
     public List<PushedImage> repeatedBy(List<PushedImage> added) {
         return added.stream()
                 .flatMap(image -> of(image.repository()).stream().filter(image::repeats))
@@ -112,45 +118,47 @@ public final class ImageCatalog {
                 .toList();
     }
 
-    /** The images that expire with a push. */
-    public List<PushedImage> expiredBy(List<PushedImage> added) {
-        List<PushedImage> images = new ArrayList<>(all());
-        images.removeAll(repeatedBy(added));
-        images.addAll(added);
-        ImageCatalog next = new ImageCatalog(images);
-        return new ImageCatalog(added)
-                .repositories.values().stream()
-                        .flatMap(own -> next.surplus(own.get(0)))
-                        .toList();
-    }
-
     /**
      * The images that expire with a push, except those that deployed versions need. The current image of such an image's tag stays too, so that the tag does
      * not return to the needed one.
      */
-    public List<PushedImage> expiredBy(List<PushedImage> added, Collection<Application.Image> needed) {
+    public List<PushedImage> expiredBy(
+            List<PushedImage> added, Collection<Application.Image> needed, Retention retention) {
+        List<PushedImage> images = new ArrayList<>(all());
+        images.removeAll(repeatedBy(added));
+        images.addAll(added);
+        ImageCatalog next = new ImageCatalog(images);
         List<PushedImage> kept =
                 needed.stream().flatMap(image -> pushesOf(image).stream()).toList();
-        return expiredBy(added).stream()
-                .filter(image -> !kept.contains(image))
-                .filter(image -> isReplaced(image)
-                        || added.stream().anyMatch(one -> one.replaces(image))
-                        || kept.stream().noneMatch(image::overrides))
-                .toList();
+        return new ImageCatalog(added)
+                .repositories.values().stream()
+                        .flatMap(own -> next.surplus(own.get(0), retention))
+                        .filter(image -> !kept.contains(image))
+                        .filter(image -> next.isReplaced(image) || kept.stream().noneMatch(image::overrides))
+                        .toList();
     }
 
-    private Stream<PushedImage> surplus(PushedImage newest) {
+    /** The newest digests stay with all their tags. So do the newest pushes, because one push can have several digests. */
+    private Stream<PushedImage> surplus(PushedImage newest, Retention retention) {
+        int keep = retention.keep().orElse(newest.keep());
         List<PushedImage> series = series(newest.repository(), newest.selector())
                 .filter(image -> !AuxiliaryImages.isAuxiliary(image.tag()))
                 .toList();
-        List<PushedImage.Push> kept = series.stream()
-                .map(PushedImage::push)
-                .distinct()
-                .limit(newest.keep())
-                .toList();
+        List<PushedImage.Push> pushes =
+                series.stream().map(PushedImage::push).distinct().limit(keep).toList();
+        Map<String, PushedImage> digests = new LinkedHashMap<>();
+        for (int i = 0; i < series.size() && digests.size() < keep; i++) {
+            digests.putIfAbsent(series.get(i).digest(), series.get(i));
+        }
+        // Of a digest's former tags only its newest stays. An older one could outlive the image that has replaced it.
         return series.stream()
-                .filter(image -> !kept.contains(image.push()))
-                .filter(image -> isReplaced(image) || !(image.pinned() || hidesAnother(image)));
+                .filter(image -> !pushes.contains(image.push()))
+                .filter(image -> isReplaced(image)
+                        ? !image.equals(digests.get(image.digest()))
+                        : !(digests.containsKey(image.digest())
+                                || image.pinned()
+                                || retention.pins().test(image.tag())
+                                || hidesAnother(image)));
     }
 
     /** Without such an image, its tag would return to an earlier one on the members that match both selectors. */
@@ -163,7 +171,7 @@ public final class ImageCatalog {
     }
 
     /**
-     * The images that a removal names. A tag goes with its earlier images, so that it does not return to one of them.
+     * The records that a removal ends. They include the earlier images of a tag, to which it must not return; see {@link #untagged}.
      *
      * @param reference a tag or a digest; empty for the whole repository
      */
@@ -177,6 +185,23 @@ public final class ImageCatalog {
                 named.stream().filter(image -> !isReplaced(image)).toList();
         return withAuxiliary(repository).stream()
                 .filter(image -> named.contains(image) || tagged.stream().anyMatch(one -> one.replaces(image)))
+                .toList();
+    }
+
+    /**
+     * The records that keep some of the removed images available by digest. Each stays in its repository and keeps its time, so no member downloads it again.
+     *
+     * @param spared among {@code removed}, the newest first
+     * @param pushIds random
+     */
+    public List<PushedImage> untagged(
+            List<PushedImage> spared, List<PushedImage> removed, String author, LongSupplier pushIds) {
+        Function<PushedImage, List<?>> copy = image -> List.of(image.repository(), image.selector(), image.content());
+        Set<List<?>> held = new HashSet<>();
+        all().stream().filter(image -> !removed.contains(image)).forEach(image -> held.add(copy.apply(image)));
+        return spared.stream()
+                .filter(image -> held.add(copy.apply(image)))
+                .map(image -> image.untagged(pushIds.getAsLong(), author))
                 .toList();
     }
 }

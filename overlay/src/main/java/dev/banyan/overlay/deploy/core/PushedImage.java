@@ -10,7 +10,7 @@ import java.util.HexFormat;
  * @param digest of the manifest or index, as {@code sha256:HEX}
  * @param content the OCI layout that holds only this image
  * @param pinned whether it is exempt from expiry until the tag is pushed again
- * @param keep the number of pushes to keep of this repository and selector, or {@link ImageCatalog#KEEP_ALL}
+ * @param keep the number of images to keep of this repository and selector, or {@link ImageCatalog#KEEP_ALL}
  */
 public record PushedImage(
         Push push, String repository, String tag, String digest, Content content, boolean pinned, int keep) {
@@ -38,6 +38,12 @@ public record PushedImage(
     /** Returns a copy whose push lets no image expire. */
     public PushedImage keepingAll() {
         return new PushedImage(push, repository, tag, digest, content, pinned, ImageCatalog.KEEP_ALL);
+    }
+
+    /** Returns a copy without its tag, for another push with the same time. */
+    PushedImage untagged(long pushId, String author) {
+        Push next = new Push(pushId, author, push.millis(), selector());
+        return new PushedImage(next, repository, AuxiliaryImages.untaggedTag(digest), digest, content, false, keep);
     }
 
     /** Repository and tag. */

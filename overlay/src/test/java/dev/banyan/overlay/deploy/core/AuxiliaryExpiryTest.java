@@ -55,7 +55,7 @@ class AuxiliaryExpiryTest {
                         ? Optional.empty()
                         : Optional.of(children.getOrDefault(image, List.of()).contains(digest)),
                 needed::contains);
-        return expiry.after(new ImageCatalog(images).withAuxiliary("shop"), List.of(removed), selector);
+        return expiry.after(new ImageCatalog(images).withAuxiliary("shop"), List.of(removed), selector, 2);
     }
 
     private void passGrace() {
@@ -75,9 +75,9 @@ class AuxiliaryExpiryTest {
                     new PushedImage(side.push(), "shop", tag, side.digest(), side.content(), false, 2));
         }
         ImageCatalog before = new ImageCatalog(images);
-        assertThat(before.expiredBy(List.of(push("2", "two")))).isEmpty();
+        assertThat(before.expiredBy(List.of(push("2", "two")), List.of(), Retention.RECORDED)).isEmpty();
         before = new ImageCatalog(images);
-        assertThat(before.expiredBy(List.of(push("3", "three")))).containsExactly(first);
+        assertThat(before.expiredBy(List.of(push("3", "three")), List.of(), Retention.RECORDED)).containsExactly(first);
     }
 
     @Test

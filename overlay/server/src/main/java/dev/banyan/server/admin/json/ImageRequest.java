@@ -10,7 +10,7 @@ import java.util.OptionalInt;
  * @param image the one to push from an archive with several; empty for all
  * @param selector empty for that of the last push
  * @param allMembers whether an empty selector means all members instead
- * @param keep the number of pushes to keep, or {@link #KEEP_ALL}; empty for that of the last push
+ * @param keep the number of images to keep, or {@link #KEEP_ALL}; empty for that of the last push
  */
 public record ImageRequest(
         List<String> tags,

@@ -110,7 +110,7 @@ public final class ImageCommand {
             name = "remove",
             description = {
                 "Remove a pushed image from all members.",
-                "Removing a tag also removes its earlier images. Runtimes keep what they have pulled."
+                "Its platforms and signatures go with it. The earlier images of its tag remain available by digest. Runtimes keep what they have pulled."
             },
             footer = {"banyan image remove shop:1.2", "banyan image remove shop --all-tags"})
     void remove(

@@ -79,7 +79,7 @@ final class PushCommand implements Runnable {
             names = "--keep",
             paramLabel = "N",
             description =
-                    "Keep the last N pushes of the repository with this selector, and remove older ones; 'all' keeps all (default: as in the last push; at first, all are kept).")
+                    "Keep the last N images of the repository with this selector, with all their tags, and remove older ones; 'all' keeps all (default: as in the last push; at first, all are kept).")
     private @Nullable String keep;
 
     @Option(names = "--pin", description = "Exempt these tags from --keep, until they are removed.")
