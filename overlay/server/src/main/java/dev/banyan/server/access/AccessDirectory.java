@@ -33,7 +33,9 @@ import java.util.stream.Stream;
 public record AccessDirectory(Path path) {
     static final ObjectMapper JSON = JsonMapper.builder().build();
 
-    private static final int FORMAT = 1;
+    /** Format 2 adds the retention. A grant without one is written in format 1, which 0.3.0 reads. */
+    private static final int FORMAT = 2;
+
     private static final String SUFFIX = ".json";
     private static final Duration AUTHORITY_LIFETIME = Duration.ofDays(20 * 365);
     private static final int SECRET_BYTES = 32;
@@ -107,8 +109,9 @@ public record AccessDirectory(Path path) {
     /** Stores a grant, replacing any with its name. */
     public void put(Grant grant) throws IOException {
         SecretFiles.createDirectory(path);
+        int format = grant.permissions().retention() == null ? 1 : FORMAT;
         SecretFiles.write(SecretFiles.Content.secret(
-                file(grant.name()), JSON.writeValueAsString(new Stored(FORMAT, grant)) + "\n"));
+                file(grant.name()), JSON.writeValueAsString(new Stored(format, grant)) + "\n"));
     }
 
     /** Removes a grant, and returns whether it existed. */

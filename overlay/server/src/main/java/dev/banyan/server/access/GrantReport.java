@@ -21,6 +21,7 @@ public record GrantReport(
         String selector,
         List<Verb> can,
         @Nullable String expires,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable ImageRetention retention,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable OidcTrust oidc,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String subject,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String token) {
@@ -47,6 +48,7 @@ public record GrantReport(
                         : Instant.ofEpochMilli(expiresMillis)
                                 .truncatedTo(ChronoUnit.SECONDS)
                                 .toString(),
+                allowed.retention(),
                 grant.oidc(),
                 subject,
                 token);

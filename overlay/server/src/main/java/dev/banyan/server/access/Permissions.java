@@ -1,8 +1,10 @@
 package dev.banyan.server.access;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.banyan.overlay.Selector;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The actions that a grant allows. In patterns, {@code *} matches any text.
@@ -11,8 +13,14 @@ import java.util.Optional;
  * @param environments patterns of environments, in which {@link #DEFAULT_ENVIRONMENT} is the unnamed one; at least one
  * @param selector the default and the upper limit of the members that a request targets; empty for all members
  * @param verbs at least one
+ * @param retention null if the grant has none
  */
-public record Permissions(List<String> names, List<String> environments, String selector, List<Verb> verbs) {
+public record Permissions(
+        List<String> names,
+        List<String> environments,
+        String selector,
+        List<Verb> verbs,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable ImageRetention retention) {
     /** Stands for the environment that has no name. */
     public static final String DEFAULT_ENVIRONMENT = "default";
 
@@ -25,6 +33,11 @@ public record Permissions(List<String> names, List<String> environments, String 
         if (names.isEmpty() || environments.isEmpty() || verbs.isEmpty()) {
             throw new IllegalArgumentException("a grant needs at least one name, environment and verb");
         }
+    }
+
+    /** Permissions without a retention. */
+    public Permissions(List<String> names, List<String> environments, String selector, List<Verb> verbs) {
+        this(names, environments, selector, verbs, null);
     }
 
     /** Returns the selector; empty for all members. */

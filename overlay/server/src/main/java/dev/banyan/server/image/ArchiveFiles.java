@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.banyan.overlay.digest.Sha256;
 import dev.banyan.overlay.platform.Scratch;
 import dev.banyan.overlay.storage.Claim;
+import dev.banyan.server.mirror.oci.ManifestTypes;
 import dev.banyan.server.upload.GzipMembers;
 import dev.banyan.server.upload.UploadLimits;
 import java.io.BufferedInputStream;
@@ -34,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * file system. Blocking; one thread.
  */
 final class ArchiveFiles {
-    private static final int ENTRIES_MAX = 20_000;
+    private static final int ENTRIES_MAX = 50_000;
     private static final int NAME_CHARS_MAX = 300;
     private static final int LINKS_MAX = 8;
     private static final int BUFFER_BYTES = 64 * 1024;
@@ -46,11 +47,8 @@ final class ArchiveFiles {
     /** It also accumulates the attributes of global headers. */
     private static final int ATTRIBUTES_MAX = 64;
 
-    /** The limit of registries and runtimes for a manifest. */
-    private static final int JSON_BYTES_MAX = 4 << 20;
-
-    /** A tree of tiny values takes many times the memory of its text. */
-    private static final int JSON_TOKENS_MAX = 100_000;
+    /** A tree of tiny values takes many times the memory of its text. A manifest with only the shortest annotations stays below this. */
+    private static final int JSON_TOKENS_MAX = ManifestTypes.BYTES_MAX / 4;
 
     private static final ObjectMapper JSON = new ObjectMapper(JsonFactory.builder()
             .streamReadConstraints(StreamReadConstraints.builder()
@@ -61,8 +59,8 @@ final class ArchiveFiles {
     /** @param digest as {@code sha256:HEX} */
     record Stored(String digest, long bytes, Path path) {
         JsonNode json() throws IOException {
-            if (bytes > JSON_BYTES_MAX) {
-                throw new IOException("the JSON document " + digest + " exceeds " + JSON_BYTES_MAX + " bytes");
+            if (bytes > ManifestTypes.BYTES_MAX) {
+                throw new IOException("the JSON document " + digest + " exceeds " + ManifestTypes.BYTES_MAX + " bytes");
             }
             return JSON.readTree(path.toFile());
         }

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 final class ManifestReader {
     static final Pattern DIGEST = Pattern.compile("sha256:[0-9a-f]{64}");
 
-    private static final int DEPTH_MAX = 4;
+    private static final int DEPTH_MAX = 8;
 
     /** For all that one reader reads, because indexes can refer to the same manifest any number of times. */
     private static final int MANIFESTS_MAX = 4096;
@@ -84,9 +84,13 @@ final class ManifestReader {
         for (JsonNode entry : index.path("manifests")) {
             boolean isAttestation = entry.at("/platform/os").asText().equals("unknown");
             try {
-                VerifiedImage part = read(blob(entry), depth + 1);
-                image.blobs().addAll(part.blobs());
-                image.absentPlatforms().addAll(part.absentPlatforms());
+                if (ManifestTypes.isOther(entry)) {
+                    addBlob(entry, image);
+                } else {
+                    VerifiedImage part = read(blob(entry), depth + 1);
+                    image.blobs().addAll(part.blobs());
+                    image.absentPlatforms().addAll(part.absentPlatforms());
+                }
                 isRunnable |= !isAttestation;
             } catch (AbsentException e) {
                 if (!isAttestation) {
@@ -115,8 +119,10 @@ final class ManifestReader {
         try {
             image.blobs().add(blob(descriptor));
         } catch (AbsentException | MissingBlobException e) {
-            // Runtimes download a foreign layer from its own URL.
-            if (descriptor.path("urls").isEmpty()) {
+            // Runtimes download a foreign layer from its own URL, and clients upload no layer that is not
+            // distributable.
+            if (descriptor.path("urls").isEmpty()
+                    && !descriptor.path("mediaType").asText().contains(".layer.nondistributable.")) {
                 throw e;
             }
         }

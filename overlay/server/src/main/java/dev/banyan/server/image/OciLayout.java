@@ -33,6 +33,10 @@ final class OciLayout {
         List<List<JsonNode>> groups = new ArrayList<>();
         Map<List<String>, List<JsonNode>> platforms = new HashMap<>();
         for (JsonNode entry : index.json().path("manifests")) {
+            if (ManifestTypes.isOther(entry)) {
+                notes.accept("entries of the archive that are neither manifests nor indexes are not pushed");
+                continue;
+            }
             if (name(entry).isEmpty() && entry.path("annotations").has("io.containerd.manifest.subject")) {
                 notes.accept("signatures and other artifacts that refer to an image are not pushed");
                 continue;

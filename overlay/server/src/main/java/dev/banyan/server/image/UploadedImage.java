@@ -55,7 +55,7 @@ public final class UploadedImage {
             }
             return image;
         } catch (JacksonException e) {
-            throw new IOException("it is not valid JSON, or has too many values", e);
+            throw new IOException("it cannot be read as JSON: " + e.getOriginalMessage(), e);
         }
     }
 

@@ -25,11 +25,12 @@ record BlobRequests(StagingArea staging) {
 
     void delete(RegistryCall call) throws IOException {
         if (call.content().storedBlob(call.reference()).isPresent()) {
-            throw new RegistryException(
-                    Status.METHOD_NOT_ALLOWED,
-                    Code.UNSUPPORTED,
-                    "the blob is part of an image, and is deleted with it; delete the manifest instead");
+            throw call.undeletable(
+                    "GET, HEAD", "the blob is part of an image, and is deleted with it; delete the manifest instead");
         }
+        call.content()
+                .blob(call.reference())
+                .ifPresent(any -> call.requirePreconditions(Optional.of(call.reference())));
         if (!staging.remove(call.content().owner(), call.reference())) {
             throw unknown(call);
         }
@@ -41,11 +42,20 @@ record BlobRequests(StagingArea staging) {
                 Status.NOT_FOUND, Code.BLOB_UNKNOWN, call.name() + " has no blob " + call.reference());
     }
 
-    /** Mounts a blob, takes a whole one, or starts an upload. A mount ignores its source, because all visible blobs are shared. */
+    /** Mounts a blob, takes a whole one, or starts an upload. A mount searches all repositories that share their blobs, whichever it names. */
     void start(RegistryCall call) throws IOException {
+        String algorithm =
+                RegistryQuery.value(call.exchange(), "digest-algorithm").orElse("sha256");
+        if (!algorithm.equals("sha256")) {
+            throw new RegistryException(
+                    Status.BAD_REQUEST,
+                    Code.DIGEST_INVALID,
+                    "'" + algorithm + "' is not a supported digest algorithm; use sha256");
+        }
         Optional<String> mounted = RegistryQuery.value(call.exchange(), "mount")
-                .filter(digest -> call.content().blob(digest).isPresent());
-        if (mounted.isPresent()) {
+                .filter(digest -> !digest.isEmpty())
+                .map(RegistryCall::requireDigest);
+        if (mounted.isPresent() && mount(call.content(), mounted.get())) {
             call.created(RegistryPath.BLOBS, mounted.get());
             return;
         }
@@ -63,6 +73,13 @@ record BlobRequests(StagingArea staging) {
             staging.cancel(upload);
         }
         call.created(RegistryPath.BLOBS, digest.get());
+    }
+
+    private boolean mount(VisibleContent content, String digest) throws IOException {
+        return content.blob(digest).isPresent()
+                || content.intactBlob(digest)
+                        .filter(file -> staging.mount(content.owner(), digest, file))
+                        .isPresent();
     }
 
     void status(RegistryCall call) throws IOException {

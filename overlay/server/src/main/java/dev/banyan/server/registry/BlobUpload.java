@@ -21,7 +21,6 @@ final class BlobUpload {
     private final StagingArea.Owner owner;
     private final Path file;
     private final LongSupplier nanoClock;
-    private final long startNanos;
     private final MessageDigest digest = Sha256.create();
     private volatile long bytes;
     private volatile long activeNanos;
@@ -35,8 +34,7 @@ final class BlobUpload {
         this.owner = owner;
         this.file = file;
         this.nanoClock = nanoClock;
-        this.startNanos = nanoClock.getAsLong();
-        this.activeNanos = startNanos;
+        this.activeNanos = nanoClock.getAsLong();
     }
 
     String id() {
@@ -60,8 +58,7 @@ final class BlobUpload {
     }
 
     boolean isExpired() {
-        return idleNanos() > UploadLimits.IDLE_TIMEOUT.toNanos()
-                || nanoClock.getAsLong() - startNanos > UploadLimits.LIFETIME.toNanos();
+        return idleNanos() > UploadLimits.IDLE_TIMEOUT.toNanos();
     }
 
     /**

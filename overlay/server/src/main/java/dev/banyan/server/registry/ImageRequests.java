@@ -66,6 +66,10 @@ record ImageRequests(ImageCommands commands, Delivery delivery) {
 
     void delete(RegistryCall call) throws IOException, InterruptedException {
         VisibleContent content = call.content();
+        commands.indexOf(call.reference(), content.images()).ifPresent(index -> {
+            throw call.undeletable(
+                    "GET, HEAD, PUT", "it is part of " + index.digest() + "; delete that manifest first");
+        });
         List<PushedImage> named = content.images().stream()
                 .filter(image -> call.reference().equals(call.isByDigest() ? image.digest() : image.tag()))
                 .toList();

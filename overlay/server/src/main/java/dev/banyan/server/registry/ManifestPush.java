@@ -20,7 +20,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /** Turns an uploaded manifest into a pushed image, and responds when the grant's members serve it. Blocking; thread-safe. */
 record ManifestPush(StagingArea staging, Delivery delivery, DiskBudget budget) {
@@ -42,7 +41,7 @@ record ManifestPush(StagingArea staging, Delivery delivery, DiskBudget budget) {
         } finally {
             StagingArea.delete(directory);
         }
-        staging.release(call.content().owner().grant(), Set.copyOf(image.digests()));
+        staging.release(call.content().owner(), image.digests());
         delivery.confirm(added);
         image.subject().ifPresent(subject -> call.exchange().responseHeaders().set("OCI-Subject", subject));
         call.created(RegistryPath.MANIFESTS, image.digest());

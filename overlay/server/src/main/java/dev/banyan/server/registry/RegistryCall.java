@@ -2,9 +2,11 @@ package dev.banyan.server.registry;
 
 import dev.banyan.server.http.Exchange;
 import dev.banyan.server.mirror.common.Status;
+import dev.banyan.server.mirror.oci.Preconditions;
 import dev.banyan.server.mirror.oci.RegistryPath;
 import dev.banyan.server.registry.RegistryException.Code;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
@@ -25,18 +27,30 @@ record RegistryCall(Exchange exchange, RequestBody body, VisibleContent content,
         return new RegistryPath(name, kind, reference);
     }
 
-    static boolean isDigest(String text) {
-        return DIGEST.matcher(text).matches();
-    }
-
     static String requireDigest(String text) {
-        if (!isDigest(text)) {
+        if (!DIGEST.matcher(text).matches()) {
             throw new RegistryException(
                     Status.BAD_REQUEST,
                     Code.DIGEST_INVALID,
                     "'" + text + "' is not a supported digest; use sha256: and 64 hexadecimal digits");
         }
         return text;
+    }
+
+    /** @param digest of the resource that the request would change; empty if it does not exist */
+    void requirePreconditions(Optional<String> digest) {
+        if (!Preconditions.allowChange(exchange, digest)) {
+            throw new RegistryException(
+                    Status.PRECONDITION_FAILED,
+                    Code.DENIED,
+                    "If-Match or If-None-Match prevents the change; " + reference + " is " + digest.orElse("absent"));
+        }
+    }
+
+    /** The refusal to delete a part of an image. */
+    RegistryException undeletable(String allowedMethods, String message) {
+        exchange.responseHeaders().set("Allow", allowedMethods);
+        return new RegistryException(Status.METHOD_NOT_ALLOWED, Code.UNSUPPORTED, message);
     }
 
     /** Responds that a blob or manifest exists now. */

@@ -1,6 +1,7 @@
 package dev.banyan.server.registry;
 
 import dev.banyan.overlay.bulk.disk.RecursiveDelete;
+import dev.banyan.overlay.platform.Links;
 import dev.banyan.overlay.platform.Permissions;
 import dev.banyan.overlay.storage.DiskBudget;
 import dev.banyan.server.mirror.common.Status;
@@ -13,10 +14,12 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -25,7 +28,7 @@ import org.slf4j.LoggerFactory;
 
 /** The unfinished uploads, and the blobs that wait for their manifest. Each belongs to one grant, and none survives a restart. Blocking; thread-safe. */
 final class StagingArea {
-    /** A blob is deleted this long after the last request for it, unless a manifest has referred to it. */
+    /** A blob waits this long after the last request for it, and then for as long as a push to its repository continues. */
     static final Duration BLOB_TIMEOUT = Duration.ofHours(1);
 
     /** A blob that has become part of an image stays this long, for the concurrent pushes that have already found it here. */
@@ -34,8 +37,8 @@ final class StagingArea {
     /** The unfinished uploads of one grant. Some clients start all layers at once, and an image can have 127. */
     static final int UPLOADS_MAX = 256;
 
-    /** The waiting blobs of one grant. */
-    static final int BLOBS_MAX = 2048;
+    /** The waiting blobs of one grant. More than the largest manifest can list. */
+    static final int BLOBS_MAX = 50_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(StagingArea.class);
 
@@ -43,7 +46,8 @@ final class StagingArea {
 
     private record Key(Owner owner, String digest) {}
 
-    private record Blob(Path file, long expiresNanos) {}
+    /** @param isReleased whether a stored image has it */
+    private record Blob(Path file, long expiresNanos, boolean isReleased) {}
 
     private final Path directory;
     private final UploadLimits limits;
@@ -72,9 +76,7 @@ final class StagingArea {
     }
 
     synchronized BlobUpload start(Owner owner) throws IOException {
-        if (blobs.keySet().stream().filter(key -> isOf(owner, key.owner())).count() >= BLOBS_MAX) {
-            throw tooMany(owner, BLOBS_MAX + " blobs that wait for a manifest");
-        }
+        requireRoom(owner);
         List<BlobUpload> own = uploads.values().stream()
                 .filter(upload -> isOf(owner, upload.owner()))
                 .toList();
@@ -87,6 +89,16 @@ final class StagingArea {
         BlobUpload upload = new BlobUpload(owner, Files.createFile(newPath()), nanoClock);
         uploads.put(upload.id(), upload);
         return upload;
+    }
+
+    private void requireRoom(Owner owner) {
+        if (blobs.size() >= BLOBS_MAX
+                && blobs.keySet().stream()
+                                .filter(key -> isOf(owner, key.owner()))
+                                .count()
+                        >= BLOBS_MAX) {
+            throw tooMany(owner, BLOBS_MAX + " blobs that wait for a manifest");
+        }
     }
 
     private static boolean isOf(Owner one, Owner other) {
@@ -132,17 +144,35 @@ final class StagingArea {
                     Code.DIGEST_INVALID,
                     "the " + upload.bytes() + " uploaded bytes have the digest " + actual + ", not " + digest);
         }
-        Key key = new Key(upload.owner(), digest);
-        Blob earlier = blobs.get(key);
-        keep(key, earlier == null ? upload.file() : earlier.file(), BLOB_TIMEOUT);
         uploads.remove(upload.id());
-        if (earlier != null) {
-            delete(upload.file());
+        add(new Key(upload.owner(), digest), upload.file());
+    }
+
+    /** Lets a verified file wait in a further repository. Returns false if it cannot be linked, as from another file system. */
+    synchronized boolean mount(Owner owner, String digest, Path file) {
+        requireRoom(owner);
+        try {
+            Path link = newPath();
+            Links.createHard(link, file);
+            add(new Key(owner, digest), link);
+            return true;
+        } catch (IOException | UnsupportedOperationException e) {
+            return false;
         }
     }
 
-    private void keep(Key key, Path file, Duration time) {
-        blobs.put(key, new Blob(file, nanoClock.getAsLong() + time.toNanos()));
+    private void add(Key key, Path file) {
+        Blob earlier = blobs.get(key);
+        keep(key, earlier == null ? file : earlier.file(), false);
+        if (earlier != null) {
+            delete(file);
+        }
+    }
+
+    private Path keep(Key key, Path file, boolean isReleased) {
+        long expiresNanos = nanoClock.getAsLong() + (isReleased ? RELEASE_DELAY : BLOB_TIMEOUT).toNanos();
+        blobs.put(key, new Blob(file, expiresNanos, isReleased));
+        return file;
     }
 
     /** Idempotent, and without effect on an upload that is complete. */
@@ -154,27 +184,25 @@ final class StagingArea {
         }
     }
 
-    /** Returns a waiting blob of a grant in one of the accepted repositories, and postpones its expiry. */
-    synchronized Optional<Path> find(String grant, Predicate<String> repositories, String digest) {
-        for (Map.Entry<Key, Blob> blob : blobs.entrySet()) {
-            Key key = blob.getKey();
-            if (key.digest().equals(digest)
-                    && key.owner().grant().equals(grant)
-                    && repositories.test(key.owner().repository())) {
-                keep(key, blob.getValue().file(), BLOB_TIMEOUT);
-                return Optional.of(blob.getValue().file());
-            }
-        }
-        return Optional.empty();
+    /** Returns a waiting blob, and postpones its expiry. */
+    synchronized Optional<Path> find(Owner owner, String digest) {
+        Key key = new Key(owner, digest);
+        return Optional.ofNullable(blobs.get(key)).map(blob -> keep(key, blob.file(), false));
     }
 
-    /** These blobs of a grant have become part of a stored image. */
-    synchronized void release(String grant, Collection<String> digests) {
-        Map.copyOf(blobs).forEach((key, blob) -> {
-            if (key.owner().grant().equals(grant) && digests.contains(key.digest())) {
-                keep(key, blob.file(), RELEASE_DELAY);
-            }
-        });
+    /** As {@link #find}, in any of the accepted repositories of a grant. */
+    synchronized Optional<Path> findShared(String grant, Predicate<String> repositories, String digest) {
+        return blobs.keySet().stream()
+                .filter(key -> key.digest().equals(digest)
+                        && key.owner().grant().equals(grant)
+                        && repositories.test(key.owner().repository()))
+                .findFirst()
+                .flatMap(key -> find(key.owner(), digest));
+    }
+
+    /** These blobs have become part of a stored image. */
+    synchronized void release(Owner owner, Collection<String> digests) {
+        digests.forEach(digest -> find(owner, digest).ifPresent(file -> keep(new Key(owner, digest), file, true)));
     }
 
     /** Deletes a waiting blob, and returns whether there was one. */
@@ -187,8 +215,17 @@ final class StagingArea {
     /** Deletes the uploads and blobs whose time is up. */
     synchronized void expire() {
         uploads.values().stream().filter(BlobUpload::isExpired).toList().forEach(this::cancel);
+        long nowNanos = nanoClock.getAsLong();
+        // Requests do not say to which push they belong, so any unfinished one in the repository counts.
+        Set<Owner> pushing = new HashSet<>();
+        uploads.values().forEach(upload -> pushing.add(upload.owner()));
+        blobs.forEach((key, blob) -> {
+            if (!blob.isReleased() && nowNanos - blob.expiresNanos() <= 0) {
+                pushing.add(key.owner());
+            }
+        });
         Map.copyOf(blobs).forEach((key, blob) -> {
-            if (nanoClock.getAsLong() - blob.expiresNanos() > 0) {
+            if (nowNanos - blob.expiresNanos() > 0 && (blob.isReleased() || !pushing.contains(key.owner()))) {
                 remove(key.owner(), key.digest());
             }
         });

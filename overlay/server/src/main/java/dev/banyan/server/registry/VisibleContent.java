@@ -18,6 +18,7 @@ import java.security.DigestInputStream;
 import java.security.MessageDigest;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -53,19 +54,27 @@ record VisibleContent(ImageCommands commands, StagingArea staging, Caller caller
         return Selectors.implies(selector(), image.selector());
     }
 
-    /** A caller that may push shares blobs among all its repositories, so that it uploads none that the node has. */
+    /** A caller that may push can mount and refer to the blobs of all its repositories. */
     private boolean sharesBlobsWith(String other) {
         return other.equals(repository) || caller.can(Verb.PUSH, other);
     }
 
-    /** Finds a blob in a stored image, without reading it. */
-    Optional<Blob> storedBlob(String digest) {
-        return storedBlobs(digest).findFirst();
+    /** The digest of the manifest that a tag or a digest names, if there is one. */
+    Optional<String> resolve(String reference) {
+        return images().stream()
+                .filter(image -> image.tag().equals(reference) || image.digest().equals(reference))
+                .map(PushedImage::digest)
+                .findFirst();
     }
 
-    private Stream<Blob> storedBlobs(String digest) {
+    /** Finds a blob in a stored image of the repository, without reading it. */
+    Optional<Blob> storedBlob(String digest) {
+        return storedBlobs(repository::equals, digest).findFirst();
+    }
+
+    private Stream<Blob> storedBlobs(Predicate<String> repositories, String digest) {
         return commands.catalog().all().stream()
-                .filter(image -> sharesBlobsWith(AuxiliaryImages.ownerOf(image.repository())) && isVisible(image))
+                .filter(image -> repositories.test(AuxiliaryImages.ownerOf(image.repository())) && isVisible(image))
                 .map(commands::copyOf)
                 .flatMap(copy -> blobOf(copy, digest).stream());
     }
@@ -74,23 +83,21 @@ record VisibleContent(ImageCommands commands, StagingArea staging, Caller caller
         return copy.blob(digest).map(file -> new Blob(file, copy.verify()));
     }
 
-    private Optional<Path> stagedBlob(String digest) {
-        return staging.find(caller.grant().name(), this::sharesBlobsWith, digest);
-    }
-
-    /** Finds a stored or waiting blob, without reading it. */
+    /** Finds a stored or waiting blob of the repository, without reading it. */
     Optional<Blob> blob(String digest) {
         return storedBlob(digest)
-                .or(() -> stagedBlob(digest).map(file -> new Blob(file, () -> staging.remove(owner(), digest))));
+                .or(() -> staging.find(owner(), digest)
+                        .map(file -> new Blob(file, () -> staging.remove(owner(), digest))));
     }
 
-    /** Finds a blob that has its digest. A waiting one was verified when it arrived; a stored one is read, and repaired if it is damaged. */
+    /** Finds a blob that has its digest, also in the other repositories that share theirs. A waiting one was verified when it arrived; a stored one is read, and repaired if it is damaged. */
     Optional<Path> intactBlob(String digest) throws IOException {
-        Optional<Path> staged = stagedBlob(digest);
+        Optional<Path> staged = staging.find(owner(), digest)
+                .or(() -> staging.findShared(caller.grant().name(), this::sharesBlobsWith, digest));
         if (staged.isPresent()) {
             return staged;
         }
-        for (Blob blob : storedBlobs(digest).toList()) {
+        for (Blob blob : storedBlobs(this::sharesBlobsWith, digest).toList()) {
             if (hasDigest(blob.file(), digest)) {
                 return Optional.of(blob.file());
             }

@@ -86,11 +86,27 @@ class AccessFormatsTest {
     }
 
     @Test
+    void onlyAGrantWithARetentionNeedsTheSecondFormat() throws IOException {
+        Path file = directory.path().resolve("grants/ci.json");
+        directory.put(directory.grant("ci").orElseThrow());
+        assertThat(file).hasContent(recorded("access/grants/ci.json"));
+
+        String second = recorded("access/grants/ci.json")
+                .replace("\"format\":1", "\"format\":2")
+                .replace("]},", "],\"retention\":{\"keep\":5,\"pin\":[\"v*\"]}},");
+        Files.writeString(file, second);
+        Grant grant = directory.grant("ci").orElseThrow();
+        assertThat(grant.permissions().retention()).isEqualTo(new ImageRetention(5, List.of("v*")));
+        directory.put(grant);
+        assertThat(file).hasContent(second);
+    }
+
+    @Test
     void aGrantWithRestrictionsOfALaterFormatAllowsNothing() throws IOException {
         String token = recorded("token");
         Files.writeString(
                 directory.path().resolve("grants/ci.json"),
-                recorded("access/grants/ci.json").replace("\"format\":1", "\"format\":2"));
+                recorded("access/grants/ci.json").replace("\"format\":1", "\"format\":3"));
 
         assertThatThrownBy(() -> authenticator.authenticate(token)).hasMessageContaining("later release");
     }

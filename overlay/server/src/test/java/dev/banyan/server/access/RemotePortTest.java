@@ -177,7 +177,7 @@ class RemotePortTest {
         for (String path : List.of("/v1/deploy", "/v1/send", "/v1/fetch", "/v1/preload", "/v1/reload", "/v1/leave")) {
             assertThat(cluster.call(token, "POST " + path, file).status())
                     .as(path)
-                    .isIn(400, 404);
+                    .isIn(400, 404, 405);
         }
     }
 

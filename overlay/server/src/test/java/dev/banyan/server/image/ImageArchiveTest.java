@@ -27,7 +27,7 @@ class ImageArchiveTest {
     private static final byte[] BASE = TestArchive.json("base");
     private static final byte[] APP = TestArchive.json("app");
     private static final List<String> SHOP = List.of("shop:1");
-    private static final int BYTES_MAX = 1 << 20;
+    private static final int BYTES_MAX = 2 << 20;
 
     @TempDir
     Path root;
@@ -180,7 +180,7 @@ class ImageArchiveTest {
                 "damaged header");
         assertRejected(
                 new TestArchive()
-                        .file("index.json", TestArchive.json("[" + "{},".repeat(100_000) + "0]"))
+                        .file("index.json", TestArchive.json("[" + "{},".repeat(600_000) + "0]"))
                         .tar(),
                 "Token count");
     }

@@ -8,6 +8,7 @@ import dev.banyan.overlay.storage.DiskBudget;
 import dev.banyan.overlay.storage.NoSpaceException;
 import dev.banyan.server.upload.UploadLimits;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -92,14 +93,31 @@ class StagingAreaTest {
     }
 
     @Test
-    void anUploadThatDripsEndsWithItsLifetime() throws IOException {
+    void anUploadThatMakesProgressNeverExpiresNorDoTheBlobsBeforeIt() throws IOException {
+        uploadBlob();
         BlobUpload upload = staging.start(CI);
-        Runnable[] steps = new Runnable[(int) UploadLimits.LIFETIME.toMinutes() + 1];
-        Arrays.fill(steps, (Runnable) () -> pass(Duration.ofMinutes(1)));
+        Runnable[] steps = new Runnable[24 * 12];
+        Arrays.fill(steps, (Runnable) () -> pass(Duration.ofMinutes(5)));
 
-        assertRefused(404, () -> append(upload, steps));
-        assertThat(upload.bytes()).isEqualTo(3 * UploadLimits.LIFETIME.toMinutes());
-        assertThat(directory).isEmptyDirectory();
+        append(upload, steps);
+        assertThat(upload.bytes()).isEqualTo(3L * steps.length);
+        staging.complete(upload, Sha256.of(Files.readAllBytes(upload.file())));
+        pass(StagingArea.BLOB_TIMEOUT);
+
+        assertThat(staging.find(CI, DIGEST)).isPresent();
+    }
+
+    @Test
+    void completedPushesDoNotKeepTheBlobOfAnAbandonedOne() throws IOException {
+        uploadBlob();
+        pass(StagingArea.BLOB_TIMEOUT);
+        String empty = Sha256.of(new byte[0]);
+        staging.complete(staging.start(CI), empty);
+        staging.release(CI, List.of(empty));
+        staging.start(new StagingArea.Owner("ci", "bank"));
+
+        pass(Duration.ofNanos(1));
+        assertThat(staging.find(CI, DIGEST)).isEmpty();
     }
 
     @Test
@@ -121,9 +139,9 @@ class StagingAreaTest {
         uploadBlob();
         uploadBlob();
         pass(StagingArea.BLOB_TIMEOUT);
-        assertThat(staging.find("other", any -> true, DIGEST)).isEmpty();
-        assertThat(staging.find("ci", "bank"::equals, DIGEST)).isEmpty();
-        Path file = staging.find("ci", "shop"::equals, DIGEST).orElseThrow();
+        assertThat(staging.findShared("other", any -> true, DIGEST)).isEmpty();
+        assertThat(staging.findShared("ci", "bank"::equals, DIGEST)).isEmpty();
+        Path file = staging.findShared("ci", "shop"::equals, DIGEST).orElseThrow();
 
         pass(StagingArea.BLOB_TIMEOUT);
         assertThat(file).hasBinaryContent(PART);
@@ -134,7 +152,7 @@ class StagingAreaTest {
     @Test
     void aBlobOfAStoredImageIsDeletedSooner() throws IOException {
         uploadBlob();
-        staging.release("ci", List.of(DIGEST));
+        staging.release(CI, List.of(DIGEST));
         pass(StagingArea.RELEASE_DELAY.plusNanos(1));
         assertThat(directory).isEmptyDirectory();
     }

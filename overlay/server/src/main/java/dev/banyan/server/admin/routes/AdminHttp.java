@@ -116,8 +116,11 @@ final class AdminHttp {
                 .asJava();
         CompletableFuture<Done> upgraded = new CompletableFuture<>();
         DisconnectProbe probe = new DisconnectProbe();
+        ChunkSplitter chunks = new ChunkSplitter();
+        Flow<SslTlsInbound, SslTlsInbound, NotUsed> input = Flow.fromFunction(in ->
+                in instanceof SessionBytes data ? new SessionBytes(data.session(), chunks.split(data.bytes())) : in);
         BidiFlow<SslTlsOutbound, SslTlsOutbound, SslTlsInbound, SslTlsInbound, NotUsed> pings =
-                BidiFlow.fromFlows(new WebSocketPings(upgraded::isDone, pingInterval), Flow.<SslTlsInbound>create());
+                BidiFlow.fromFlows(new WebSocketPings(upgraded::isDone, pingInterval), input);
         AtomicReference<HttpRequest> current = new AtomicReference<>();
         BidiFlow<HttpResponse, HttpResponse, HttpRequest, HttpRequest, NotUsed> exchanges = BidiFlow.fromFunctions(
                 response -> {

@@ -24,11 +24,13 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpEntity;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
+import org.apache.pekko.http.javadsl.model.HttpMethod;
 import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.StatusCode;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
+import org.apache.pekko.http.javadsl.model.headers.Allow;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.http.javadsl.server.AllDirectives;
 import org.apache.pekko.http.javadsl.server.ExceptionHandler;
@@ -48,6 +50,13 @@ final class RemoteRoutes extends AllDirectives implements PortRoutes {
 
     private static final int STREAMS_MAX = 64;
     private static final String REGISTRY = "/v2/";
+    private static final List<HttpMethod> METHODS = List.of(
+            HttpMethods.GET,
+            HttpMethods.HEAD,
+            HttpMethods.POST,
+            HttpMethods.PUT,
+            HttpMethods.PATCH,
+            HttpMethods.DELETE);
 
     private final ActorSystem<?> system;
     private final AdminSettings settings;
@@ -217,16 +226,21 @@ final class RemoteRoutes extends AllDirectives implements PortRoutes {
     private Route notFound(HttpRequest http) {
         String message = "the remote port does not serve " + http.method().value() + " "
                 + BadRequestException.quoted(http.getUri().path());
+        List<HttpMethod> allowed = METHODS.stream()
+                .filter(method -> table.stream()
+                        .anyMatch(route -> route.serves(method)
+                                && route.match(http.getUri().getPathString()).isPresent()))
+                .toList();
+        StatusCode status = allowed.isEmpty() ? StatusCodes.NOT_FOUND : StatusCodes.METHOD_NOT_ALLOWED;
+        HttpResponse response = isRegistry(http)
+                ? error(http, status, "UNSUPPORTED", message)
+                : Responses.json(
+                        status,
+                        new UnknownPath(
+                                message + "; run this on the node itself, or upgrade the node",
+                                table.stream().map(RemoteRoute::toString).toList()));
         return complete(
-                isRegistry(http)
-                        ? error(http, StatusCodes.NOT_FOUND, "UNSUPPORTED", message)
-                        : Responses.json(
-                                StatusCodes.NOT_FOUND,
-                                new UnknownPath(
-                                        message + "; run this on the node itself, or upgrade the node",
-                                        table.stream()
-                                                .map(RemoteRoute::toString)
-                                                .toList())));
+                allowed.isEmpty() ? response : response.addHeader(Allow.create(allowed.toArray(HttpMethod[]::new))));
     }
 
     /** @param code of the OCI distribution specification, whose error format registry clients expect */

@@ -4,11 +4,9 @@ import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.storage.NoSpaceException;
 import dev.banyan.server.access.http.RemoteRequest;
 import dev.banyan.server.upload.UploadLimits;
-import dev.banyan.tree.config.Durations;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.japi.pf.PFBuilder;
@@ -46,16 +44,11 @@ final class RemoteWork {
         return failure;
     }
 
-    /** Fails the upload if it stalls or exceeds its size or lifetime, and takes the result for the audit log from its only report. */
+    /** Fails the upload if it stalls or exceeds its size, and takes the result for the audit log from its only report. */
     static <T> Flow<ByteString, T, NotUsed> supervised(
             RemoteRequest request, long bytesMax, Flow<ByteString, T, NotUsed> upload) {
         CompletableFuture<T> result = new CompletableFuture<>();
         return Flow.<ByteString>create()
-                .completionTimeout(UploadLimits.LIFETIME)
-                .mapError(
-                        TimeoutException.class,
-                        e -> new OverlayException(
-                                "the upload has not ended within " + Durations.text(UploadLimits.LIFETIME)))
                 .limitWeighted(bytesMax, part -> (long) part.size())
                 .mapError(
                         StreamLimitReachedException.class,

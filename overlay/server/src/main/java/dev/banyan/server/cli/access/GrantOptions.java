@@ -2,7 +2,9 @@ package dev.banyan.server.cli.access;
 
 import dev.banyan.overlay.DeployOptions;
 import dev.banyan.overlay.Selector;
+import dev.banyan.overlay.deploy.core.ImageCatalog;
 import dev.banyan.server.access.Grant;
+import dev.banyan.server.access.ImageRetention;
 import dev.banyan.server.access.OidcTrust;
 import dev.banyan.server.access.Permissions;
 import dev.banyan.server.access.Verb;
@@ -27,6 +29,7 @@ final class GrantOptions {
     private static final Duration LIFETIME_MAX = Duration.ofDays(3650);
     private static final Pattern NAME = Pattern.compile("[^\\p{Cntrl}]{1,255}");
     private static final Pattern ENVIRONMENT = Pattern.compile("[a-z0-9_.*-]{1,63}");
+    private static final Pattern TAG = Pattern.compile("[\\w.*-]{1,128}");
 
     @Option(
             names = "--names",
@@ -85,7 +88,24 @@ final class GrantOptions {
                     "A claim that an ID token must have, such as repository=acme/shop. Repeatable; patterns of one claim are alternatives.")
     private List<String> claims = new ArrayList<>();
 
+    @Option(
+            names = "--keep",
+            paramLabel = "N",
+            description =
+                    "When a registry client pushes, remove all but the last N images of the repository (default: the repository's own rule; at first, all are kept).")
+    private @Nullable Integer keep;
+
+    @Option(
+            names = "--pin",
+            paramLabel = "PATTERN",
+            split = ",",
+            description = "The tags that are exempt from --keep, such as 'prod,v*'. Repeatable.")
+    private List<String> pins = new ArrayList<>();
+
     Permissions permissions() {
+        if (keep != null && (keep < 1 || keep > ImageCatalog.KEEP_MAX)) {
+            throw new IllegalArgumentException("--keep must be from 1 to " + ImageCatalog.KEEP_MAX + ", was " + keep);
+        }
         return new Permissions(
                 patterns("--names", names, NAME),
                 environments == null
@@ -97,7 +117,10 @@ final class GrantOptions {
                                         .toList(),
                                 ENVIRONMENT),
                 selector(),
-                verbs.stream().map(Verb::parse).toList());
+                verbs.stream().map(Verb::parse).toList(),
+                keep == null && pins.isEmpty()
+                        ? null
+                        : new ImageRetention(keep == null ? 0 : keep, patterns("--pin", pins, TAG)));
     }
 
     private static List<String> patterns(String option, List<String> given, Pattern valid) {
@@ -130,6 +153,10 @@ final class GrantOptions {
         List<String> limited = former.permissions().environments();
         if (environments == null && !limited.contains("*")) {
             throw omitted(former, "is limited to " + String.join(",", limited), "--environments", "'*' for all");
+        }
+        ImageRetention retention = former.permissions().retention();
+        if (pins.isEmpty() && retention != null && !retention.pin().isEmpty()) {
+            throw omitted(former, "pins " + String.join(",", retention.pin()), "--pin", "'none' for no further tags");
         }
         if (ttl == null && former.expiresMillis() != 0) {
             throw omitted(former, "has an expiry", "--ttl", "'none' for no expiry");

@@ -37,7 +37,9 @@ public final class ErrorResponse {
     public static void send(Exchange exchange, int status, String message) throws IOException {
         boolean isManifest = exchange.uri().getPath().matches(".*/" + RegistryPath.MANIFESTS + "/[^/]*");
         String missing = isManifest ? "MANIFEST_UNKNOWN" : "BLOB_UNKNOWN";
-        send(exchange, status, status == Status.NOT_FOUND ? missing : CODES.getOrDefault(status, "UNKNOWN"), message);
+        // The specification prescribes its codes for the statuses below 500.
+        String other = status < Status.INTERNAL_SERVER_ERROR ? "UNSUPPORTED" : "UNKNOWN";
+        send(exchange, status, status == Status.NOT_FOUND ? missing : CODES.getOrDefault(status, other), message);
     }
 
     /**

@@ -22,6 +22,12 @@ public final class ManifestTypes {
 
     private ManifestTypes() {}
 
+    /** Whether a descriptor states a type that is neither a manifest nor an index. In an index, that must not cause an error. */
+    public static boolean isOther(JsonNode descriptor) {
+        String type = descriptor.path("mediaType").asText(OCI_MANIFEST);
+        return !MANIFESTS.contains(type) && !INDEXES.contains(type);
+    }
+
     /** The type of a document, which OCI does not require it to state; empty if it is neither a manifest nor an index. */
     public static Optional<String> of(JsonNode document) {
         List<String> known = document.has("manifests") ? INDEXES : MANIFESTS;

@@ -1,0 +1,19 @@
+package dev.banyan.server.access;
+
+import dev.banyan.overlay.deploy.core.Retention;
+import java.util.List;
+import java.util.OptionalInt;
+
+/**
+ * The expiry that a grant applies to the pushes of registry clients, which cannot state one.
+ *
+ * @param keep the number of images to keep of a repository; 0 for the repository's own
+ * @param pin patterns of the tags that do not expire
+ */
+public record ImageRetention(int keep, List<String> pin) {
+    /** Returns the rules for a push. */
+    public Retention rules() {
+        return new Retention(
+                keep > 0 ? OptionalInt.of(keep) : OptionalInt.empty(), tag -> Wildcards.anyMatches(pin, tag));
+    }
+}

@@ -1,0 +1,127 @@
+package dev.banyan.server.admin.routes;
+
+import java.nio.charset.StandardCharsets;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * Divides the large chunks in the requests of one connection, because Pekko holds a whole chunk in memory and RFC 9112 does not limit its size. It changes
+ * no other byte. After anything unusual it passes the rest of the connection through, for Pekko to judge. Not thread-safe.
+ */
+final class ChunkSplitter {
+    /** The largest chunk that Pekko receives. */
+    static final int CHUNK_BYTES_MAX = 256 * 1024;
+
+    /** Above Pekko's own limits. */
+    private static final int LINE_BYTES_MAX = 16 * 1024;
+
+    private static final Pattern SIZE = Pattern.compile("0*(\\p{XDigit}{1,15})[ \\t]*(?:;.*)?\r\n");
+    private static final Pattern FRAMING = Pattern.compile("(?is)content-length:\\s*(?<length>\\d{1,18})\\s*"
+            + "|(?<chunked>transfer-encoding:\\s*chunked\\s*)"
+            + "|(?:content-length|transfer-encoding|sec-websocket-key|[ \\t]).*");
+
+    /** The kind of the next line. The end of a chunk is an empty one. */
+    private enum Line {
+        HEADER,
+        SIZE,
+        CHUNK_END,
+        TRAILER
+    }
+
+    private Line next = Line.HEADER;
+    private ByteString partialLine = ByteString.emptyByteString();
+    private long contentLength;
+    private boolean isChunked;
+
+    /** The bytes to pass through before the next line or piece. */
+    private long dataBytes;
+
+    /** The rest of a large chunk after the current piece. */
+    private long laterBytes;
+
+    /** Returns the bytes for Pekko. Only an incomplete line with the size of a chunk is held back. */
+    ByteString split(ByteString received) {
+        ByteString input = partialLine.concat(received);
+        ByteString output = ByteString.emptyByteString();
+        int sent = next == Line.SIZE ? 0 : partialLine.size();
+        int at = 0;
+        while (at < input.size()) {
+            int start = at;
+            if (dataBytes > 0) {
+                at += (int) Math.min(dataBytes, input.size() - at);
+                dataBytes -= at - start;
+                if (dataBytes == 0 && laterBytes > 0) {
+                    output = output.concat(input.slice(sent, at)).concat(nextPiece("\r\n"));
+                    sent = at;
+                }
+                continue;
+            }
+            int end = input.indexOf((byte) '\n', at) + 1;
+            if (end > 0) {
+                at = end;
+                read(input.slice(start, end).decodeString(StandardCharsets.ISO_8859_1));
+                if (laterBytes > 0) {
+                    output = output.concat(input.slice(sent, start)).concat(nextPiece(""));
+                    sent = at;
+                }
+            } else if (input.size() - at > LINE_BYTES_MAX) {
+                giveUp();
+            } else {
+                break;
+            }
+        }
+        partialLine = input.drop(at).compact();
+        return output.concat(input.slice(sent, next == Line.SIZE ? at : input.size()));
+    }
+
+    private ByteString nextPiece(String endOfPrevious) {
+        dataBytes = Math.min(laterBytes, CHUNK_BYTES_MAX);
+        laterBytes -= dataBytes;
+        return ByteString.fromString(endOfPrevious + Long.toHexString(dataBytes) + "\r\n");
+    }
+
+    private void read(String line) {
+        boolean isEmpty = line.equals("\r\n") || line.equals("\n");
+        switch (next) {
+            case HEADER -> readHeader(line, isEmpty);
+            case SIZE -> readSize(SIZE.matcher(line));
+            case CHUNK_END -> next = Line.SIZE;
+            case TRAILER -> next = isEmpty ? Line.HEADER : Line.TRAILER;
+        }
+    }
+
+    /** Pekko refuses a request that has both framings, and closes its connection. */
+    private void readHeader(String line, boolean isEmpty) {
+        Matcher field = FRAMING.matcher(line);
+        if (isEmpty) {
+            next = isChunked ? Line.SIZE : Line.HEADER;
+            dataBytes = contentLength;
+            contentLength = 0;
+            isChunked = false;
+        } else if (field.matches()) {
+            if (field.group("length") != null) {
+                contentLength = Long.parseLong(field.group("length"));
+            } else if (field.group("chunked") != null) {
+                isChunked = true;
+            } else {
+                giveUp();
+            }
+        }
+    }
+
+    private void readSize(Matcher size) {
+        if (!size.matches()) {
+            giveUp();
+            return;
+        }
+        long bytes = Long.parseLong(size.group(1), 16);
+        next = bytes == 0 ? Line.TRAILER : Line.CHUNK_END;
+        laterBytes = bytes > CHUNK_BYTES_MAX ? bytes : 0;
+        dataBytes = bytes;
+    }
+
+    private void giveUp() {
+        dataBytes = Long.MAX_VALUE;
+    }
+}

@@ -1,0 +1,54 @@
+package dev.banyan.server.mirror.oci;
+
+import dev.banyan.server.http.Exchange;
+import dev.banyan.server.mirror.common.Status;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The conditional requests of RFC 9110, section 13, for content whose entity tag is its digest. */
+public final class Preconditions {
+    private Preconditions() {}
+
+    /** Whether a request may change a resource that has this digest, or that does not exist. */
+    public static boolean allowChange(Exchange exchange, Optional<String> digest) {
+        return isExpected(exchange, digest) && !isKnown(exchange, digest);
+    }
+
+    /** Sets the entity tag for GET or HEAD. Responds with 304 or 412 and returns true if the content must not be sent. */
+    public static boolean respond(Exchange exchange, String digest) throws IOException {
+        exchange.responseHeaders().set("ETag", quoted(digest)).set("Docker-Content-Digest", digest);
+        if (!isExpected(exchange, Optional.of(digest))) {
+            ErrorResponse.send(exchange, Status.PRECONDITION_FAILED, "DENIED", "If-Match does not name " + digest);
+        } else if (isKnown(exchange, Optional.of(digest))) {
+            exchange.respond(Status.NOT_MODIFIED, 0);
+        }
+        return exchange.isCommitted();
+    }
+
+    /** The {@code Range} header, unless {@code If-Range} names other content. */
+    public static Optional<String> range(Exchange exchange, String digest) {
+        return exchange.header("Range")
+                .filter(any -> exchange.header("If-Range").stream().allMatch(quoted(digest)::equals));
+    }
+
+    private static boolean isExpected(Exchange exchange, Optional<String> digest) {
+        return exchange.header("If-Match").stream().allMatch(tags -> includes(tags, digest));
+    }
+
+    private static boolean isKnown(Exchange exchange, Optional<String> digest) {
+        return exchange.header("If-None-Match").stream().anyMatch(tags -> includes(tags.replace("W/", ""), digest));
+    }
+
+    /** Some clients omit the quotes. */
+    private static boolean includes(String tags, Optional<String> digest) {
+        return digest.isPresent()
+                && Stream.of(tags.split(",", -1))
+                        .map(tag -> tag.strip().replace("\"", ""))
+                        .anyMatch(tag -> tag.equals("*") || tag.equals(digest.get()));
+    }
+
+    private static String quoted(String digest) {
+        return '"' + digest + '"';
+    }
+}
