@@ -32,6 +32,9 @@ containerd:
   configure: false
   # The config_path of containerd's CRI registry settings.
   configPath: /etc/containerd/certs.d
+  # The content store, which the edge pods mount read-only to share the layers that their hosts already have. "" = none.
+  # k3s has it below /var/lib/rancher/k3s/agent/containerd, and RKE2 below /var/lib/rancher/rke2/agent/containerd.
+  contentStore: /var/lib/containerd/io.containerd.content.v1.content
 
 # Additional CAs for registries and other origins. With containerd.configure, those in configPath are used as well.
 trust:

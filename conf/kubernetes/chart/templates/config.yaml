@@ -49,6 +49,9 @@ data:
       {{- end }}
       ]
       mirror { port = {{ $.Values.ports.mirror }}, registries = {{ toJson $.Values.mirror.registries }} }
+      {{- if $.Values.containerd.contentStore }}
+      mirror.content-store = "/var/run/banyan-content"
+      {{- end }}
       {{- if $.Values.containerd.configure }}
       mirror.hosts-directory = {{ quote $.Values.containerd.configPath }}
       {{- end }}

@@ -53,7 +53,14 @@ spec:
             {{- if .Values.containerd.configure }}
             - { name: containerd, mountPath: {{ quote .Values.containerd.configPath }} }
             {{- end }}
+            {{- if .Values.containerd.contentStore }}
+            - { name: content, mountPath: /var/run/banyan-content, readOnly: true }
+            {{- end }}
       volumes:
+        {{- with .Values.containerd.contentStore }}
+        # With the type Directory, a host that keeps the store elsewhere would have no mirror at all.
+        - { name: content, hostPath: { path: {{ quote . }}, type: DirectoryOrCreate } }
+        {{- end }}
         - { name: temporary, emptyDir: { sizeLimit: 10Gi } }
         {{- include "banyan.hostVolumes" $pod | nindent 8 }}
         {{- include "banyan.volumes" $pod | nindent 8 }}

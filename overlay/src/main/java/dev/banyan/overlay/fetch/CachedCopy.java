@@ -5,18 +5,41 @@ import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.disk.VerifiedFile;
 import dev.banyan.overlay.fetch.cache.CachedFile;
 import dev.banyan.overlay.fetch.cache.ContentCache;
+import dev.banyan.overlay.fetch.cache.StoredBlob;
 import dev.banyan.overlay.fetch.core.Fallback;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Complete content in the cache.
+ * Complete content in the cache, or in a {@link StoredBlob}.
  *
+ * @param verifiedBytes see {@link #available}
  * @param lost runs when the content turns out to be damaged or missing
  */
-record CachedCopy(ContentCache store, String key, long bytes, Runnable lost) implements SharedCopy {
+record CachedCopy(Opener opener, long bytes, LongSupplier verifiedBytes, Runnable lost) implements SharedCopy {
+    @FunctionalInterface
+    interface Opener {
+        CachedFile open() throws StoreException;
+    }
+
+    CachedCopy(ContentCache store, String key, long bytes, Runnable lost) {
+        this(() -> store.open(key, () -> {}), bytes, () -> bytes, lost);
+    }
+
+    /** The blob, unless opening it shows that it is damaged or gone. Blocking. */
+    static Optional<CachedCopy> of(StoredBlob blob, Runnable lost) {
+        try {
+            CachedFile file = blob.open(lost);
+            file.close();
+            return Optional.of(new CachedCopy(() -> blob.open(() -> {}), file.sizeBytes(), blob::hashedBytes, lost));
+        } catch (StoreException e) {
+            return Optional.empty();
+        }
+    }
+
     /** The content, if it is in the cache and has the length that its digests describe. It counts as used now. Blocking. */
     static Optional<CachedCopy> find(ContentCache store, String key, Runnable lost) {
         if (store.find(key).isEmpty()) {
@@ -34,7 +57,7 @@ record CachedCopy(ContentCache store, String key, long bytes, Runnable lost) imp
 
     @Override
     public long available() {
-        return bytes;
+        return verifiedBytes.getAsLong();
     }
 
     @Override
@@ -53,7 +76,7 @@ record CachedCopy(ContentCache store, String key, long bytes, Runnable lost) imp
                 CachedFile open = file;
                 if (open == null) {
                     try {
-                        open = store.open(key, () -> {});
+                        open = opener.open();
                     } catch (StoreException e) {
                         throw gone(e);
                     }

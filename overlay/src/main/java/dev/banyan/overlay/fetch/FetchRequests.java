@@ -188,7 +188,12 @@ public final class FetchRequests {
 
     /** Content that this node or another member has cached, without contacting its origin. Fails if none has. */
     public CompletionStage<FetchedContent> cached(String key) {
-        return submit(() -> resources.contentOfGroup(OriginFetch.requireKey(key), () -> inquire(key)));
+        return submit(() -> resources.contentOfGroup(
+                OriginFetch.requireKey(key),
+                () -> cachedOr(key, lookup -> {
+                    Optional<SharedCopy> stored = storedElsewhere(key, false);
+                    return stored.isPresent() ? stored : onLoop(answer -> fetches.inquire(lookup, null, answer));
+                })));
     }
 
     /** Completes when the cache has an intact copy of the content. A missing or damaged one is replaced from the group, never from the origin. */
@@ -262,7 +267,10 @@ public final class FetchRequests {
             throws SharedCopy.Failure {
         String key = content.cacheKey().orElseThrow();
         adoptFormerEntry(content, key);
-        adoptStoredLayer(content, key);
+        boolean isAuthorized = resources.isAuthorized(content);
+        if (isAuthorized && preload != null) {
+            adoptStoredLayer(content, key);
+        }
         HttpUrl url = content.request().url();
         store().history().requested(url.server(), url.path(), key, content.bytes());
         FetchRequest.Mode mode = preload == null ? FetchRequest.Mode.DOWNLOAD : FetchRequest.Mode.PRELOAD;
@@ -272,6 +280,11 @@ public final class FetchRequests {
                 content.request().toString(),
                 options.onlyFromGroup() ? FetchRequest.Mode.GROUP_ONLY : mode);
         return cachedOr(key, lookup -> {
+            // A preload must leave a copy in the cache.
+            Optional<SharedCopy> stored = preload == null ? storedElsewhere(key, isAuthorized) : Optional.empty();
+            if (stored.isPresent()) {
+                return stored;
+            }
             Optional<String> noRoom =
                     content.bytes() > (long) TransferHeader.CHUNKS_MAX * TransferHeader.CHUNK_BYTES_MAX
                             ? Optional.of("it exceeds the maximum size of a transfer")
@@ -281,7 +294,8 @@ public final class FetchRequests {
             }
             return onLoop(answer -> {
                 try {
-                    answer.complete(fetches.join(lookup, request, content, options.limitBitsPerSecond(), preload));
+                    answer.complete(fetches.join(
+                            lookup, request, isAuthorized, content, options.limitBitsPerSecond(), preload));
                 } catch (SharedCopy.Failure e) {
                     answer.completeExceptionally(e);
                 }
@@ -289,9 +303,19 @@ public final class FetchRequests {
         });
     }
 
-    /** Only for a blob that a registry has granted to the client under this digest, so that a digest alone does not open a pushed image. */
+    private Optional<SharedCopy> storedElsewhere(String key, boolean isAuthorized) {
+        return resources
+                .blobs()
+                .find(key, isAuthorized)
+                .flatMap(blob -> CachedCopy.of(blob, () -> fetches.evicted(key)));
+    }
+
+    boolean isStoredElsewhere(String key) {
+        return resources.blobs().exists(key);
+    }
+
     private void adoptStoredLayer(OriginContent content, String key) {
-        if (!content.request().url().path().endsWith("/blobs/" + key) || isInUse(key)) {
+        if (isInUse(key)) {
             return;
         }
         for (Path layer : store().storedElsewhere(key, content.bytes())) {
@@ -305,8 +329,15 @@ public final class FetchRequests {
         Optional<String> former = content.representation()
                 .formerKey()
                 .filter(known -> content.segment().isEmpty() && !isInUse(known) && !isInUse(key));
-        if (former.isPresent()
-                && store().rename(former.get(), key, content.request().name())) {
+        String name = content.request().name();
+        if (former.isPresent() && content.representation().digest().isPresent()) {
+            // A validator proves less than a digest, so the entry is verified.
+            if (store().has(former.get())
+                    && !store().has(key)
+                    && store().adopt(key, name, store().path(former.get()))) {
+                evict(former.get());
+            }
+        } else if (former.isPresent() && store().rename(former.get(), key, name)) {
             fetches.evicted(former.get());
         }
     }

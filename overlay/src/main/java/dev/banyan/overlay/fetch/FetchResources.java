@@ -4,6 +4,7 @@ import dev.banyan.overlay.FetchedContent;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.fetch.cache.CacheMigration;
 import dev.banyan.overlay.fetch.cache.ContentCache;
+import dev.banyan.overlay.fetch.cache.StoredBlobs;
 import dev.banyan.overlay.fetch.origin.Origin;
 import dev.banyan.overlay.fetch.origin.OriginContent;
 import dev.banyan.overlay.fetch.origin.OriginSettings;
@@ -11,11 +12,13 @@ import dev.banyan.overlay.fetch.origin.Retries;
 import dev.banyan.overlay.fetch.origin.TlsFiles;
 import dev.banyan.overlay.fetch.origin.core.HttpUrl;
 import dev.banyan.overlay.storage.DiskBudget;
+import dev.banyan.overlay.storage.StorageArea;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** A node's HTTP client, cache and download threads. The client is created on first use. Any thread. */
@@ -31,15 +34,20 @@ public final class FetchResources implements AutoCloseable {
     private final FetchPool downloads;
     private final ServedBytes given = new ServedBytes();
     private final Optional<ContentCache> store;
+    private final DiskBudget budget;
+    private final StoredBlobs blobs;
     private final CompletableFuture<Void> migration;
     private final FetchWiring wiring;
     private @Nullable Origin origin;
     private volatile TlsFiles.Source registryTls = server -> TlsFiles.NONE;
+    private volatile Predicate<HttpUrl> isOfRegistry = url -> false;
 
     /** @param name of the node, for its threads */
     public FetchResources(OriginSettings settings, String name, DiskBudget budget) {
         this.settings = settings;
         this.store = settings.directory().map(directory -> new ContentCache(directory, settings.bytesMax(), budget));
+        this.budget = budget;
+        this.blobs = new StoredBlobs(budget.index());
         this.blocking = new FetchPool("banyan-" + name + "-fetch", CLIENT_THREADS_MAX, "download clients");
         this.downloads = new FetchPool("banyan-" + name + "-download", DOWNLOAD_THREADS_MAX, "downloads");
         this.wiring = new FetchWiring(this::origin, blocking, given, System::nanoTime, Retries::pause);
@@ -88,6 +96,28 @@ public final class FetchResources implements AutoCloseable {
     /** Sets the certificates of mirrored registries, for new connections. */
     public void useRegistryTls(TlsFiles.Source source) {
         registryTls = source;
+    }
+
+    /** Sets the URLs of the registries whose permission for a blob also opens the {@link StoredBlobs} of the group. */
+    public void trustRegistries(Predicate<HttpUrl> urls) {
+        isOfRegistry = urls;
+    }
+
+    /** Returns whether a trusted registry has granted the content under its digest. Any other server could claim to have any digest. */
+    boolean isAuthorized(OriginContent content) {
+        HttpUrl url = content.request().url();
+        return url.path().endsWith("/blobs/" + content.cacheKey().orElseThrow())
+                && isOfRegistry.test(url)
+                && !content.request().headers().containsKey("Host");
+    }
+
+    /** Adds a source of {@link StoredBlobs}. */
+    public void offer(StorageArea area) {
+        budget.add(area);
+    }
+
+    StoredBlobs blobs() {
+        return blobs;
     }
 
     /** Returns whether the node may authenticate to this server with a certificate. Blocking. */

@@ -21,6 +21,7 @@ import dev.banyan.overlay.fetch.cache.CachedFile;
 import dev.banyan.overlay.fetch.cache.ContentCache;
 import dev.banyan.overlay.fetch.cache.DownloadHistory;
 import dev.banyan.overlay.fetch.cache.OutputFiles;
+import dev.banyan.overlay.fetch.cache.StoredBlob;
 import dev.banyan.overlay.fetch.core.DownloadFailure;
 import dev.banyan.overlay.fetch.core.Fallback;
 import dev.banyan.overlay.fetch.core.FetchCore;
@@ -119,12 +120,14 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
     /**
      * Joins the transfer of content that was not in the cache. The caller has reserved room for it.
      *
+     * @param isAuthorized see {@link TransferCoordinator#authorize}
      * @param limit of a download, in bits per second
      * @return empty if the content has entered the cache meanwhile
      */
     Optional<SharedCopy> join(
             CacheLookups.Lookup lookup,
             FetchRequest request,
+            boolean isAuthorized,
             OriginContent content,
             long limit,
             PendingFetch.@Nullable Preload preload)
@@ -153,6 +156,9 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
             pending.limit = limit;
         }
         pending.preload = pending.preload == null ? preload : pending.preload;
+        if (isAuthorized && !pending.copy.isComplete()) {
+            wiring.tell((coordinator, now) -> coordinator.authorize(now, key));
+        }
         apply(core.request(wiring.nowNanos(), request));
         return Optional.of(pending.copy);
     }
@@ -232,7 +238,7 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
     // ---- the group
 
     @Override
-    public void lookUp(String key) {
+    public void lookUp(String key, boolean isAuthorized) {
         Optional<Bundle> bundle = Bundle.parse(key);
         if (bundle.isPresent()) {
             bundles.lookUp(key, bundle.get());
@@ -246,18 +252,19 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
         try {
             resources.downloads().execute(() -> {
                 boolean found = (store().has(key) && !UnsizedDownload.hasFailed(store(), key))
-                        || outputs.find(key).isPresent();
-                group.later(() -> lookedUp(lookup, found));
+                        || outputs.find(key).isPresent()
+                        || resources.blobs().find(key, isAuthorized).isPresent();
+                group.later(() -> lookedUp(lookup, isAuthorized, found));
             });
         } catch (RejectedExecutionException e) {
-            group.later(() -> lookedUp(lookup, false));
+            group.later(() -> lookedUp(lookup, isAuthorized, false));
         }
     }
 
-    private void lookedUp(CacheLookups.Lookup lookup, boolean found) {
+    private void lookedUp(CacheLookups.Lookup lookup, boolean isAuthorized, boolean found) {
         lookup.close();
         if (!found && lookup.isStale()) {
-            lookUp(lookup.key());
+            lookUp(lookup.key(), isAuthorized);
         } else {
             apply(core.lookedUp(lookup.key(), found));
         }
@@ -626,6 +633,11 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
         Optional<Bundle> bundle = Bundle.parse(key).filter(found -> BundleContent.isCached(store, found));
         if (bundle.isPresent()) {
             return new BundleContent(store, bundle.get(), () -> evicted(key));
+        }
+        Optional<StoredBlob> blob =
+                store.has(key) ? Optional.empty() : resources.blobs().find(key, false);
+        if (blob.isPresent()) {
+            return blob.get().open(() -> evicted(key));
         }
         Optional<CachedFile> output = store.has(key) ? Optional.empty() : outputs.find(key);
         return output.isPresent() ? output.get() : store.open(key, () -> evicted(key));

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -37,6 +38,8 @@ public final class ContentIndex {
     /** The candidates of one length or digest. */
     private static final int CANDIDATES_MAX = 1024;
 
+    private static final Pattern HEX = Pattern.compile("[0-9a-f]{64}");
+
     private record Candidate(Path path, BasicFileAttributes attributes) {}
 
     private final List<StorageArea> areas;
@@ -49,6 +52,26 @@ public final class ContentIndex {
     public List<Path> withDigest(String hex, long bytes) {
         return byLength(areas.stream().flatMap(area -> area.withDigest(hex).stream()))
                 .getOrDefault(bytes, List.of());
+    }
+
+    /**
+     * Returns the readable, non-empty files that are named by this SHA-256, as the blobs of images are and cache entries are not.
+     *
+     * @param hex may come from another member; nothing is found unless it has 64 lower-case hexadecimal digits
+     * @param withReadOnly whether to include {@link StorageArea#readOnlyWithDigest}
+     */
+    public List<Path> readable(String hex, boolean withReadOnly) {
+        return areas.stream()
+                .filter(area -> HEX.matcher(hex).matches())
+                .flatMap(area -> Stream.concat(
+                        area.withDigest(hex).stream(),
+                        withReadOnly ? area.readOnlyWithDigest(hex).stream() : Stream.empty()))
+                .filter(path -> path.endsWith(hex)
+                        && Files.isReadable(path)
+                        && candidate(path)
+                                .filter(one -> one.attributes().size() > 0)
+                                .isPresent())
+                .toList();
     }
 
     /** Returns distinct files of these lengths, the last modified first. */

@@ -14,6 +14,11 @@ public interface StorageArea {
         return List.of();
     }
 
+    /** Lists more files like {@link #withDigest}, which may only be read, and only on behalf of a client that is authorized for the digest. */
+    default List<Path> readOnlyWithDigest(String hex) {
+        return List.of();
+    }
+
     /** Lists files that were stored with one of these lengths, none of which is below {@link ContentIndex#FILE_BYTES_MIN}. */
     default List<Path> withLength(Set<Long> lengths) {
         return List.of();

@@ -14,8 +14,8 @@ public interface FetchHandler {
     /** This node is to supply content, from the origin or from its cache. */
     void granted(CoordinatorEffect.FetchOrigin grant);
 
-    /** Another member is about to download content that may be in this node's cache. */
-    void lookUp(String key);
+    /** Another member is about to download content that may be in this node's cache or, if its client is authorized, elsewhere on this node. */
+    void lookUp(String key, boolean isAuthorized);
 
     /**
      * Registers a transfer that starts on this node; {@link #run} follows.

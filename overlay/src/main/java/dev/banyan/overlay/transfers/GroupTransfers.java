@@ -434,7 +434,7 @@ public final class GroupTransfers implements TransferFeature, Announcer {
 
     @Override
     public void lookInStore(CoordinatorEffect.LookInStore effect) {
-        fetches.get().lookUp(effect.key());
+        fetches.get().lookUp(effect.key(), effect.isAuthorized());
     }
 
     @Override

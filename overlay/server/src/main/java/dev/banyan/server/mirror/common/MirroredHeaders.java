@@ -16,6 +16,9 @@ public final class MirroredHeaders {
     /** The response header that reports where the node got the content. */
     public static final String SOURCE = "Banyan-From";
 
+    /** The request header that lists the further fields which a registry requires. */
+    public static final String FORWARD = "Banyan-Forward";
+
     public static final String VIA = "1.1 banyan";
 
     public static final List<String> CONDITIONS =
@@ -84,7 +87,7 @@ public final class MirroredHeaders {
         Map<String, String> selectors = ofRequest(
                 exchange,
                 exchange.headerNames().stream()
-                        .filter(NOT_SELECTORS.asMatchPredicate().negate())
+                        .filter(MirroredHeaders::isSelector)
                         .toList());
         for (String name : String.join(",", exchange.headers("Connection")).split(",", -1)) {
             selectors.remove(name.strip());
@@ -92,6 +95,22 @@ public final class MirroredHeaders {
         // The node sends this by default. As a selector, it could give the file another cache key than a preload has.
         selectors.remove("Accept", "*/*");
         return selectors;
+    }
+
+    /** Returns the fields that identify a client to a registry: its authorization, and the selectors that it lists in {@link #FORWARD}. */
+    public static Map<String, String> credentials(HttpExchange exchange) {
+        String names = exchange.header(FORWARD).orElse("") + ",Authorization";
+        return ofRequest(
+                exchange,
+                Stream.of(names.split(","))
+                        .map(String::strip)
+                        .filter(MirroredHeaders::isSelector)
+                        .toList());
+    }
+
+    /** Returns whether a request field may authorize the client or select the content. */
+    public static boolean isSelector(String name) {
+        return !NOT_SELECTORS.matcher(name).matches();
     }
 
     /** Returns a mutable map of these request fields. */

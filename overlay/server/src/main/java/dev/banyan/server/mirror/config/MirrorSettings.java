@@ -1,5 +1,6 @@
 package dev.banyan.server.mirror.config;
 
+import dev.banyan.overlay.fetch.origin.core.HttpUrl;
 import dev.banyan.tree.config.Section;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,6 +29,7 @@ import org.slf4j.LoggerFactory;
  * @param publicMaxAge how long after its last check a public image is served during an outage; zero for never
  * @param publicTags whether that includes tags, whose records any member can forge
  * @param users the local users, besides root and the node's, who may read private content; {@code *} for all
+ * @param contentStore containerd's content store, whose blobs the node offers to the group
  */
 public record MirrorSettings(
         int port,
@@ -39,10 +41,37 @@ public record MirrorSettings(
         Optional<Path> hostsDirectory,
         Duration publicMaxAge,
         boolean publicTags,
-        List<String> users) {
+        List<String> users,
+        Optional<Path> contentStore) {
     private static final Logger LOG = LoggerFactory.getLogger(MirrorSettings.class);
 
     private static final int PORT_MAX = 65_535;
+
+    /** Without a content store. */
+    public MirrorSettings(
+            int port,
+            SortedMap<String, Registry> registries,
+            SortedMap<Integer, Registry> ports,
+            boolean withoutOrigin,
+            SortedMap<Integer, MirroredOrigin> http,
+            List<String> pushedNames,
+            Optional<Path> hostsDirectory,
+            Duration publicMaxAge,
+            boolean publicTags,
+            List<String> users) {
+        this(
+                port,
+                registries,
+                ports,
+                withoutOrigin,
+                http,
+                pushedNames,
+                hostsDirectory,
+                publicMaxAge,
+                publicTags,
+                users,
+                Optional.empty());
+    }
 
     /** Reads and checks the section. */
     public static MirrorSettings from(Section section) {
@@ -89,7 +118,8 @@ public record MirrorSettings(
                 section.durationBetween(
                         Duration.ZERO, Duration.ofDays(365), "public-image-max-age", Duration.ofDays(1)),
                 section.flag("serve-public-tags", false),
-                section.texts("users", List.of()));
+                section.texts("users", List.of()),
+                section.optionalPath("content-store", ""));
     }
 
     private static <T> SortedMap<Integer, T> byPort(
@@ -121,6 +151,14 @@ public record MirrorSettings(
         return Stream.concat(registries.values().stream(), ports.values().stream())
                 .filter(registry -> registry.name().equals(name))
                 .findFirst();
+    }
+
+    /** Whether a URL is below the API of a mirrored registry, and has no segment with which the server could resolve it to another place. */
+    public boolean isAtRegistry(HttpUrl url) {
+        return !url.path().matches(".*(/\\.|%(?i:2e|2f|5c|25)|[;\\\\]).*")
+                && Stream.concat(registries.values().stream(), ports.values().stream())
+                        .anyMatch(registry -> url.toString()
+                                .startsWith(HttpUrl.of(registry.at("/v2/")).toString()));
     }
 
     /** The port dedicated to Docker Hub. */

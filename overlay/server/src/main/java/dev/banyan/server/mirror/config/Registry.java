@@ -53,6 +53,11 @@ public record Registry(String name, URI base) {
         return new Registry(name, URI.create(scheme + "://" + server + encodedPath));
     }
 
+    /** Whether lower-case text has the form of a {@link #name}. */
+    public static boolean isName(String text) {
+        return HOST.matcher(text).matches();
+    }
+
     /** The URL of an API path, which starts with {@code /v2/} and may have a query. */
     public URI at(String path) {
         return URI.create(base + (hasApiPath() ? path.substring(API.length()) : path));

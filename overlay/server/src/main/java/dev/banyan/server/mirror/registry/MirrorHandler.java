@@ -52,7 +52,12 @@ final class MirrorHandler implements HttpHandler {
     }
 
     private void check(HttpExchange exchange) throws IOException {
+        // A dedicated port ignores the parameter.
+        RegistryQuery.namespace(exchange)
+                .filter(name -> !settings.ports().containsKey(port) && Registry.isName(name.toLowerCase(Locale.ROOT)))
+                .ifPresent(name -> exchange.responseHeaders().set("OCI-Namespace", name));
         if (!exchange.method().equals("GET") && !exchange.isHead()) {
+            exchange.responseHeaders().set("Allow", "GET, HEAD");
             ErrorResponse.send(
                     exchange,
                     Status.METHOD_NOT_ALLOWED,

@@ -15,8 +15,9 @@ import java.util.TreeSet;
  * What containerd's {@code config.toml} and its imports say about the pulls of Kubernetes.
  *
  * @param configPath of the CRI plugin; empty if it reads no hosts.toml
+ * @param discardsLayers whether layers leave the content store once they are unpacked
  */
-record ContainerdConfig(boolean hasCri, String configPath) {
+record ContainerdConfig(boolean hasCri, String configPath, boolean discardsLayers) {
     /** From this version of the file on, which containerd 2 introduced, config_path has a default. */
     private static final int VERSION_WITH_DEFAULT = 3;
 
@@ -51,7 +52,12 @@ record ContainerdConfig(boolean hasCri, String configPath) {
                 }
             }
         }
-        return new ContainerdConfig(hasCri, configPath);
+        boolean discardsLayers = parts.stream()
+                .flatMap(part -> part.findValues("discard_unpacked_layers").stream())
+                .reduce((earlier, later) -> later)
+                .filter(JsonNode::asBoolean)
+                .isPresent();
+        return new ContainerdConfig(hasCri, configPath, discardsLayers);
     }
 
     /** The first directory of {@link #configPath}. */

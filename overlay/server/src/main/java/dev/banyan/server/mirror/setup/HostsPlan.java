@@ -1,8 +1,10 @@
 package dev.banyan.server.mirror.setup;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.banyan.overlay.fetch.origin.TlsFiles;
 import dev.banyan.overlay.fetch.origin.core.HttpUrl;
 import dev.banyan.server.mirror.common.Loopback;
+import dev.banyan.server.mirror.common.MirroredHeaders;
 import dev.banyan.server.mirror.config.MirrorSettings;
 import dev.banyan.server.mirror.config.Registry;
 import java.io.IOException;
@@ -10,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
@@ -46,6 +49,15 @@ record HostsPlan(Registry registry, int port, HostsFolder target, HostsFolder so
         }
         if (registry.isAtItsName() && configured.routeTo(registry).isEmpty()) {
             throw new IOException(source.file() + " does not permit pulls from " + registry.base() + advice());
+        }
+        if (configured
+                .routeTo(registry)
+                .filter(route -> route.settings().has("dial_addr"))
+                .isPresent()) {
+            // The node would send the client's credentials to whichever server has the name.
+            throw new IOException(
+                    source.file() + " reaches " + registry.base()
+                            + " through dial_addr, which the node cannot; configure a TCP address as NAME=URL in banyan.mirror");
         }
         List<Path> named = firstRoute().tls().paths();
         if (!configured.text().isEmpty()
@@ -122,7 +134,7 @@ record HostsPlan(Registry registry, int port, HostsFolder target, HostsFolder so
         }
         direct.stream()
                 .flatMap(route -> route.settings().path("header").propertyStream())
-                .filter(header -> !header.getKey().equalsIgnoreCase("Authorization"))
+                .filter(header -> !MirroredHeaders.isSelector(header.getKey()))
                 .forEach(header -> found.add(start + "if it requires the header " + header.getKey() + " of "
                         + source.file() + ", which the node does not send"));
         return found;
@@ -183,16 +195,22 @@ record HostsPlan(Registry registry, int port, HostsFolder target, HostsFolder so
     String entry(String mark, List<Path> authorities) {
         Optional<HostsFile.Route> direct = configured.routeTo(registry);
         boolean resolves = direct.map(route -> route.can("resolve")).orElse(true);
-        String login = direct.stream()
-                .flatMap(route -> route.settings().path("header").properties().stream())
-                .filter(header -> header.getKey().equalsIgnoreCase("Authorization"))
-                .map(header -> "  header = { Authorization = " + header.getValue() + " }\n")
-                .findFirst()
-                .orElse("");
+        ObjectNode headers = configured.root().objectNode();
+        direct.stream()
+                .flatMap(route -> route.settings().path("header").propertyStream())
+                .filter(header -> MirroredHeaders.isSelector(header.getKey()))
+                .forEach(header -> headers.set(
+                        header.getKey().replaceFirst("(?i)^authorization$", "Authorization"), header.getValue()));
+        // containerd sends them, so other local users do not gain the access that they grant.
+        if (headers.size() > (headers.has("Authorization") ? 1 : 0)) {
+            headers.put(
+                    MirroredHeaders.FORWARD,
+                    headers.propertyStream().map(Map.Entry::getKey).collect(Collectors.joining(", ")));
+        }
         return HostsFile.header(mirror()) + mark + "\n"
                 + "  capabilities = " + Toml.array(resolves ? List.of("pull", "resolve") : List.of("pull")) + "\n"
                 + certificates(new TlsFiles(authorities, isGenerated() ? tls().clients() : List.of()), "  ")
-                + login
+                + (headers.isEmpty() ? "" : "  header = " + Toml.value(headers) + "\n")
                 + "  dial_timeout = \"1s\"";
     }
 

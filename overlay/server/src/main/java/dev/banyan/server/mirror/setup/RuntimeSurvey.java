@@ -101,7 +101,14 @@ public final class RuntimeSurvey {
         Optional<Path> declared = settings.hostsDirectory();
         boolean servesOnlyDocker = isInstalled("dockerd") && !isInstalled("kubelet");
         boolean isVisible = (Files.exists(file) || isInstalled("containerd")) && !servesOnlyDocker;
-        ContainerdConfig config = isVisible ? ContainerdConfig.read(root, file) : new ContainerdConfig(false, "");
+        ContainerdConfig config =
+                isVisible ? ContainerdConfig.read(root, file) : new ContainerdConfig(false, "", false);
+        settings.contentStore()
+                .flatMap(store -> new ContainerdStore(store).problem())
+                .ifPresent(text -> add(Kind.UNKNOWN, text));
+        if (settings.contentStore().isPresent() && config.discardsLayers()) {
+            add(Kind.UNKNOWN, "containerd keeps no layers to share; set discard_unpacked_layers = false in " + file);
+        }
         Kind bypass = declared.isPresent() ? Kind.BROKEN : Kind.BYPASSES;
         if (!config.hasCri()) {
             declared.ifPresent(directory -> hosts(directory, bypass));

@@ -71,7 +71,7 @@ final class Toml {
         return (key.matches("[\\w-]+") ? key : quoted(key)) + " = " + value(entry.getValue());
     }
 
-    private static String value(JsonNode value) {
+    static String value(JsonNode value) {
         if (value.isObject()) {
             return value.properties().stream().map(Toml::pair).collect(Collectors.joining(", ", "{ ", " }"));
         }

@@ -1,0 +1,50 @@
+package dev.banyan.server.mirror.setup;
+
+import dev.banyan.overlay.fetch.FetchResources;
+import dev.banyan.overlay.storage.ContentIndex;
+import dev.banyan.overlay.storage.StorageArea;
+import dev.banyan.overlay.storage.StoredItem;
+import dev.banyan.server.mirror.config.MirrorSettings;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** containerd's content store, which names each complete blob by its digest. The node only reads it. Blocking; any thread. */
+public record ContainerdStore(Path directory) implements StorageArea {
+    private static final Logger LOG = LoggerFactory.getLogger(ContainerdStore.class);
+
+    /** Offers the configured store to the group, and lets the mirrored registries authorize clients for blobs outside the caches. */
+    public static void share(MirrorSettings settings, FetchResources origins) {
+        origins.trustRegistries(settings::isAtRegistry);
+        settings.contentStore().map(ContainerdStore::new).ifPresent(store -> {
+            store.problem().ifPresent(LOG::info);
+            origins.offer(store);
+        });
+    }
+
+    /** The files are containerd's, so they are neither counted nor evicted. */
+    @Override
+    public List<StoredItem> items() {
+        return List.of();
+    }
+
+    @Override
+    public List<Path> readOnlyWithDigest(String hex) {
+        return List.of(blobs().resolve(hex));
+    }
+
+    private Path blobs() {
+        return directory.resolve("blobs/sha256");
+    }
+
+    /** Returns why this process finds nothing to share. */
+    Optional<String> problem() {
+        return ContentIndex.list(blobs(), 1).stream().anyMatch(Files::isReadable)
+                ? Optional.empty()
+                : Optional.of("containerd's layers are not shared: " + blobs() + " is missing, empty or unreadable;"
+                        + " check banyan.mirror.content-store, or containerd.contentStore in the Helm chart");
+    }
+}
