@@ -72,14 +72,18 @@ final class IdentifiedCopy implements DirectoryCopy {
 
     private void hash(int chunk, ByteBuf bytes) throws IOException {
         if (!hashing.tryLock()) {
-            hold(chunk, bytes);
-            return;
+            if (!hold(chunk, bytes)) {
+                return;
+            }
+            hashing.lock();
         }
         try {
-            if (chunk == nextChunk) {
+            if (chunk == nextChunk && !isWritten(chunk)) {
+                synchronized (written) {
+                    written.set(nextChunk++);
+                }
                 id.add(bytes);
-                nextChunk++;
-            } else if (chunk > nextChunk) {
+            } else {
                 hold(chunk, bytes);
             }
             for (int count = 0; count < CATCH_UP_CHUNKS && isWritten(nextChunk); count++) {
@@ -90,15 +94,21 @@ final class IdentifiedCopy implements DirectoryCopy {
         }
     }
 
-    private void hold(int chunk, ByteBuf bytes) {
+    /**
+     * Keeps a chunk in memory if there is room. Returns whether the writer should wait for the digest, which lags although
+     * no chunk is missing. Otherwise, one chunk that is read back would delay it enough to have the next ones read back too.
+     */
+    private boolean hold(int chunk, ByteBuf bytes) {
+        int countMax = WAITING_BYTES_MAX / header.chunkBytes();
         synchronized (written) {
-            if (!written.get(chunk) && !closed && waiting.size() < WAITING_BYTES_MAX / header.chunkBytes()) {
+            if (!written.get(chunk) && !closed && waiting.size() < countMax) {
                 // A copy, because the caller may reuse its buffer.
                 waiting.put(
                         chunk,
                         BufferPools.FILES.directBuffer(bytes.readableBytes()).writeBytes(bytes.duplicate()));
             }
             written.set(chunk);
+            return waiting.size() >= countMax / 2 && written.nextClearBit(0) > chunk;
         }
     }
 
