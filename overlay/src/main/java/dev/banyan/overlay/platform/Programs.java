@@ -27,7 +27,10 @@ public final class Programs {
      * the name is resolved on the search path alone, and the process is told to do the same. Blocks.
      */
     public static ProcessBuilder builder(List<String> command) throws IOException {
-        return builder(command, IS_WINDOWS, System.getenv());
+        ProcessBuilder builder = builder(command, IS_WINDOWS, System.getenv());
+        // The launcher's default is meant for the node alone.
+        builder.environment().remove("MALLOC_ARENA_MAX", "02");
+        return builder;
     }
 
     static ProcessBuilder builder(List<String> command, boolean isWindows, Map<String, String> environment)

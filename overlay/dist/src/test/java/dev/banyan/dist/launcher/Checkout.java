@@ -53,6 +53,7 @@ final class Checkout implements AutoCloseable {
     private static final String JAVA = """
             #!/bin/sh
             echo "LC_ALL=${LC_ALL:-}"
+            [ -z "${MALLOC_ARENA_MAX:-}" ] || echo "MALLOC_ARENA_MAX=$MALLOC_ARENA_MAX"
             for argument; do
                 case $argument in -Xshare:dump) dumps=yes ;; -XX:SharedArchiveFile=*) [ -n "$dumps" ] && [ -e "$CHECKOUT/java-archives" ] && echo classes >"${argument#*=}" ;; esac
                 printf '%s\\n' "$argument"

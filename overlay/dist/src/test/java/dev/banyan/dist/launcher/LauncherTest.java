@@ -424,6 +424,13 @@ class LauncherTest {
     }
 
     @Test
+    void aNodeHasTwoMallocArenasUnlessTheUserChooses() throws Exception {
+        assertThat(checkout.run("receive").out().lines()).contains("MALLOC_ARENA_MAX=02");
+        checkout.set("MALLOC_ARENA_MAX", "8");
+        assertThat(checkout.run("receive").out().lines()).contains("MALLOC_ARENA_MAX=8");
+    }
+
+    @Test
     void aHeapSizeThatTheUserNamesReplacesTheLaunchersOwn() throws Exception {
         assertThat(checkout.run("simulate").out().lines()).contains("-Xms3g");
         checkout.set("BANYAN_JAVA_OPTS", "-Xmx1g");
