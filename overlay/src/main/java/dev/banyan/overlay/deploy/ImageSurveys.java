@@ -81,7 +81,11 @@ final class ImageSurveys {
      * @return the members that follow this node and serve an image only once it has arrived
      */
     CompletableFuture<List<String>> announce() {
-        return announce(context.records().images().revision(context.host().group(), context.self()), System.nanoTime());
+        long startNanos = System.nanoTime();
+        long revision = context.records().images().revision(context.host().group(), context.self());
+        // The thread first lets this node's own follower find the new versions.
+        return announce(revision, startNanos)
+                .thenCombine(context.thread().call(Duration.ZERO, () -> true), (outdated, isFound) -> outdated);
     }
 
     private CompletableFuture<List<String>> announce(long revision, long startNanos) {

@@ -13,6 +13,7 @@ import dev.banyan.server.mirror.http.HttpMirror;
 import dev.banyan.server.mirror.pushed.PendingImages;
 import dev.banyan.server.mirror.pushed.PushedRegistry;
 import dev.banyan.server.mirror.registry.RegistryMirror;
+import dev.banyan.server.mirror.setup.ContainerdStore;
 import dev.banyan.server.mirror.setup.RegistryCertificates;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -52,6 +53,7 @@ public final class MirrorServer implements AutoCloseable {
             MirrorSettings settings, Supplier<FetchRequests> group, FetchResources origins, MemberImages pushed) {
         StoredResponses stored = new StoredResponses(group);
         origins.useRegistryTls(RegistryCertificates.from(settings));
+        ContainerdStore.share(settings, origins);
         MirrorServer mirror = settings.isOn()
                 ? start(
                         settings.allPorts(),

@@ -171,7 +171,7 @@ class ImagePushTest {
     }
 
     @Test
-    void theOnlyKeptImageIsServedUntilItsSuccessorHasArrived() throws Exception {
+    void aTagIsAlwaysServedWhileItsOnlyKeptImageIsReplaced() throws Exception {
         String first = digest(push("issuer", "single", "1", "--keep", "1"));
         FutureTask<Run> next = new FutureTask<>(() -> push("issuer", "single", "2".repeat(8 << 20)));
         Set<String> answers = new HashSet<>();

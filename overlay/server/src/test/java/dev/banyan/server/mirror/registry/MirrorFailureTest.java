@@ -176,7 +176,8 @@ class MirrorFailureTest {
                 Optional.empty(),
                 Duration.ZERO,
                 false,
-                List.of("*"));
+                List.of("*"),
+                Optional.empty());
         GroupDownloads downloads = new GroupDownloads() {
             @Override
             public Optional<Bundles> bundles() {
