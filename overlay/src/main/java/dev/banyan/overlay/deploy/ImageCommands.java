@@ -1,10 +1,5 @@
 package dev.banyan.overlay.deploy;
 
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import java.util.Optional;
-import java.util.function.Supplier;
-import dev.banyan.overlay.deploy.core.Retention;
 import dev.banyan.overlay.DirectoryOptions;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.Savings;
@@ -14,6 +9,7 @@ import dev.banyan.overlay.deploy.core.AuxiliaryImages;
 import dev.banyan.overlay.deploy.core.Content;
 import dev.banyan.overlay.deploy.core.ImageCatalog;
 import dev.banyan.overlay.deploy.core.PushedImage;
+import dev.banyan.overlay.deploy.core.Retention;
 import dev.banyan.overlay.deploy.core.Selectors;
 import dev.banyan.overlay.release.receive.ReceivedDirectories;
 import dev.banyan.overlay.release.store.StoredImages;
@@ -28,6 +24,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SortedMap;
@@ -36,8 +33,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Pushes and removes images, after checking that the members would follow. Thread-safe; no method blocks. */
 public final class ImageCommands {
@@ -64,7 +64,12 @@ public final class ImageCommands {
      * @param precondition runs atomically with the change, and throws to prevent it
      */
     public record Options(
-            String selector, OptionalInt keep, boolean pin, int maxFailures, Retention retention, Runnable precondition) {
+            String selector,
+            OptionalInt keep,
+            boolean pin,
+            int maxFailures,
+            Retention retention,
+            Runnable precondition) {
         /** An unconditional push under the recorded rules of expiry. */
         public Options(String selector, OptionalInt keep, boolean pin, int maxFailures) {
             this(selector, keep, pin, maxFailures, Retention.RECORDED, () -> {});
@@ -181,7 +186,9 @@ public final class ImageCommands {
 
     private static void requireTargets(SortedMap<String, ImageSurveys.Reply> replies, Options options) {
         List<String> refusing = members(replies, reply -> reply.state().kind() == ImageState.Kind.REFUSED);
-        boolean hasTarget = replies.values().stream().anyMatch(ImageCommands::follows);
+        // One frozen relay silences all members behind it for a while.
+        boolean hasTarget = replies.values().stream()
+                .anyMatch(reply -> follows(reply) || reply.state().kind() == ImageState.Kind.SILENT);
         if (refusing.size() > (hasTarget ? options.maxFailures() : 0)) {
             throw new OverlayException("nothing was pushed, because members refuse it: " + refusals(replies)
                     + ". To leave them out, use --where or --max-failures");
@@ -226,7 +233,9 @@ public final class ImageCommands {
                         source.tag(),
                         source.digest(),
                         content.apply(source),
-                        options.pin() || options.retention().pins().test(source.tag()) || catalog.isPinned(source.repository(), source.tag(), selector),
+                        options.pin()
+                                || options.retention().pins().test(source.tag())
+                                || catalog.isPinned(source.repository(), source.tag(), selector),
                         options.keep()
                                 .orElseGet(() -> catalog.keep(AuxiliaryImages.ownerOf(source.repository()), selector))))
                 .toList();
@@ -246,7 +255,8 @@ public final class ImageCommands {
     }
 
     /** Adds the auxiliary images that go with a change, within its selectors. Blocking. */
-    private List<PushedImage> withAuxiliary(List<PushedImage> removed, List<PushedImage> added, List<Source> sources, OptionalInt keep) {
+    private List<PushedImage> withAuxiliary(
+            List<PushedImage> removed, List<PushedImage> added, List<Source> sources, OptionalInt keep) {
         List<PushedImage> remaining = new ArrayList<>(catalog().all());
         remaining.removeAll(catalog().repeatedBy(added));
         remaining.addAll(added);
@@ -269,7 +279,8 @@ public final class ImageCommands {
                         .after(
                                 next.withAuxiliary(one.repository()),
                                 gone.withAuxiliary(one.repository()),
-                                one.selector(), keep.orElseGet(() -> next.keep(one.repository(), one.selector())))
+                                one.selector(),
+                                keep.orElseGet(() -> next.keep(one.repository(), one.selector())))
                         .stream());
         return Stream.concat(removed.stream(), auxiliary).distinct().toList();
     }
@@ -315,10 +326,11 @@ public final class ImageCommands {
                 .thenCompose(replies -> requireAuthorised(named.get(), replies))
                 .thenCompose(checked -> context.thread().call(Duration.ZERO, () -> {
                     precondition.run();
-                    indexOf(reference, within(limit, catalog().withAuxiliary(repository))).ifPresent(index -> {
-                        throw new OverlayException("nothing was removed, because " + reference + " is part of "
-                                + index.digest() + "; remove that image first");
-                    });
+                    indexOf(reference, within(limit, catalog().withAuxiliary(repository)))
+                            .ifPresent(index -> {
+                                throw new OverlayException("nothing was removed, because " + reference + " is part of "
+                                        + index.digest() + "; remove that image first");
+                            });
                     return erase(named.get(), reference, isExact);
                 }))
                 .thenCompose(images -> removalConfirmed().thenApply(confirmed -> images));
@@ -333,8 +345,8 @@ public final class ImageCommands {
     /** One of these images that has another digest as a part, and would go on serving it. Only this node's copies are searched. Blocking. */
     public Optional<PushedImage> indexOf(String digest, List<PushedImage> images) {
         return images.stream()
-                .filter(image ->
-                        !image.digest().equals(digest) && copyOf(image).blob(digest).isPresent())
+                .filter(image -> !image.digest().equals(digest)
+                        && copyOf(image).blob(digest).isPresent())
                 .findFirst();
     }
 
@@ -347,7 +359,8 @@ public final class ImageCommands {
                 .toList();
         requireUnneeded(gone);
         List<PushedImage> spared = named.stream()
-                .filter(image -> !gone.contains(image) || (isExact && image.tag().equals(reference)))
+                .filter(image ->
+                        !gone.contains(image) || (isExact && image.tag().equals(reference)))
                 .toList();
         List<PushedImage> removed =
                 isExact ? gone : withAuxiliary(gone, List.of(), List.of(), OptionalInt.of(ImageCatalog.KEEP_ALL));
@@ -410,6 +423,15 @@ public final class ImageCommands {
             });
         }
         return checked;
+    }
+
+    /**
+     * Completes when no member resolves a tag without this node's pushes so far, which takes a few seconds at most.
+     *
+     * @return the members for which that does not hold until they have the image, because they run 0.3.0
+     */
+    public CompletableFuture<List<String>> announce() {
+        return surveys.announce();
     }
 
     /** Asks the targets of a push for their states. With {@code byDigest}, a tag that has moved is no failure. */

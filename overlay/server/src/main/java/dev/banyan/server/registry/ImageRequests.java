@@ -45,7 +45,7 @@ record ImageRequests(ImageCommands commands, Delivery delivery) {
     private boolean needsPush(RegistryCall call, PushedImage image) {
         return call.exchange().isHead()
                 && call.content().caller().can(Verb.PUSH)
-                && (!call.content().reachesAllMembers(image) || delivery.isUnconfirmed(image));
+                && !call.content().reachesAllMembers(image);
     }
 
     void tags(RegistryCall call) throws IOException {

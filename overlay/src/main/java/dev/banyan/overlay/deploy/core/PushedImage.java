@@ -65,14 +65,6 @@ public record PushedImage(
         return overrides(other) && selector().equals(other.selector());
     }
 
-    /** Whether this is a later push that keeps no other push of its repository and selector, such as that of {@code other}. */
-    public boolean displaces(PushedImage other) {
-        return keep == 1
-                && repository.equals(other.repository)
-                && selector().equals(other.selector())
-                && ORDER.compare(this, other) < 0;
-    }
-
     /** Whether this is a later push of the same tag with the same selector, digest and content. */
     public boolean repeats(PushedImage other) {
         return replaces(other) && digest.equals(other.digest) && content.equals(other.content);
