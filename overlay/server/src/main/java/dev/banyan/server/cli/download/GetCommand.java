@@ -236,7 +236,11 @@ public final class GetCommand implements Runnable {
         Path root = directoryOr(snapshot.reference().name());
         HubDirectory directory = new HubDirectory(console, root, snapshot);
         directory.update(() -> getAll(snapshot.selected(), downloader -> (entry, progress) -> {
-            directory.stage(entry, file -> download(downloader, entry, file, progress, (bytes, from) -> {}));
+            try {
+                directory.stage(entry, file -> download(downloader, entry, file, progress, (bytes, from) -> {}));
+            } catch (CommandFailedException e) {
+                throw HubClient.explained(e);
+            }
             progress.reached(snapshot.file(entry).bytes());
         }));
         if (json) {

@@ -148,6 +148,14 @@ record HubClient(Console console, Origin origin, String endpoint, FetchOptions o
         }
     }
 
+    /** Replaces the advice in a download's failure, which assumes a URL and its options. */
+    static CommandFailedException explained(CommandFailedException failure) {
+        String message = String.valueOf(failure.getMessage())
+                .replace("pass credentials in a header", "for a gated repository, " + ACCESS)
+                .replace("(--digest)", "as listed");
+        return new CommandFailedException(message, failure);
+    }
+
     private CommandFailedException refusal(OriginAnswer answer) {
         if (answer.header("X-Error-Code").orElse("").equals("RevisionNotFound")) {
             return failure("it has no revision '" + reference.revision() + "'; write a slash in a revision as %2F");

@@ -77,7 +77,9 @@ final class HubDirectory {
             snapshot.selected()
                     .forEach(entry ->
                             files.put(entry.name(), snapshot.file(entry).digest()));
-            AtomicFile.at(record)
+            // A digest gives access to cached content.
+            boolean isPrivate = !snapshot.selected().get(0).options().headers().isEmpty();
+            (isPrivate ? AtomicFile.at(record).withPermissions("rw-------") : AtomicFile.at(record))
                     .write(Json.line(new Contents(FORMAT, snapshot.reference().toString(), snapshot.commit(), files)));
             for (Map.Entry<String, Path> file : staged.entrySet()) {
                 Replacement.system().move(file.getValue(), output.prepare(file.getKey()));
