@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -480,18 +481,12 @@ final class TransferFile {
     void checkOriginal(Pages pages) throws StoreException {
         if (source instanceof OriginalWatch original) {
             long end = original.doubtfulBytes();
-            IntStream doubtful =
-                    IntStream.range(0, header.chunkCount()).takeWhile(index -> header.chunkOffset(index) < end);
+            IntStream chunks = IntStream.range(0, header.chunkCount()).takeWhile(n -> header.chunkOffset(n) < end);
+            BiPredicate<Integer, ByteBuf> isUnchanged =
+                    header.supportsDelta() ? (n, read) -> ChunkSums.of(read) == pages.sumsOf(n) : pages::isRight;
             ByteBuf buffer = allocator.directBuffer(header.chunkBytes());
             try {
-                original.content()
-                        .requireUnchanged(
-                                doubtful,
-                                header.chunkBytes(),
-                                buffer,
-                                header.supportsDelta()
-                                        ? (index, read) -> ChunkSums.of(read) == pages.sumsOf(index)
-                                        : pages::isRight);
+                original.content().requireUnchanged(chunks, header.chunkBytes(), buffer, isUnchanged);
             } finally {
                 buffer.release();
             }

@@ -78,6 +78,7 @@ final class IncomingDirectory implements DirectoryCopy {
     private final FileOpener opener;
     private final RecursiveSync sync;
     private final PartialFiles files;
+    private final IncomingContentId id;
     private final ReadWriteLock lock = new ReentrantReadWriteLock();
 
     /** Chunks that came before the manifest was whole. */
@@ -110,9 +111,10 @@ final class IncomingDirectory implements DirectoryCopy {
          *
          * @param holder of all that was made, to be moved
          * @param withOwners whether files have got the owners of the originals
+         * @param content its {@link ContentId}
          * @return its stream from now on
          */
-        ChunkFile land(Path holder, ManifestIndex index, boolean withOwners) throws IOException;
+        ChunkFile land(Path holder, ManifestIndex index, boolean withOwners, String content) throws IOException;
     }
 
     /**
@@ -142,6 +144,7 @@ final class IncomingDirectory implements DirectoryCopy {
         this.opener = opener;
         this.sync = new RecursiveSync(root, opener);
         this.files = new PartialFiles(opener);
+        this.id = new IncomingContentId(header, this::read);
         this.inStream = (BitSet) there.clone();
         this.stream = new SparseFile(streamFile, header.fileBytes());
         if (streamFile.size() > 0 && isManifestVerified()) {
@@ -183,6 +186,7 @@ final class IncomingDirectory implements DirectoryCopy {
                 manifestKnown.complete(null);
             }
         }
+        id.add(position, bytes);
     }
 
     /** The blobs that an earlier run has linked must not be written, whatever kind of transfer resumes the copy. An image adopts them again. */
@@ -474,6 +478,8 @@ final class IncomingDirectory implements DirectoryCopy {
         if (known == null) {
             throw new IllegalStateException(header.id() + " is not complete");
         }
+        // Before the files get their final modes, which may forbid this node to read them.
+        String content = id.finish();
         finishing = true;
         boolean withOwners = release.withOwners() && ownersAllowed;
         new DirectoryFinisher(root, known, withOwners, opener)
@@ -494,7 +500,7 @@ final class IncomingDirectory implements DirectoryCopy {
                 throw new IOException(header.id() + " was aborted");
             }
             beforeName.about(root);
-            landed = landing.land(holder, known, withOwners);
+            landed = landing.land(holder, known, withOwners, content);
         } finally {
             lock.writeLock().unlock();
         }
@@ -524,6 +530,7 @@ final class IncomingDirectory implements DirectoryCopy {
 
     @Override
     public void close() throws IOException {
+        id.close();
         ChunkFile whole = landed;
         if (whole != null) {
             whole.close();

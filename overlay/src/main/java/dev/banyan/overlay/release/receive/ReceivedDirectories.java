@@ -356,31 +356,16 @@ public final class ReceivedDirectories implements DirectoryStore {
     private DirectoryCopy unpack(Activations activations, Path tree, FileChannel stream, BitSet there, Commit commit)
             throws IOException {
         TransferHeader header = activations.header();
-        return new IdentifiedCopy(
-                header,
-                landing -> new IncomingDirectory(
-                        header,
-                        tree,
-                        stream,
-                        there,
-                        ownersAllowed,
-                        landing,
-                        opener,
-                        new FileAdoption(header, activations.versions(), budget.index(), verifiedLayout)),
-                (holder, index, withOwners, content) -> {
-                    VersionMetadata metadata = VersionMetadata.of(header, content, index.entries(), withOwners);
-                    StoredVersion version = commit.apply(holder, metadata);
-                    pruning.schedule(activations.versions());
-                    return DirectoryContent.arrived(
-                                    version.files(),
-                                    version.openManifest(opener),
-                                    index,
-                                    metadata.contentBytes(),
-                                    opener)
-                            .located(
-                                    version.files()::resolve,
-                                    !activations.versions().holdsImages());
-                });
+        FileAdoption adoption = new FileAdoption(header, activations.versions(), budget.index(), verifiedLayout);
+        IncomingDirectory.Landing landing = (holder, index, withOwners, content) -> {
+            VersionMetadata metadata = VersionMetadata.of(header, content, index.entries(), withOwners);
+            StoredVersion version = commit.apply(holder, metadata);
+            pruning.schedule(activations.versions());
+            return DirectoryContent.arrived(
+                            version.files(), version.openManifest(opener), index, metadata.contentBytes(), opener)
+                    .located(version.files()::resolve, !activations.versions().holdsImages());
+        };
+        return new IncomingDirectory(header, tree, stream, there, ownersAllowed, landing, opener, adoption);
     }
 
     private final class ReleaseOperation implements Operation {

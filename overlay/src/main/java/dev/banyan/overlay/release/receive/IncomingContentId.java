@@ -1,26 +1,23 @@
 package dev.banyan.overlay.release.receive;
 
 import dev.banyan.overlay.buffer.BufferPools;
-import dev.banyan.overlay.bulk.disk.ChunkFile;
-import dev.banyan.overlay.bulk.disk.DirectoryCopy;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
-import dev.banyan.overlay.release.manifest.ManifestIndex;
+import dev.banyan.overlay.release.manifest.ManifestReader;
 import dev.banyan.overlay.release.store.ContentId;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * An arriving directory whose {@link ContentId} is computed while its chunks are written, so that little is left to read at the end. Chunks
- * that arrive out of order wait in memory, and are read back only if there are too many. Blocking; several threads.
+ * Computes the {@link ContentId} of an arriving directory while its chunks are written, so that little is left to read
+ * at the end. Chunks that arrive out of order wait in memory, and are read back only if there are too many. Blocking
+ * and thread-safe.
  */
-final class IdentifiedCopy implements DirectoryCopy {
+final class IncomingContentId {
     /** Most chunks hashed for each written one. More than one, so that the digest catches up after a gap is filled. */
     private static final int CATCH_UP_CHUNKS = 8;
 
@@ -28,7 +25,7 @@ final class IdentifiedCopy implements DirectoryCopy {
     private static final int WAITING_BYTES_MAX = 16 << 20;
 
     private final TransferHeader header;
-    private final DirectoryCopy tree;
+    private final ManifestReader.Bytes stored;
     private final BitSet written = new BitSet();
     /** Copies of written chunks that are not hashed yet, by index. Guarded by {@link #written}, as is {@link #closed}. */
     private final Map<Integer, ByteBuf> waiting = new HashMap<>();
@@ -37,28 +34,14 @@ final class IdentifiedCopy implements DirectoryCopy {
     private final Lock hashing = new ReentrantLock();
     private final ContentId id = new ContentId();
     private int nextChunk;
-    private String content = "";
 
-    /** As {@link IncomingDirectory.Landing}, with the content ID. */
-    @FunctionalInterface
-    interface Landing {
-        ChunkFile land(Path holder, ManifestIndex index, boolean withOwners, String content) throws IOException;
-    }
-
-    /** Creates the copy that stores the chunks. */
-    @FunctionalInterface
-    interface Factory {
-        DirectoryCopy create(IncomingDirectory.Landing landing) throws IOException;
-    }
-
-    IdentifiedCopy(TransferHeader header, Factory factory, Landing landing) throws IOException {
+    IncomingContentId(TransferHeader header, ManifestReader.Bytes stored) {
         this.header = header;
-        this.tree = factory.create((holder, index, withOwners) -> landing.land(holder, index, withOwners, content));
+        this.stored = stored;
     }
 
-    @Override
-    public void write(long position, ByteBuf bytes) throws IOException {
-        tree.write(position, bytes);
+    /** Adds bytes that have just been stored. The caller must hold no lock that a read needs. */
+    void add(long position, ByteBuf bytes) throws IOException {
         if (position % header.chunkBytes() != 0) {
             return;
         }
@@ -125,7 +108,7 @@ final class IdentifiedCopy implements DirectoryCopy {
         }
         if (held == null) {
             long from = header.chunkOffset(nextChunk);
-            id.add(tree::read, from, from + header.chunkLength(nextChunk));
+            id.add(stored, from, from + header.chunkLength(nextChunk));
         } else {
             id.add(held);
             held.release();
@@ -133,68 +116,25 @@ final class IdentifiedCopy implements DirectoryCopy {
         nextChunk++;
     }
 
-    @Override
-    public void appear(BeforeName beforeName) throws IOException {
-        // Before the files get their final modes, which may forbid this node to read them.
+    /** Reads the chunks that are not hashed yet, and returns the ID. Call once. */
+    String finish() throws IOException {
         hashing.lock();
         try {
             while (nextChunk < header.chunkCount()) {
                 hashNext();
             }
-            content = id.finish();
+            return id.finish();
         } finally {
             hashing.unlock();
         }
-        tree.appear(beforeName);
     }
 
-    @Override
-    public void read(long position, int length, ByteBuf into) throws IOException {
-        tree.read(position, length, into);
-    }
-
-    @Override
-    public long entryBytes() {
-        return tree.entryBytes();
-    }
-
-    @Override
-    public boolean adoptsFiles() {
-        return tree.adoptsFiles();
-    }
-
-    @Override
-    public CompletionStage<?> manifestKnown() {
-        return tree.manifestKnown();
-    }
-
-    @Override
-    public BitSet adoptFiles(Room room) throws IOException {
-        return tree.adoptFiles(room);
-    }
-
-    @Override
-    public boolean isUntouched() {
-        return tree.isUntouched();
-    }
-
-    @Override
-    public void complete() throws IOException {
-        tree.complete();
-    }
-
-    @Override
-    public void remove() throws IOException {
-        tree.remove();
-    }
-
-    @Override
-    public void close() throws IOException {
+    /** Releases the waiting chunks. */
+    void close() {
         synchronized (written) {
             closed = true;
             waiting.values().forEach(ByteBuf::release);
             waiting.clear();
         }
-        tree.close();
     }
 }
