@@ -87,8 +87,13 @@ final class ImageFollower {
             return;
         }
         for (PushedImage image : selected) {
-            // Pushing an image again repairs it.
-            if (!known.isEmpty() && !published.inspected().contains(image)) {
+            // Pushing an image again repairs it. One that has only lost its tag keeps its time.
+            if (!known.isEmpty()
+                    && !published.inspected().contains(image)
+                    && wanted.stream()
+                            .noneMatch(earlier ->
+                                    earlier.push().millis() == image.push().millis()
+                                            && earlier.content().equals(image.content()))) {
                 suspects.add(image.content());
                 synchronized (staging) {
                     staging.retry(context.host().nowNanos(), image.content());

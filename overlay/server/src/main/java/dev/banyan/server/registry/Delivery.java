@@ -2,7 +2,6 @@ package dev.banyan.server.registry;
 
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.deploy.ImageCommands;
-import dev.banyan.overlay.deploy.core.AuxiliaryImages;
 import dev.banyan.overlay.deploy.core.PushedImage;
 import dev.banyan.overlay.storage.NoSpaceException;
 import dev.banyan.overlay.text.NameList;
@@ -15,14 +14,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Records pushes and removals, and waits until the members have them. Blocking; thread-safe. */
+/** Records pushes and removals, and waits until they are in effect on the members. Blocking; thread-safe. */
 final class Delivery {
     /** How long a request waits for one step. The members continue afterwards. */
     static final Duration TIMEOUT = Duration.ofMinutes(15);
@@ -31,16 +28,7 @@ final class Delivery {
     private static final Duration POLL_MAX = Duration.ofMillis(500);
     private static final int NAMES_MAX = 5;
 
-    private record Attempt(String repository, String digest, String selector) {
-        static Attempt of(PushedImage image) {
-            return new Attempt(AuxiliaryImages.ownerOf(image.repository()), image.digest(), image.selector());
-        }
-    }
-
     private final ImageCommands commands;
-
-    /** Bounded by the catalog. */
-    private final Set<Attempt> unconfirmed = ConcurrentHashMap.newKeySet();
 
     Delivery(ImageCommands commands) {
         this.commands = commands;
@@ -49,48 +37,45 @@ final class Delivery {
     /** Stores and records one manifest under its tags. The layout is no longer needed afterwards. */
     List<PushedImage> record(List<ImageCommands.Source> sources, String selector)
             throws NoSpaceException, InterruptedException {
-        List<PushedImage> added = await(
-                        commands.push(sources, new ImageCommands.Options(selector, OptionalInt.empty(), false, 0)))
+        return await(commands.push(sources, new ImageCommands.Options(selector, OptionalInt.empty(), false, 0)))
                 .added();
-        unconfirmed.add(Attempt.of(added.get(0)));
-        unconfirmed.removeIf(attempt -> commands.catalog().withAuxiliary(attempt.repository()).stream()
-                .noneMatch(image -> Attempt.of(image).equals(attempt)));
-        return added;
     }
 
-    /** Whether a push of this image through this node is still waiting for the members, or has failed. */
-    boolean isUnconfirmed(PushedImage image) {
-        return unconfirmed.contains(Attempt.of(image));
-    }
-
-    /** Returns when this node and all targets that are online serve the manifest. As in any registry, a later push may have moved its tag meanwhile. */
+    /** Returns when a pull from this node or from any running target gives the manifest. As in any registry, a later push may have moved its tag meanwhile. */
     void confirm(List<PushedImage> added) throws NoSpaceException, InterruptedException {
+
+        List<String> outdated = await(commands.announce());
+        if (!outdated.isEmpty()) {
+            awaitCopies(added, outdated);
+        }
+    }
+
+    /** Members of 0.3.0 serve the previous image until they have stored the new one. */
+    private void awaitCopies(List<PushedImage> added, List<String> outdated)
+            throws NoSpaceException, InterruptedException {
         PushProgress progress = new PushProgress();
         long startNanos = System.nanoTime();
         long pauseMillis = POLL_MIN.toMillis();
         while (true) {
-            List<PushedImage> images = current(added);
-            List<PushReport.Member> members = await(commands.states(images, true)).entrySet().stream()
+            List<PushReport.Member> members = await(commands.states(current(added), true)).entrySet().stream()
+                    .filter(one -> outdated.contains(one.getKey()))
                     .map(one -> new PushReport.Member(
                             one.getKey(),
                             one.getValue().kind().name(),
                             one.getValue().detail()))
                     .toList();
             progress.update(System.nanoTime(), members);
-            boolean isHere = images.stream()
-                    .allMatch(image -> commands.copyOf(image).layout().isPresent());
-            if ((progress.hasEnded() && isHere) || System.nanoTime() - startNanos > TIMEOUT.toNanos()) {
+            if (progress.hasEnded() || System.nanoTime() - startNanos > TIMEOUT.toNanos()) {
                 break;
             }
             TimeUnit.MILLISECONDS.sleep(pauseMillis + members.size());
             pauseMillis = Math.min(POLL_MAX.toMillis(), pauseMillis * 3 / 2);
         }
         Optional<String> failure = progress.failure(0);
-        if (failure.isPresent()) {
+        if (failure.isPresent() && !progress.members().isEmpty()) {
             throw refusal(failure.get() + ": " + notReady(progress)
                     + "; it stays recorded, and 'banyan image status' shows the members");
         }
-        unconfirmed.remove(Attempt.of(added.get(0)));
     }
 
     /** A concurrent push of the same image replaces the record, so the record is looked up for every survey. */
@@ -122,12 +107,15 @@ final class Delivery {
         await(commands.remove(repository, reference, limit));
     }
 
-    private static <T> T await(CompletableFuture<T> step) throws NoSpaceException, InterruptedException {
+    static <T> T await(CompletableFuture<T> step) throws NoSpaceException, InterruptedException {
         try {
             return step.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
             throw refusal("the node has not finished within " + TIMEOUT.toMinutes() + " minutes; see its log");
         } catch (ExecutionException e) {
+            if (e.getCause() instanceof RegistryException precondition) {
+                throw precondition;
+            }
             if (e.getCause() instanceof OverlayException refused) {
                 if (refused.getCause() instanceof NoSpaceException full) {
                     throw full;

@@ -370,10 +370,10 @@ class PushRegistryTest {
         assertCreated(ci.put("shop/multi", amd), amd);
         assertServed(web, "shop/multi/manifests/" + Sha256.of(amd), ManifestTypes.OCI_MANIFEST, amd);
         assertThat(web.tags("shop/multi/tags/list")).isEmpty();
-        assertThat(run("image", "status", "shop/multi@" + Sha256.of(amd), "--json")
+        await().untilAsserted(() -> assertThat(run("image", "status", "shop/multi@" + Sha256.of(amd), "--json")
                         .at("/members/0/state")
                         .asText())
-                .isEqualTo("READY");
+                .isEqualTo("READY"));
 
         ci.put("shop/multi", arm).is(201);
         byte[] index = index("", amd, arm);
@@ -525,20 +525,5 @@ class PushRegistryTest {
             ci.put(name, "latest", manifest).is(201);
             assertThat(web.get(name + "/manifests/latest").body()).isEqualTo(manifest);
         }
-    }
-
-    @Test
-    void aPushFailsWithTheMembersNameIfTheMemberCannotStoreIt() throws IOException {
-        String name = "shop/blocked";
-        Path obstacle = Files.writeString(
-                nodes.directory("web").resolve("received").resolve(StoredImages.name("main", name)), "a file");
-        byte[] manifest = ci.image(name, "blocked");
-
-        assertThat(ci.put(name, "1", manifest).fails(409, "DENIED")).contains("failed on 1 member: web (");
-        ci.send("HEAD", name + "/manifests/1").is(404);
-
-        Files.delete(obstacle);
-        ci.put(name, "1", manifest).is(201);
-        ci.send("HEAD", name + "/manifests/1").is(200);
     }
 }

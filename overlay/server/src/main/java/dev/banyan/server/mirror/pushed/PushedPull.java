@@ -9,6 +9,7 @@ import dev.banyan.server.mirror.common.ByteRange;
 import dev.banyan.server.mirror.common.Status;
 import dev.banyan.server.mirror.oci.ErrorResponse;
 import dev.banyan.server.mirror.oci.ManifestTypes;
+import dev.banyan.server.mirror.oci.Preconditions;
 import dev.banyan.server.mirror.oci.RegistryPath;
 import dev.banyan.server.mirror.oci.RegistryQuery;
 import java.io.IOException;
@@ -148,8 +149,8 @@ public record PushedPull(Exchange exchange, RegistryPath path, List<ServedImage>
 
     private boolean manifest(String digest, byte[] body) throws IOException {
         Optional<String> type = typeOf(body);
-        if (type.isPresent()) {
-            exchange.responseHeaders().set("Content-Type", type.get()).set("Docker-Content-Digest", digest);
+        if (type.isPresent() && !Preconditions.respond(exchange, digest)) {
+            exchange.responseHeaders().set("Content-Type", type.get());
             exchange.respond(Status.OK, body);
         }
         return type.isPresent();
@@ -180,7 +181,11 @@ public record PushedPull(Exchange exchange, RegistryPath path, List<ServedImage>
         if (blobBytes == 0 && !digest.equals(Sha256.of(new byte[0]))) {
             return damaged(repair);
         }
-        Optional<ByteRange> requested = exchange.header("Range").flatMap(header -> ByteRange.parse(header, blobBytes));
+        if (Preconditions.respond(exchange, digest)) {
+            return true;
+        }
+        Optional<ByteRange> requested =
+                Preconditions.range(exchange, digest).flatMap(header -> ByteRange.parse(header, blobBytes));
         ByteRange range = requested.orElseGet(() -> new ByteRange(0, blobBytes));
         requested.ifPresent(part -> exchange.responseHeaders().set("Content-Range", part.response(blobBytes)));
         if (requested.isPresent() && !range.isSatisfiable()) {
@@ -189,8 +194,7 @@ public record PushedPull(Exchange exchange, RegistryPath path, List<ServedImage>
         }
         exchange.responseHeaders()
                 .set("Content-Type", "application/octet-stream")
-                .set("Accept-Ranges", "bytes")
-                .set("Docker-Content-Digest", digest);
+                .set("Accept-Ranges", "bytes");
         exchange.respond(requested.isPresent() ? Status.PARTIAL_CONTENT : Status.OK, range.bytes());
         return exchange.isHead()
                 || copy(in, range, wasVerified && range.bytes() < blobBytes ? Optional.empty() : Optional.of(digest))
@@ -229,7 +233,7 @@ public record PushedPull(Exchange exchange, RegistryPath path, List<ServedImage>
         }
         Optional<String> count = RegistryQuery.value(exchange, "n");
         if (count.filter(text -> !text.matches("[0-9]{1,9}")).isPresent()) {
-            ErrorResponse.send(exchange, Status.BAD_REQUEST, "PAGINATION_NUMBER_INVALID", "n must be a number of tags");
+            ErrorResponse.send(exchange, Status.BAD_REQUEST, "n must be a number of tags");
             return true;
         }
         String last = RegistryQuery.value(exchange, "last").orElse("");

@@ -1,0 +1,197 @@
+package dev.banyan.server.registry;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.banyan.overlay.FreePorts;
+import dev.banyan.overlay.digest.Sha256;
+import dev.banyan.overlay.release.store.StoredImages;
+import dev.banyan.server.cli.identity.TokenCluster;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Pulls that follow a standard push at once. {@code web} is the target, and {@code db} has a mirror too. */
+@Tag("long")
+class EarlyPullTest {
+    private static final int WEB = FreePorts.next();
+
+    @TempDir
+    static Path root;
+
+    private static TokenCluster nodes;
+    private static RegistryClient ci;
+    private static RegistryClient web;
+    private static RegistryClient db;
+
+    @BeforeAll
+    static void start() throws IOException {
+        Files.writeString(
+                Files.createDirectories(root.resolve("issuer")).resolve("node.conf"),
+                "banyan { link.port = %d, control.port = %d, remote.port = %d }"
+                        .formatted(FreePorts.next(), FreePorts.next(), FreePorts.next()));
+        nodes = new TokenCluster(root).init("--deploy-from", "issuer");
+        for (String name : List.of("web", "db")) {
+            nodes.join(nodes.token("--name", name), name).succeeds();
+        }
+        int dbPort = FreePorts.next();
+        nodes.start("db", "banyan.labels.role=db", "banyan.mirror.port=" + dbPort);
+        startWeb();
+        web = RegistryClient.ofMirror(WEB);
+        db = RegistryClient.ofMirror(dbPort);
+        ci = RegistryClient.ofToken(nodes.at(
+                        "issuer",
+                        "access",
+                        "create",
+                        "ci",
+                        "--names",
+                        "*",
+                        "--where",
+                        "role=web",
+                        "--can",
+                        "push",
+                        "-q")
+                .succeeds()
+                .out()
+                .strip());
+        awaitMembers();
+    }
+
+    private static void startWeb() {
+        nodes.start("web", "banyan.labels.role=web", "banyan.mirror.port=" + WEB, "banyan.storage.limit=40MB");
+    }
+
+    private static void awaitMembers() {
+        await().untilAsserted(() -> assertThat(run("member", "list", "--json"))
+                .filteredOn(member -> member.path("labelsKnown").asBoolean())
+                .hasSize(3));
+    }
+
+    @AfterAll
+    static void stop() {
+        nodes.close();
+    }
+
+    private static JsonNode run(String... command) throws IOException {
+        return new ObjectMapper()
+                .readTree(nodes.at("issuer", command).succeeds().out());
+    }
+
+    private static byte[] random(long seed, int length) {
+        byte[] bytes = new byte[length];
+        new Random(seed).nextBytes(bytes);
+        return bytes;
+    }
+
+    private static Path stored(String repository) {
+        return nodes.directory("web").resolve("received").resolve(StoredImages.name("main", repository));
+    }
+
+    @Test
+    void aSlowMemberHoldsUpNeitherThePushNorTheFirstBytesNorAnotherRepository() throws Exception {
+        byte[] weights = random(1, 24 << 20);
+        byte[] model = ci.image("llm", "amd64", weights);
+        byte[] fix = random(2, 1 << 20);
+        nodes.at("web", "limits", "--down", "16mbit").succeeds();
+
+        ci.put("llm", "1", model).is(201);
+        assertThat(web.get("llm/manifests/1").is(200).body()).isEqualTo(model);
+        HttpRequest request = HttpRequest.newBuilder(web.base().resolve("/v2/llm/blobs/" + Sha256.of(weights)))
+                .build();
+        try (InputStream layer = web.http()
+                .send(request, HttpResponse.BodyHandlers.ofInputStream())
+                .body()) {
+            assertThat(layer.readNBytes(1000)).isEqualTo(Arrays.copyOf(weights, 1000));
+
+            ci.put("fix", "1", ci.image("fix", "amd64", fix)).is(201);
+            await().until(() -> Files.exists(stored("fix")));
+            assertThat(stored("llm")).doesNotExist();
+
+            nodes.at("web", "limits", "--down", "10gbit").succeeds();
+            assertThat(Arrays.equals(layer.readAllBytes(), Arrays.copyOfRange(weights, 1000, weights.length)))
+                    .isTrue();
+        }
+        assertThat(nodes.directory("web").resolve("state"))
+                .as("a second copy in the cache")
+                .matches(state -> largestFile(state) < weights.length);
+    }
+
+    private static long largestFile(Path directory) {
+        return Arrays.stream(directory.toFile().listFiles())
+                .mapToLong(file -> file.isDirectory() ? largestFile(file.toPath()) : file.length())
+                .max()
+                .orElse(0);
+    }
+
+    @Test
+    void aMemberWithoutRoomDoesNotFailThePushAndLeavesThePreviousImage() {
+        ci.put("full", "1", ci.image("full", "small")).is(201);
+        byte[] large = ci.image("full", "amd64", random(3, 41_000_000));
+
+        ci.put("full", "1", large).is(201);
+
+        ci.send("HEAD", "full/manifests/1").is(200);
+        assertThat(web.get("full/manifests/1").is(200).body()).isEqualTo(large);
+    }
+
+    @Test
+    void aTargetThatCannotStoreAnImageServesOnlyItsPartsThroughTheGroup() throws IOException {
+        Files.writeString(stored("blocked"), "a file");
+        byte[] layer = random(4, 600_000);
+        byte[] manifest = ci.image("blocked", "amd64", layer);
+        byte[] index = RegistryClient.index("", manifest);
+        byte[] other = random(5, 100);
+        ci.put("other", "1", ci.image("other", "amd64", other)).is(201);
+        ci.put("blocked", "platform", manifest).is(201);
+        ci.put("blocked", "1", index).is(201);
+
+        assertThat(web.get("blocked/manifests/1").is(200).body()).isEqualTo(index);
+        String blob = "blocked/blobs/" + Sha256.of(layer);
+        assertThat(web.send("HEAD", blob).is(200).header("Content-Length")).isEqualTo("600000");
+        assertThat(web.get(blob, "Range", "bytes=300000-300009").is(206).body())
+                .isEqualTo(Arrays.copyOfRange(layer, 300_000, 300_010));
+        assertThat(web.get(blob).is(200).body()).isEqualTo(layer);
+
+        web.get("blocked/blobs/" + Sha256.of(other)).fails(404, "BLOB_UNKNOWN");
+        db.get(blob).fails(404, "NAME_UNKNOWN");
+        db.get("blocked/manifests/" + Sha256.of(index)).fails(404, "NAME_UNKNOWN");
+    }
+
+    @Test
+    void aRestartedMemberNeverServesATagThatHasMovedMeanwhile() throws IOException {
+        byte[] old = ci.image("shop", "old");
+        byte[] next = ci.image("shop", "next");
+        ci.put("shop", "prod", old).is(201);
+        await().until(() -> Files.exists(stored("shop")));
+        nodes.stop("web");
+        // A push needs a target that is online.
+        RegistryClient all = RegistryClient.ofToken(
+                nodes.at("issuer", "access", "create", "all", "--names", "*", "--can", "push", "-q")
+                        .succeeds()
+                        .out()
+                        .strip());
+        all.put("shop", "prod", all.image("shop", "next")).is(201);
+
+        startWeb();
+
+        RegistryClient restarted = RegistryClient.ofMirror(WEB);
+        assertThat(await().until(() -> restarted.get("shop/manifests/prod"), reply -> reply.status() != 503)
+                        .body())
+                .isEqualTo(next);
+        web = restarted;
+        awaitMembers();
+    }
+}
