@@ -94,6 +94,12 @@ class HelmChartTest {
                     .content()
                     .contains("http://127.0.0.1:5000");
             assertThat(foreign).content().contains("# the operator's");
+            assertThat(kubernetes
+                            .json("kubectl get -o json daemonset banyan-edge")
+                            .findParents("mountPath"))
+                    .filteredOn(mount -> mount.path("name").asText().equals("content"))
+                    .singleElement()
+                    .matches(mount -> mount.path("readOnly").asBoolean());
             edge.runPreStop();
             assertThat(foreign).hasContent("# the operator's");
             assertThat(edge.volume("containerd").resolve("docker.io")).doesNotExist();

@@ -107,13 +107,26 @@ class MirrorCheckTest {
     }
 
     @Test
+    void aContentStoreWithoutLayersIsReported() throws IOException {
+        String store = "content-store = \"" + root.resolve("store") + "\"";
+        String config = "[plugins.cri.registry]\nconfig_path = '/hosts'\n";
+        put("etc/containerd/config.toml", config + "[plugins.cri.containerd]\ndiscard_unpacked_layers = true");
+        write("");
+        assertThat(findings(store, List.of())).contains("missing, empty or unreadable", "discard_unpacked_layers");
+
+        put("etc/containerd/config.toml", config);
+        put("store/blobs/sha256/layer", "x");
+        assertThat(findings(store, List.of())).isEmpty();
+    }
+
+    @Test
     void settingsThatTheNodeLacksOrContainerdRejectsAreNamed() throws IOException {
         put("etc/containerd/config.toml", "[plugins.cri.registry]\nconfig_path = '/hosts'");
         Path file = put(
-                "hosts/docker.io/hosts.toml", "skip_verify = true\nca = '/ca.pem'\nheader.x-key = 'secret'\n[host]");
+                "hosts/docker.io/hosts.toml", "skip_verify = true\nca = '/ca.pem'\nheader.cookie = 'secret'\n[host]");
         write("");
         assertThat(findings())
-                .contains("skip_verify", "hosts-directory", "x-key")
+                .contains("skip_verify", "hosts-directory", "cookie")
                 .doesNotContain("secret", "PROBLEM");
         Files.writeString(file, Files.readString(file).replace("true", "'yes'"));
         assertThat(findings()).contains("PROBLEM", "containerd ignores the file");

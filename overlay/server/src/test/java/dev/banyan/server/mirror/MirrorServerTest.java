@@ -243,4 +243,22 @@ class MirrorServerTest {
         assertThat(ask(own, "POST", "/v2/team/app/blobs/uploads/").statusCode()).isEqualTo(405);
         assertThat(ask(own, "GET", "/v2/team/../app/blobs/x").statusCode()).isEqualTo(404);
     }
+
+    @Test
+    void aRefusedMethodNamesTheAllowedOnes() throws Exception {
+        assertThat(ask(own, "DELETE", "/v2/team/app/manifests/latest").headers().firstValue("Allow"))
+                .contains("GET, HEAD");
+    }
+
+    @Test
+    void theNamespaceIsRepeatedWhereItSelectsTheRegistry() throws Exception {
+        String name = registry.uri("").getAuthority();
+        String path = "/v2/team/app/manifests/latest?ns=" + name;
+
+        assertThat(ask(named, "HEAD", path).headers().firstValue("OCI-Namespace"))
+                .contains(name);
+        assertThat(ask(own, "HEAD", path).headers().firstValue("OCI-Namespace")).isEmpty();
+        assertThat(ask(named, "HEAD", path + "%0d%0ax").headers().firstValue("OCI-Namespace"))
+                .isEmpty();
+    }
 }

@@ -383,6 +383,26 @@ class ContainerdSetupTest {
     }
 
     @Test
+    void theRegistrysHeadersAreRepeatedAndListedForTheMirror() throws IOException {
+        put(OWN, "[header]\nx-key = ['a', 'b']\ncookie = 'c'\n[host]\n");
+        Map<Path, String> before = snapshot();
+        write();
+
+        assertThat(routes().get(0).settings().path("header"))
+                .hasToString("{\"x-key\":[\"a\",\"b\"],\"Banyan-Forward\":\"x-key\"}");
+        assertIdempotentAndUndoneTo(before);
+    }
+
+    @Test
+    void aRegistryBehindASocketIsSkipped() throws IOException {
+        put(OWN, "dial_addr = 'unix:///run/registry.sock'\n[host]\n");
+        Map<Path, String> before = snapshot();
+
+        assertThatThrownBy(this::write).hasMessageContaining("dial_addr");
+        assertThat(snapshot()).isEqualTo(before);
+    }
+
+    @Test
     void undoReportsAnEntryThatRemains() throws IOException {
         write();
         String text = Files.readString(root.resolve(OWN));
