@@ -110,6 +110,11 @@ final class BulkLinkPort implements LinkListener {
     }
 
     @Override
+    public int weight() {
+        return driver.header().weight();
+    }
+
+    @Override
     public void opened(Link opened) {
         load = sharesLoop ? null : new LoopLoad(System.nanoTime(), CpuDemand.ofCurrentThread()::nanos);
         driver.execute(() -> links.opened(this, opened));

@@ -30,6 +30,11 @@ public interface LinkListener {
         return List.of();
     }
 
+    /** Returns a bulk link's share of each rate limit; see {@link Pacer.Sender#weight}. */
+    default int weight() {
+        return 1;
+    }
+
     /** The handshake is done; frames may be sent. */
     void opened(Link link);
 

@@ -7,7 +7,6 @@ import dev.banyan.overlay.link.frame.LinkKind;
 import dev.banyan.overlay.link.frame.LinkReason;
 import dev.banyan.overlay.link.handshake.Hello;
 import dev.banyan.overlay.link.handshake.Identity;
-import dev.banyan.overlay.link.pacing.DownLimit;
 import dev.banyan.overlay.link.pacing.Pacer;
 import dev.banyan.overlay.security.NodeTls;
 import dev.banyan.tree.protocol.NodeId;
@@ -36,7 +35,7 @@ final class LinkRuntime {
     private final EmulatedNetwork emulation;
     private final LongSupplier nanoClock;
     private final Pacer uplink;
-    private final DownLimit downLimit;
+    private final Pacer downLimit;
     private final LinkCounters counters;
     private final FaultLog faults = new FaultLog();
     private final RefusedPeers refusedPeers = new RefusedPeers();
@@ -56,7 +55,7 @@ final class LinkRuntime {
     private volatile @Nullable SideChannel side;
     private volatile @Nullable EnrolmentPort enrolment;
 
-    LinkRuntime(LinkService.Wiring wiring, Pacer uplink, DownLimit downLimit) {
+    LinkRuntime(LinkService.Wiring wiring, Pacer uplink, Pacer downLimit) {
         this.settings = wiring.settings();
         this.counters = new LinkCounters(settings.countedPeers());
         this.handshakes = new PendingConnections<>(
@@ -215,13 +214,12 @@ final class LinkRuntime {
     }
 
     /** The receive limit that all bulk links share. */
-    DownLimit downLimit() {
+    Pacer downLimit() {
         return downLimit;
     }
 
     /** Releases the shared resources once all I/O has ended. */
     void release() {
-        downLimit.release();
         tls.ifPresent(NodeTls::close);
     }
 

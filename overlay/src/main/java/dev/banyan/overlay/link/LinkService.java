@@ -9,7 +9,6 @@ import dev.banyan.overlay.link.frame.LinkReason;
 import dev.banyan.overlay.link.handshake.HandshakeCodec;
 import dev.banyan.overlay.link.handshake.Hello;
 import dev.banyan.overlay.link.handshake.Identity;
-import dev.banyan.overlay.link.pacing.DownLimit;
 import dev.banyan.overlay.link.pacing.Pacer;
 import dev.banyan.overlay.proxy.ConnectExchange;
 import dev.banyan.overlay.proxy.HttpProxy;
@@ -118,8 +117,14 @@ public final class LinkService implements AutoCloseable {
                 new LinkTransport(wiring.settings(), wiring.identity().node().name());
         LinkRuntime runtime = new LinkRuntime(
                 wiring,
-                uplink(wiring, transport),
-                new DownLimit(transport.fileLoops(), wiring.settings().downLimitBitsPerSecond()));
+                nodePacer(
+                        wiring,
+                        transport,
+                        LinkRuntime.uplinkRate(
+                                wiring.emulation(),
+                                wiring.identity(),
+                                wiring.settings().upLimitBitsPerSecond())),
+                nodePacer(wiring, transport, wiring.settings().downLimitBitsPerSecond()));
         try {
             return new LinkService(runtime, transport, listens);
         } catch (LinkServiceException e) {
@@ -129,12 +134,11 @@ public final class LinkService implements AutoCloseable {
         }
     }
 
-    private static Pacer uplink(Wiring wiring, LinkTransport transport) {
+    private static Pacer nodePacer(Wiring wiring, LinkTransport transport, long bitsPerSecond) {
         return new Pacer(
                 transport.fileLoops().next(),
                 wiring.nanoClock(),
-                LinkRuntime.uplinkRate(
-                        wiring.emulation(), wiring.identity(), wiring.settings().upLimitBitsPerSecond()),
+                bitsPerSecond,
                 wiring.settings().upBurst().toNanos());
     }
 
@@ -168,7 +172,7 @@ public final class LinkService implements AutoCloseable {
 
     /** The current combined receive limit of all bulk links; 0 for no limit. Any thread. */
     public long downLimitBitsPerSecond() {
-        return runtime.downLimit().getReadLimit() * Byte.SIZE;
+        return runtime.downLimit().rate();
     }
 
     /**

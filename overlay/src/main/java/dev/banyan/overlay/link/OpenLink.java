@@ -9,6 +9,7 @@ import dev.banyan.overlay.link.frame.LinkKind;
 import dev.banyan.overlay.link.frame.LinkReason;
 import dev.banyan.overlay.link.handshake.HandshakeException;
 import dev.banyan.overlay.link.pacing.Alarm;
+import dev.banyan.overlay.link.pacing.DownLimit;
 import dev.banyan.overlay.link.pacing.Pacer;
 import dev.banyan.tree.protocol.NodeId;
 import io.netty.buffer.ByteBuf;
@@ -106,10 +107,13 @@ final class OpenLink implements Link, Stage {
         LinkSettings settings = runtime.settings();
         this.rules = FrameRules.open(terms.kind(), settings);
         this.outbound = bulk
-                ? Outbound.paced(connection.channel(), this::written, pacers(listener))
+                ? Outbound.paced(connection.channel(), this::written, pacers(listener), listener.weight())
                 : Outbound.direct(connection.channel(), this::written);
         if (bulk) {
-            connection.channel().pipeline().addFirst(runtime.downLimit());
+            connection
+                    .channel()
+                    .pipeline()
+                    .addFirst(new DownLimit(runtime.downLimit(), connection.channel(), listener.weight()));
             connection.carryFiles();
         }
 

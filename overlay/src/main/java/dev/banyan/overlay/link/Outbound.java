@@ -40,9 +40,10 @@ abstract class Outbound {
      * Creates a writer whose bytes must be granted by each pacer that has a limit.
      *
      * @param pacers in the order in which they are asked; at least one
+     * @param weight see {@link Pacer.Sender#weight}
      */
-    static Outbound paced(Channel channel, Written written, List<Pacer> pacers) {
-        return new Paced(channel, written, pacers);
+    static Outbound paced(Channel channel, Written written, List<Pacer> pacers, int weight) {
+        return new Paced(channel, written, pacers, weight);
     }
 
     /** Writes a buffer and takes ownership of it. */
@@ -141,11 +142,13 @@ abstract class Outbound {
         private final ArrayDeque<ByteBuf> queue = new ArrayDeque<>();
         private final ArrayDeque<Runnable> onEmpty = new ArrayDeque<>();
         private final AtomicLong queuedBytes = new AtomicLong();
+        private final int weight;
         private long requestedBytes;
         private boolean discarded;
 
-        Paced(Channel channel, Written written, List<Pacer> pacers) {
+        Paced(Channel channel, Written written, List<Pacer> pacers, int weight) {
             super(channel, written);
+            this.weight = weight;
             for (int i = 0; i < pacers.size(); i++) {
                 turns.add(new Turn(i, pacers.get(i)));
             }
@@ -169,6 +172,11 @@ abstract class Outbound {
             @Override
             public void granted(int bytes) {
                 ask(place + 1, bytes);
+            }
+
+            @Override
+            public int weight() {
+                return weight;
             }
         }
 

@@ -178,7 +178,8 @@ final class PatchMaker {
         CompletionStage<?> baseIsHere = job.header.isOpen() ? obtain(base.id()) : job.complete;
         var unused = baseIsHere
                 .thenCompose(ready -> job.complete)
-                .thenCompose(ready -> PatchResources.run(wiring.resources().encoder, () -> encode(job, base)))
+                .thenCompose(ready -> PatchResources.run(
+                        wiring.resources().encoder.apply(job.header.fileBytes()), () -> encode(job, base)))
                 .whenComplete((patch, failure) -> {
                     if (failure != null) {
                         group.later(() -> failed(job, key, failure));

@@ -217,7 +217,7 @@ final class PatchReceiver {
 
                 @Override
                 public CompletionStage<?> restore(OutputStream target) {
-                    return PatchResources.run(wiring.resources().decoder, () -> {
+                    return PatchResources.run(wiring.resources().decoder.apply(header.fileBytes()), () -> {
                         new PatchFiles(wiring.resources(), () -> released)
                                 .decode(base, file, header.fileBytes(), target);
                         return true;

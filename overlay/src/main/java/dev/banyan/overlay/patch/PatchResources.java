@@ -1,6 +1,7 @@
 package dev.banyan.overlay.patch;
 
 import dev.banyan.overlay.bulk.PatchMode;
+import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.platform.Scratch;
 import dev.banyan.overlay.storage.DiskBudget;
 import dev.banyan.overlay.threads.LibraryThreads;
@@ -17,6 +18,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongFunction;
 
 /** The threads and directories that the patches of all of a node's groups share. Threads exist only while there is work. Any thread. */
 public final class PatchResources {
@@ -32,10 +34,13 @@ public final class PatchResources {
 
     final Optional<SentVersions> sent;
     final DiskBudget budget;
-    /** One thread each, which bounds the heap. They are never interrupted, because that would close the files of a transfer. */
-    final Executor encoder;
+    /**
+     * By the size of the content: one thread for small and one for large content, which bounds the heap. They are never interrupted, because that
+     * would close the files of a transfer.
+     */
+    final LongFunction<Executor> encoder;
 
-    final Executor decoder;
+    final LongFunction<Executor> decoder;
     final Executor finder;
 
     /** Schedules the pruning of the retained versions. */
@@ -44,8 +49,8 @@ public final class PatchResources {
         this.mode = mode;
         this.budget = budget;
         this.scratch = settings.spool().directory().or(() -> stateDirectory).orElseGet(Scratch::directory);
-        this.encoder = thread(node, "encoder");
-        this.decoder = thread(node, "decoder");
+        this.encoder = lanes(node, "encoder");
+        this.decoder = lanes(node, "decoder");
         this.finder = thread(node, "finder");
         Executor writer = thread(node, "writer");
         Optional<Path> directory = stateDirectory.map(path -> path.resolve(SENT_DIRECTORY));
@@ -55,6 +60,12 @@ public final class PatchResources {
         if (directory.filter(Files::isDirectory).isPresent()) {
             writer.execute(sent.orElseThrow()::sweep);
         }
+    }
+
+    private static LongFunction<Executor> lanes(String node, String role) {
+        Executor small = thread(node, role);
+        Executor large = thread(node, role);
+        return bytes -> bytes <= TransferHeader.SMALL_BYTES_MAX ? small : large;
     }
 
     private static Executor thread(String node, String role) {

@@ -10,27 +10,50 @@ import dev.banyan.overlay.link.frame.FrameRules;
 import dev.banyan.overlay.link.frame.FrameTypes;
 import dev.banyan.overlay.link.frame.LinkKind;
 import dev.banyan.overlay.link.pacing.DownLimit;
+import dev.banyan.overlay.link.pacing.Pacer;
 import io.netty.buffer.Unpooled;
-import io.netty.channel.DefaultEventLoop;
 import io.netty.channel.embedded.EmbeddedChannel;
 import org.junit.jupiter.api.Test;
 
 class DownLimitTest {
+    /** Its clock stands still, so it grants one quantum and no more. */
+    private static Pacer pacer(long bitsPerSecond) {
+        return new Pacer(new EmbeddedChannel().eventLoop(), () -> 0, bitsPerSecond, 0);
+    }
+
+    private static EmbeddedChannel link(Pacer limit) {
+        EmbeddedChannel channel = new EmbeddedChannel();
+        channel.pipeline().addFirst(new DownLimit(limit, channel, 1));
+        return channel;
+    }
+
+    private static boolean continuesAfterReading(EmbeddedChannel link, int bytes) {
+        link.writeInbound(Unpooled.wrappedBuffer(new byte[bytes]));
+        link.releaseInbound();
+        return link.config().isAutoRead();
+    }
+
     @Test
-    @SuppressWarnings("FutureReturnValueIgnored") // nobody waits for the shutdown
     void aNewLimitDoesNotCountWhatWasReadBefore() {
-        DefaultEventLoop loop = new DefaultEventLoop();
-        DownLimit limit = new DownLimit(loop, 0);
-        EmbeddedChannel channel = new EmbeddedChannel(limit);
-        channel.writeInbound(Unpooled.buffer().writeZero(10_000_000));
+        Pacer limit = pacer(0);
+        EmbeddedChannel link = link(limit);
+        assertThat(continuesAfterReading(link, 10_000_000)).isTrue();
 
         limit.rate(8_000_000);
-        channel.writeInbound(Unpooled.buffer().writeZero(1));
 
-        assertThat(channel.config().isAutoRead()).isTrue();
-        channel.finishAndReleaseAll();
-        limit.release();
-        loop.shutdownGracefully();
+        assertThat(continuesAfterReading(link, 1)).isTrue();
+    }
+
+    @Test
+    void aLinkDoesNotWaitForWhatAnotherHasRead() {
+        Pacer limit = pacer(8_000_000);
+        EmbeddedChannel large = link(limit);
+
+        assertThat(continuesAfterReading(large, 1_000_000)).isFalse();
+        assertThat(continuesAfterReading(link(limit), 1000)).isTrue();
+
+        limit.rate(0);
+        assertThat(large.config().isAutoRead()).isTrue();
     }
 
     @Test

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -214,11 +215,18 @@ final class KnownTransfers {
                         .toList();
     }
 
-    /** The reason to reject another transfer; empty if its quota has room. */
+    /** The reason to reject another transfer; empty if its quota has room. Urgent transfers may always fill a quarter of it, so that others cannot lock them out. */
     Optional<String> noRoom(TransferHeader header) {
         Quota quota = quotaOf(header);
         int known = count(quota);
+        Predicate<TransferHeader> isUrgent =
+                other -> other.weight() > 1 && quotaOf(other).equals(quota);
         return known < quota.max()
+                        || (isUrgent.test(header)
+                                && active.values().stream()
+                                                .filter(other -> isUrgent.test(other.header))
+                                                .count()
+                                        < quota.max() / 4)
                 ? Optional.empty()
                 : Optional.of("this node already has " + known + " concurrent transfers (" + quota.name() + ")");
     }

@@ -39,6 +39,9 @@ public record TransferHeader(
         int stripes,
         RecipientSet recipients,
         TransferKind kind) {
+    /** Content of up to this size does not wait for larger content. */
+    public static final long SMALL_BYTES_MAX = 32 << 20;
+
     /** Maximum number of chunk digests in one page. */
     public static final int CHUNKS_PER_PAGE_MAX = 64;
 
@@ -332,6 +335,17 @@ public record TransferHeader(
      */
     public boolean isOpen() {
         return kind.distribution().isOpen();
+    }
+
+    /**
+     * Returns the transfer's share of a rate limit, relative to others: 16 for small content, 4 for a download that
+     * clients have requested, and 1 for all others, including every preload. A transfer above 1 is <em>urgent</em>.
+     */
+    public int weight() {
+        if (kind.distribution() == Distribution.PRELOAD) {
+            return 1;
+        }
+        return fileBytes <= SMALL_BYTES_MAX ? 16 : isOpen() ? 4 : 1;
     }
 
     /** Whether every member is a recipient. */

@@ -1,69 +1,76 @@
 package dev.banyan.overlay.link.pacing;
 
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelHandler.Sharable;
+import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelPromise;
-import io.netty.channel.EventLoopGroup;
-import io.netty.handler.traffic.GlobalTrafficShapingHandler;
-import io.netty.handler.traffic.TrafficCounter;
-import org.jspecify.annotations.Nullable;
+import io.netty.channel.EventLoop;
 
 /**
- * Limits the combined receive rate of a node's links (connections) that carry file transfers. Reading from a link
- * pauses when the limit is exceeded, and TCP flow control then slows the peer. Writes pass through unchanged, because
- * {@link Pacer}s limit them.
+ * Subjects one link (connection) to the limit on its node's receive rate. After a read, the link pauses until the
+ * {@link Pacer} has granted those bytes, and TCP flow control then slows the peer. A link thus waits only for its own
+ * bytes, however much the others read. Confined to the link's event loop.
  */
-@Sharable
-public final class DownLimit extends GlobalTrafficShapingHandler {
-    private static final int BITS_PER_BYTE = 8;
+public final class DownLimit extends ChannelDuplexHandler implements Pacer.Sender {
+    /** A link may read this much of the limit ahead of its grants, so that a high limit does not pause it after every read. */
+    private static final int AHEAD_MILLIS = 5;
 
-    private final EventLoopGroup loops;
-    private volatile @Nullable Channel lastPaused;
+    private final Pacer pacer;
+    private final Channel channel;
+    private final int weight;
+    private long owedBytes;
+    private boolean paused;
 
-    /** @param bitsPerSecond 0 for no limit */
-    public DownLimit(EventLoopGroup loops, long bitsPerSecond) {
-        super(loops, 0, bytesPerSecond(bitsPerSecond));
-        this.loops = loops;
-    }
-
-    private static long bytesPerSecond(long bitsPerSecond) {
-        return bitsPerSecond == 0 ? 0 : Math.max(1, bitsPerSecond / BITS_PER_BYTE);
-    }
-
-    /**
-     * Changes the limit for future reads. A link that is currently paused first completes its pause. May be called from
-     * any thread.
-     */
-    public void rate(long bitsPerSecond) {
-        TrafficCounter former = trafficCounter;
-        former.stop();
-        // Start a new counter. The old one would apply the new rate to the bytes of the last second, and could pause
-        // all links to compensate for those bytes.
-        trafficCounter = new TrafficCounter(this, loops, former.name(), former.checkInterval());
-        trafficCounter.start();
-        setReadLimit(bytesPerSecond(bitsPerSecond));
-    }
-
-    /**
-     * Whether the link that this limit paused most recently is still open and paused. May be called from any thread.
-     */
-    public boolean isThrottling() {
-        Channel channel = lastPaused;
-        return channel != null && channel.isActive() && !channel.config().isAutoRead();
+    /** @param weight see {@link Pacer.Sender#weight} */
+    public DownLimit(Pacer pacer, Channel channel, int weight) {
+        this.pacer = pacer;
+        this.channel = channel;
+        this.weight = weight;
     }
 
     @Override
-    public void channelRead(ChannelHandlerContext context, Object message) throws Exception {
-        super.channelRead(context, message);
-        if (!context.channel().config().isAutoRead()) {
-            lastPaused = context.channel();
+    public void channelRead(ChannelHandlerContext context, Object message) {
+        if (pacer.rate() > 0 && message instanceof ByteBuf bytes && bytes.isReadable()) {
+            // The request outlives the link, so that a series of short links cannot exceed the limit.
+            owedBytes += bytes.readableBytes();
+            pacer.request(this, bytes.readableBytes());
+            paused = isAhead();
+            if (paused) {
+                channel.config().setAutoRead(false);
+            }
+        }
+        context.fireChannelRead(message);
+    }
+
+    private boolean isAhead() {
+        return owedBytes > pacer.rate() / Byte.SIZE * AHEAD_MILLIS / 1000;
+    }
+
+    /** Decoders request another read while their frame is incomplete. */
+    @Override
+    public void read(ChannelHandlerContext context) {
+        if (!paused) {
+            context.read();
         }
     }
 
     @Override
-    @SuppressWarnings("FutureReturnValueIgnored") // the outcome is reported through the promise
-    public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
-        context.write(message, promise);
+    public void granted(int bytes) {
+        owedBytes -= bytes;
+        if (paused && !isAhead()) {
+            paused = false;
+            channel.config().setAutoRead(true);
+            channel.read();
+        }
+    }
+
+    @Override
+    public EventLoop loop() {
+        return channel.eventLoop();
+    }
+
+    @Override
+    public int weight() {
+        return weight;
     }
 }

@@ -5,7 +5,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
- * Limits the combined send rate of several links (connections) that carry file transfers. A link requests a number of
+ * Limits the combined rate, in one direction, of several links (connections) that carry file transfers. A link requests a number of
  * bytes, and sends them as the pacer <em>grants</em> them. The token bucket ({@link PacerCore}) runs on one event loop;
  * the links may be on any loop. Requests and grants are passed between the loops as tasks, so no lock is needed. {@code
  * LinkService.pacer} creates instances.
@@ -18,6 +18,9 @@ public final class Pacer {
 
         /** Permits the link to send this many bytes now. */
         void granted(int bytes);
+
+        /** The link's share of the rate, relative to the others that wait; 1 to 16. */
+        int weight();
     }
 
     private final EventLoop loop;
@@ -33,7 +36,7 @@ public final class Pacer {
         this.loop = loop;
         this.nanoClock = nanoClock;
         this.bitsPerSecond = bitsPerSecond;
-        this.core = new PacerCore<>(bitsPerSecond, burstNanos, nanoClock.getAsLong());
+        this.core = new PacerCore<>(bitsPerSecond, burstNanos, Sender::weight, nanoClock.getAsLong());
         this.wake = new Alarm(loop, nanoClock, this::grantDue);
     }
 

@@ -3,11 +3,12 @@ package dev.banyan.overlay.link.pacing;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A token bucket that shares a rate among senders. Requests are granted round-robin in small quanta, so senders that
- * always have data get equal shares. <em>Unpaced</em> traffic is sent without a grant, and is charged afterwards with
+ * always have data get shares in proportion to their weights. <em>Unpaced</em> traffic is sent without a grant, and is charged afterwards with
  * {@link #passed}. Performs no I/O; not thread-safe.
  *
  * <p>The <em>debt</em> is the time still needed to transmit, at this rate, the bytes granted or charged so far. The
@@ -38,6 +39,7 @@ final class PacerCore<T> {
     private final LinkedHashMap<T, Integer> wanted = new LinkedHashMap<>();
 
     private final long burstNanos;
+    private final ToIntFunction<T> weights;
     private long bitsPerSecond;
     private double freeNanos;
     /** The time of the last call of {@link #passed}. */
@@ -53,7 +55,8 @@ final class PacerCore<T> {
      * @param bitsPerSecond the rate; 0 for no limit
      * @param burstNanos the maximum idle time that is saved up, so that senders can later use it for a burst
      */
-    PacerCore(long bitsPerSecond, long burstNanos, long nowNanos) {
+    PacerCore(long bitsPerSecond, long burstNanos, ToIntFunction<T> weights, long nowNanos) {
+        this.weights = weights;
         this.bitsPerSecond = bitsPerSecond;
         this.burstNanos = burstNanos;
         this.epochNanos = nowNanos;
@@ -70,16 +73,16 @@ final class PacerCore<T> {
     }
 
     /**
-     * Returns the <em>quantum</em>, the maximum size of a grant in bytes. It is the amount that the rate permits in 2
-     * ms, which balances fairness against overhead, but at least 1 KiB and at most 64 KiB. It is unbounded if there is
-     * no rate limit.
+     * Returns the <em>quantum</em>, the maximum size of a grant in bytes. For each unit of weight, it is the amount that
+     * the rate permits in 2 ms, which balances fairness against overhead, but at most 64 KiB. It is at least 1 KiB, and
+     * unbounded if there is no rate limit.
      */
-    int quantum() {
+    int quantum(int weight) {
         if (bitsPerSecond == 0) {
             return Integer.MAX_VALUE;
         }
         double bytes = QUANTUM_NANOS * (double) bitsPerSecond / NANOS_PER_BYTE_AT_1_BPS;
-        return (int) Math.max(MIN_QUANTUM, Math.min(MAX_QUANTUM, bytes));
+        return (int) Math.max(MIN_QUANTUM, weight * Math.min(MAX_QUANTUM, bytes));
     }
 
     /** Adds to a sender's outstanding bytes. A sender that had none joins the end of the queue. */
@@ -118,7 +121,7 @@ final class PacerCore<T> {
         turns.remove();
         T sender = turn.getKey();
         int wants = turn.getValue();
-        int bytes = Math.min(wants, quantum());
+        int bytes = Math.min(wants, quantum(weights.applyAsInt(sender)));
         if (wants > bytes) {
             wanted.put(sender, wants - bytes);
         }

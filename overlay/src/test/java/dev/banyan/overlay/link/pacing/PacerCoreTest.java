@@ -16,14 +16,14 @@ class PacerCoreTest {
     private static Map<String, Long> run(PacerCore<String> core, int senders, long nanos, long lateNanos) {
         Map<String, Long> sent = new TreeMap<>();
         for (int i = 0; i < senders; i++) {
-            core.request("s" + i, core.quantum());
+            core.request("s" + i, core.quantum(1));
         }
         long now = 0;
         while (now < nanos) {
             PacerCore.Grant<String> grant = core.next(now);
             while (grant != null) {
                 sent.merge(grant.sender(), (long) grant.bytes(), Long::sum);
-                core.request(grant.sender(), core.quantum());
+                core.request(grant.sender(), core.quantum(1));
                 grant = core.next(now);
             }
             now += core.waitNanos(now) + lateNanos;
@@ -35,27 +35,42 @@ class PacerCoreTest {
     @ValueSource(longs = {1_000_000, 10_000_000, 400_000_000, 800_000_000})
     void keepsTheRateWithinOnePercentAndSharesItEquallyEvenWithLateTimers(long bitsPerSecond) {
         for (long late : new long[] {0, MS / 10, 7 * MS}) {
-            PacerCore<String> core = new PacerCore<>(bitsPerSecond, 50 * MS, 0);
+            PacerCore<String> core = new PacerCore<>(bitsPerSecond, 50 * MS, sender -> 1, 0);
             Map<String, Long> sent = run(core, 4, 5_000 * MS, late);
             long total = sent.values().stream().mapToLong(Long::longValue).sum();
             assertThat(total / 5.0 * 8).isCloseTo((double) bitsPerSecond, within(bitsPerSecond * 0.015));
             for (long one : sent.values()) {
-                assertThat(Math.abs(one - total / 4)).isLessThanOrEqualTo(core.quantum());
+                assertThat(Math.abs(one - total / 4)).isLessThanOrEqualTo(core.quantum(1));
             }
         }
     }
 
+    @Test
+    void sharesTheRateByWeight() {
+        PacerCore<String> core = new PacerCore<>(16_000_000, 0, sender -> sender.equals("small") ? 16 : 1, 0);
+        core.request("large", 100_000_000);
+        core.request("small", 3_200_000);
+
+        long now = 0;
+        for (int missing = 3_200_000; missing > 0; now += core.waitNanos(now)) {
+            PacerCore.Grant<String> grant = core.next(now);
+            missing -= grant.sender().equals("small") ? grant.bytes() : 0;
+        }
+
+        assertThat(now).as("1.6 s alone").isCloseTo(1700 * MS, within(10 * MS));
+    }
+
     /** @return what a greedy sender gets in 5 s, bits per second, while so much passes by each millisecond */
     private static double besides(long bitsPerSecond, long passedBitsPerSecond) {
-        PacerCore<String> core = new PacerCore<>(bitsPerSecond, 50 * MS, 0);
+        PacerCore<String> core = new PacerCore<>(bitsPerSecond, 50 * MS, sender -> 1, 0);
         long bytes = 0;
-        core.request("a", core.quantum());
+        core.request("a", core.quantum(1));
         for (long now = 0; now < 5_000 * MS; now += MS) {
             core.passed(passedBitsPerSecond / 8000, now);
             PacerCore.Grant<String> grant = core.next(now);
             while (grant != null) {
                 bytes += grant.bytes();
-                core.request("a", core.quantum());
+                core.request("a", core.quantum(1));
                 grant = core.next(now);
             }
         }
@@ -72,7 +87,7 @@ class PacerCoreTest {
 
     @Test
     void whatPassesByAtOnceIsOwedForLonger() {
-        PacerCore<String> core = new PacerCore<>(8_000_000, 50 * MS, 0);
+        PacerCore<String> core = new PacerCore<>(8_000_000, 50 * MS, sender -> 1, 0);
         core.passed(400_000, 0);
         core.request("a", 1_000_000);
         long bytes = 0;
@@ -85,7 +100,7 @@ class PacerCoreTest {
 
     @Test
     void whatPassedWhileNobodyAskedHasBeenPaidForMeanwhile() {
-        PacerCore<String> core = new PacerCore<>(8_000_000, 50 * MS, 0);
+        PacerCore<String> core = new PacerCore<>(8_000_000, 50 * MS, sender -> 1, 0);
         core.passed(30_000_000, 60_000 * MS);
         core.request("a", 1_000_000);
         assertThat(core.next(60_000 * MS)).isNotNull();
@@ -94,21 +109,21 @@ class PacerCoreTest {
 
     @Test
     void savesNoMoreThanItsBurst() {
-        PacerCore<String> core = new PacerCore<>(80_000_000, 50 * MS, 0);
+        PacerCore<String> core = new PacerCore<>(80_000_000, 50 * MS, sender -> 1, 0);
         long bytes = 0;
-        core.request("a", core.quantum());
+        core.request("a", core.quantum(1));
         PacerCore.Grant<String> grant = core.next(60_000 * MS);
         while (grant != null) {
             bytes += grant.bytes();
-            core.request("a", core.quantum());
+            core.request("a", core.quantum(1));
             grant = core.next(60_000 * MS);
         }
-        assertThat(bytes).isBetween(500_000L, 500_000L + core.quantum());
+        assertThat(bytes).isBetween(500_000L, 500_000L + core.quantum(1));
     }
 
     @Test
     void givesNothingToACancelledSender() {
-        PacerCore<String> core = new PacerCore<>(1_000_000, MS, 0);
+        PacerCore<String> core = new PacerCore<>(1_000_000, MS, sender -> 1, 0);
         core.request("a", 100);
         core.cancel("a");
         assertThat(core.next(MS)).isNull();
@@ -117,7 +132,7 @@ class PacerCoreTest {
 
     @Test
     void withoutARateEverybodyGetsAllAtOnce() {
-        PacerCore<String> core = new PacerCore<>(0, 50 * MS, 0);
+        PacerCore<String> core = new PacerCore<>(0, 50 * MS, sender -> 1, 0);
         core.request("a", 1 << 30);
         core.request("b", 7);
         assertThat(core.waitNanos(0)).isZero();
@@ -128,7 +143,7 @@ class PacerCoreTest {
 
     @Test
     void whatIsOwedIsPaidAtTheNewRate() {
-        PacerCore<String> core = new PacerCore<>(1_000, 0, 0);
+        PacerCore<String> core = new PacerCore<>(1_000, 0, sender -> 1, 0);
         core.request("a", 3_000);
         assertThat(core.next(0)).isNotNull();
         assertThat(core.waitNanos(0)).isEqualTo(1024 * 8 * 1_000L * MS / 1_000);
@@ -140,7 +155,7 @@ class PacerCoreTest {
 
     @Test
     void followsAChangedRate() {
-        PacerCore<String> core = new PacerCore<>(1_000_000, MS, 0);
+        PacerCore<String> core = new PacerCore<>(1_000_000, MS, sender -> 1, 0);
         core.rate(100_000_000, 0);
         Map<String, Long> sent = run(core, 1, 1_000 * MS, 0);
         assertThat(sent.getOrDefault("s0", 0L) * 8.0).isCloseTo(100e6, within(1.5e6));
