@@ -90,7 +90,13 @@ public final class SimFetches {
     }
 
     void fetch(CoordinatorEffect.FetchOrigin effect) {
-        apply(core.granted(effect.key(), effect.grant()));
+        if (effect.probeBytes() == 0) {
+            apply(core.granted(effect.key(), effect.grant()));
+        } else if (core.mayDownload(effect.key()) && origin.probe(shell.id, effect.probeBytes())) {
+            shell.after(
+                    origin.nanosFor(shell.id, effect.probeBytes()),
+                    () -> transfers.tell((directory, now) -> directory.takeOver(now, effect.key(), effect.grant())));
+        }
     }
 
     void started(TransferHeader header) {
@@ -171,10 +177,10 @@ public final class SimFetches {
             return;
         }
         int bytes = header.chunkLength(index);
-        shell.after(origin.nanosFor(bytes), () -> {
+        shell.after(origin.nanosFor(shell.id, bytes), () -> {
             if (header.equals(downloads.get(key)) && origin.send(key, shell.id, bytes)) {
                 copy(key).set(index);
-                apply(core.downloadAlive(header));
+                apply(core.downloadAlive(header, header.chunkOffset(index) + bytes));
             }
             downloadNext(header);
         });

@@ -20,6 +20,9 @@ public final class SimOrigin {
     /** For the key that identifies an item, the member that last received data of that item, and when. */
     private final TreeMap<String, Served> served = new TreeMap<>();
 
+    /** The rates, in bytes per second, of the members whose downloads are slower than the others. */
+    private final TreeMap<NodeId, Long> slowRates = new TreeMap<>();
+
     private long servedTwiceBytes;
 
     private record Served(NodeId member, long atNanos) {}
@@ -42,6 +45,11 @@ public final class SimOrigin {
     /** Stops sending data to a member, without closing its connection. */
     public void silence(NodeId member) {
         silenced = member;
+    }
+
+    /** Sets the download rate of one member. */
+    public void slowDown(NodeId member, long bytesPerSecond) {
+        slowRates.put(member, bytesPerSecond);
     }
 
     /** The total bytes sent. */
@@ -75,8 +83,15 @@ public final class SimOrigin {
     }
 
     /** Returns the time that a download takes for this many bytes. */
-    long nanosFor(int bytes) {
-        return (long) (bytes * (1e9 / bytesPerSecond));
+    long nanosFor(NodeId member, long bytes) {
+        return (long) (bytes * (1e9 / slowRates.getOrDefault(member, bytesPerSecond)));
+    }
+
+    /** Sends a member up to this many bytes for one second, and returns whether it has received them all. */
+    boolean probe(NodeId member, long bytes) {
+        long received = Math.min(bytes, slowRates.getOrDefault(member, bytesPerSecond));
+        sentBytes += received;
+        return received == bytes;
     }
 
     /**
@@ -90,7 +105,7 @@ public final class SimOrigin {
         }
         long now = nowNanos.getAsLong();
         Served last = served.get(key);
-        if (last != null && !last.member().equals(member) && now - last.atNanos() < 2 * nanosFor(chunkBytes)) {
+        if (last != null && !last.member().equals(member) && now - last.atNanos() < 2 * nanosFor(member, chunkBytes)) {
             servedTwiceBytes += bytes;
         }
         served.put(key, new Served(member, now));

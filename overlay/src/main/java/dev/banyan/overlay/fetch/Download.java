@@ -25,12 +25,8 @@ final class Download {
 
     /** Called on any thread, and not after {@link #abandon}. */
     interface Listener {
-        default void alive() {}
-
         /** The download is working, and has reached this offset. */
-        default void alive(long offset) {
-            alive();
-        }
+        void alive(long offset);
 
         void failed(DownloadFailure failure, IOException cause);
     }

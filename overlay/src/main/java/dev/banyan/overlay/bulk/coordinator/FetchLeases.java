@@ -612,7 +612,7 @@ final class FetchLeases {
         if (offer.member().equals(neighbourhood.self)) {
             if (mayTakeOver(offer.key(), offer.grant())
                     && want != null
-                    && nowNanos - want.aliveNanos >= STALL.toNanos()
+                    && nowNanos - want.aliveNanos >= QUIET.toNanos()
                     && handovers.considers(offer, nowNanos)) {
                 effects.accept(new CoordinatorEffect.FetchOrigin(
                         offer.key(), offer.grant(), Optional.empty(), offer.probeBytes()));

@@ -7,7 +7,6 @@ import dev.banyan.tree.protocol.NodeId;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.TreeSet;
 
 /**
  * Decides when the source of a slow download offers its lease to a recipient.
@@ -34,20 +33,32 @@ final class Handovers {
     private static final long SECONDS_PER_PROBE = 20;
 
     private static final int PROBES_MAX = 8;
+    private static final long ASK_AGAIN_NANOS = 30 * SECOND_NANOS;
 
     /** The successor must catch up with an unfinished download within this time, for which the source's clients wait. */
     private static final long CATCH_UP_SECONDS = 20;
 
     /** The start of a period: the node's sent bytes, and the verified bytes of the most advanced recipient. */
-    private record Sample(long nanos, long sentBytes, long verifiedBytes) {}
+    private record Sample(long nanos, long sentBytes, long verifiedBytes) {
+        /** Recipients advance faster than this node sends if they find chunks in a previous version. Positive. */
+        long rateSince(Sample start) {
+            double bytes = Math.max(sentBytes - start.sentBytes, verifiedBytes - start.verifiedBytes);
+            return 1 + (long) (bytes * SECOND_NANOS / (nanos - start.nanos));
+        }
+    }
 
     /** The state of one lease of this node. */
     private static final class Lease {
         final long grant;
-        final TreeSet<NodeId> asked = new TreeSet<>();
+        /** When each recipient last got an offer. */
+        final TreeMap<NodeId, Long> asked = new TreeMap<>();
+
+        int probeCount;
+        /** The reliable windows of the period, minus the others. */
+        int reliability;
         /** The rate of the member that handed the lease over; 0 if the root granted it. */
         long formerRate;
-        /** The bytes that this node has and its recipients lack matter only while it is still downloading. */
+        /** See {@link #downloading}. */
         long downloadedBytes;
 
         Optional<Sample> start = Optional.empty();
@@ -84,7 +95,7 @@ final class Handovers {
         Lease lease = lease(key, grant);
         if (bytes == 0 && lease.downloadedBytes > 0) {
             // The recipients that could not have caught up may accept now.
-            lease.asked.clear();
+            lease.probeCount = 0;
         }
         lease.downloadedBytes = bytes;
     }
@@ -102,13 +113,9 @@ final class Handovers {
         }
         var fetch = TransferKind.Fetched.of(transfer.header).fetch();
         Lease lease = lease(fetch.key(), fetch.grant());
-        // A successor would end a preload for the recipients that have not requested the content.
-        if (!isReliable || fetch.preloaded() || transfer.limit.bitsPerSecond() > 0) {
-            lease.start = Optional.empty();
-            return Optional.empty();
-        }
+        lease.reliability += isReliable ? 1 : -1;
         Optional<Sample> start = lease.start;
-        if (start.isPresent() && (nowNanos - start.get().nanos() < PERIOD_NANOS || nowNanos < nextOfferNanos)) {
+        if (start.isPresent() && nowNanos < Math.max(start.get().nanos() + PERIOD_NANOS, nextOfferNanos)) {
             return Optional.empty();
         }
         TransferOutcome outcome = transfer.results.outcome();
@@ -116,32 +123,35 @@ final class Handovers {
                 .mapToLong(Handovers::verifiedBytes)
                 .max()
                 .orElse(0);
-        lease.start = Optional.of(new Sample(nowNanos, sentBytes, verified));
-        // A recipient that has all of the content can supply the others.
-        if (start.isEmpty()
-                || outcome.verifiedCount() > 0
-                || verified <= start.get().verifiedBytes()) {
-            return Optional.empty();
-        }
-        // Recipients advance faster than this node sends if they find chunks in a previous version.
-        long bytes = Math.max(
-                sentBytes - start.get().sentBytes(), verified - start.get().verifiedBytes());
-        long rate = 1
-                + (long)
-                        ((double) bytes * SECOND_NANOS / (nowNanos - start.get().nanos()));
-        if (!isWorthProbing(lease, rate, transfer.header.fileBytes() - verified, nowNanos)) {
-            return Optional.empty();
-        }
-        Optional<ResultEntry> successor = outcome.unverified().stream()
-                .filter(entry -> verifiedBytes(entry) > 0 && !lease.asked.contains(entry.node()))
-                .max(Comparator.comparingLong(Handovers::verifiedBytes));
-        return successor.map(entry -> {
-            lease.asked.add(entry.node());
-            nextOfferNanos = nowNanos + PERIOD_NANOS;
-            long catchUpRate = (lease.downloadedBytes - verifiedBytes(entry)) / CATCH_UP_SECONDS;
-            return new TransferMessage.LeaseOffered(
-                    fetch.key(), entry.node(), fetch.grant() + 1, rate, Math.max(SPEEDUP * rate, catchUpRate));
-        });
+        Sample end = new Sample(nowNanos, sentBytes, verified);
+        // A successor would end a preload for those who have not requested it. A complete recipient can supply the
+        // others.
+        boolean mayOffer = lease.reliability > 0
+                && !fetch.preloaded()
+                && transfer.limit.bitsPerSecond() == 0
+                && outcome.verifiedCount() == 0;
+        lease.start = Optional.of(end);
+        lease.reliability = 0;
+        return start.filter(first -> mayOffer && verified > first.verifiedBytes())
+                .map(end::rateSince)
+                .filter(rate -> isWorthProbing(lease, rate, transfer.header.fileBytes() - verified, nowNanos))
+                .flatMap(rate -> offer(fetch.key(), lease, outcome, rate, nowNanos));
+    }
+
+    private Optional<TransferMessage.LeaseOffered> offer(
+            String key, Lease lease, TransferOutcome outcome, long rate, long nowNanos) {
+        lease.asked.values().removeIf(nanos -> nowNanos - nanos >= ASK_AGAIN_NANOS);
+        return outcome.unverified().stream()
+                .filter(entry -> verifiedBytes(entry) > 0 && !lease.asked.containsKey(entry.node()))
+                .max(Comparator.comparingLong(Handovers::verifiedBytes))
+                .map(entry -> {
+                    lease.asked.put(entry.node(), nowNanos);
+                    lease.probeCount++;
+                    nextOfferNanos = nowNanos + PERIOD_NANOS;
+                    long catchUpRate = (lease.downloadedBytes - verifiedBytes(entry)) / CATCH_UP_SECONDS;
+                    return new TransferMessage.LeaseOffered(
+                            key, entry.node(), lease.grant + 1, rate, Math.max(SPEEDUP * rate, catchUpRate));
+                });
     }
 
     private boolean isWorthProbing(Lease lease, long rate, long remainingBytes, long nowNanos) {
@@ -150,7 +160,7 @@ final class Handovers {
         return rate < SLOW_RATE
                 && rate >= 2 * lease.formerRate
                 && !isKnownToBeFast
-                && lease.asked.size() < Math.min(PROBES_MAX, remainingBytes / rate / SECONDS_PER_PROBE);
+                && lease.probeCount < Math.min(PROBES_MAX, remainingBytes / rate / SECONDS_PER_PROBE);
     }
 
     private static long verifiedBytes(ResultEntry entry) {

@@ -271,6 +271,12 @@ public final class TransferCoordinator {
         if (transfer != null && !neighbourhood.starved) {
             access.measured(transfer, rate, busy, nowNanos);
         }
+        if (transfer != null) {
+            boolean isReliable = !busy && !neighbourhood.starved && slots.limitBitsPerSecond() == 0;
+            handovers
+                    .measured(transfer, rate, isReliable, nowNanos)
+                    .ifPresent(offer -> leases.offered(offer, true, nowNanos));
+        }
         return update(nowNanos);
     }
 

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * shell must do, in order. Times are monotonic.
  */
 public final class FetchCore {
-    /** Most incomplete content at a time. */
+    /** Most incomplete content that clients wait for at a time. */
     private static final int INCOMPLETE_MAX = 256;
     /** How long content that this node must not download waits for a member to offer it. */
     private static final Duration GROUP_ONLY_TIMEOUT = Duration.ofSeconds(2);
@@ -47,6 +47,8 @@ public final class FetchCore {
         /** The URL that this node would download from; null while no client allows that. */
         @Nullable
         String origin;
+        /** Whether a client has requested it. Content that arrives unrequested must not lock clients out. */
+        boolean requested;
         /** Whether a preload waits for this node's download. */
         boolean preloads;
         /** The grant of this node's download; 0 if none runs. */
@@ -97,7 +99,10 @@ public final class FetchCore {
             return Optional.of(new Rejection(otherLength(request.bytes(), entry.bytes), Fallback.BYPASS));
         }
         if (entry == null
-                && entries.values().stream().filter(known -> !known.complete).count() >= INCOMPLETE_MAX) {
+                && entries.values().stream()
+                                .filter(known -> known.requested && !known.complete)
+                                .count()
+                        >= INCOMPLETE_MAX) {
             return Optional.of(
                     new Rejection("this node is already downloading " + INCOMPLETE_MAX + " files", Fallback.BYPASS));
         }
@@ -112,6 +117,7 @@ public final class FetchCore {
     public List<FetchEffect> request(long nowNanos, FetchRequest request) {
         String key = request.key();
         Entry entry = entries.computeIfAbsent(key, absent -> new Entry(request.bytes()));
+        entry.requested = true;
         if (entry.complete) {
             return effects.take();
         }
@@ -272,11 +278,6 @@ public final class FetchCore {
     private @Nullable Entry entryOf(TransferHeader header) {
         Entry entry = entries.get(keyOf(header));
         return entry != null && header.id().equals(entry.transfer) ? entry : null;
-    }
-
-    /** Like {@link #downloadAlive(TransferHeader, long)}, at an unknown offset. */
-    public List<FetchEffect> downloadAlive(TransferHeader header) {
-        return downloadAlive(header, 0);
     }
 
     /** This node's download has received data up to this offset, or is waiting for an origin that has not failed. */

@@ -54,6 +54,17 @@ class FetchCoreTest {
         return header;
     }
 
+    @Test
+    void preloadsThatNobodyHasRequestedDoNotLockClientsOut() {
+        for (int i = 0; i < 300; i++) {
+            core.started(
+                    header(OTHER, 1, 100).as("file", new TransferKind.Fetched(new OriginFetch(KEY + i, 1, true))),
+                    true);
+        }
+
+        assertThat(core.rejection(0, REQUEST)).isEmpty();
+    }
+
     private TransferHeader receiving() {
         core.request(0, REQUEST);
         TransferHeader header = header(OTHER, 1, 100);
