@@ -118,7 +118,8 @@ public final class TransferRunner {
         this.file = file;
         file.within(wiring.budget());
         driver = new CoreDriver(wiring, core, this::apply, this::settled, this::end);
-        disk = new DiskQueue(wiring.disk(), wiring.loop(), driver::crash);
+        boolean isSmall = core.header().fileBytes() <= TransferHeader.SMALL_BYTES_MAX;
+        disk = new DiskQueue(isSmall ? wiring.disk().forSmallContent() : wiring.disk(), wiring.loop(), driver::crash);
         pages = new Pages(core.header());
         TransferMeter meter = new TransferMeter(new TransferSavings());
         TransferParts parts = new TransferParts(wiring, driver, file, disk, pages, meter);

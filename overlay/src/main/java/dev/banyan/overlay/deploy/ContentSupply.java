@@ -6,6 +6,7 @@ import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.Questions;
 import dev.banyan.overlay.TopicCodec;
 import dev.banyan.overlay.Transfer;
+import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.deploy.core.Content;
 import dev.banyan.overlay.deploy.core.SupplyPlan;
 import dev.banyan.overlay.deploy.core.Tickets;
@@ -155,10 +156,12 @@ final class ContentSupply {
                         && order.recipients().include(order.content().version(), member))
                 .toList();
         DeployedName versions = context.versionsOf(order.name()).orElse(null);
+        // Small versions have room of their own, so that they do not wait for large ones.
+        boolean isSmall = order.content().streamBytes() <= TransferHeader.SMALL_BYTES_MAX;
         // Any member can forge an order, so it must not expose a directory that was only sent to this one.
         if (versions == null
                 || recipients.isEmpty()
-                || sending.size() >= VERSIONS_MAX
+                || sending.size() >= (isSmall ? 2 * VERSIONS_MAX : VERSIONS_MAX)
                 || !isRecorded(order.name(), order.content())) {
             return "";
         }

@@ -11,6 +11,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
 
 /** A node's thread pool for disk I/O and hashing, with a bounded queue. Thread-safe. */
 public final class DiskPool implements AutoCloseable {
@@ -30,10 +31,16 @@ public final class DiskPool implements AutoCloseable {
     private final int tasksMax;
     private final Semaphore room;
     private final LongAdder refused = new LongAdder();
+    private final @Nullable DiskPool small;
     private volatile boolean closed;
 
     /** Creates a pool, which starts no thread before the first task. {@code node} becomes part of the thread names. */
     public DiskPool(DiskPoolSettings settings, String node) {
+        this(settings, node, new DiskPool(settings, node, null));
+    }
+
+    private DiskPool(DiskPoolSettings settings, String node, @Nullable DiskPool small) {
+        this.small = small;
         shared = settings.shared();
         tasksMax = settings.threads() + settings.queueTasks();
         room = new Semaphore(tasksMax);
@@ -86,6 +93,11 @@ public final class DiskPool implements AutoCloseable {
         }
     }
 
+    /** Returns a second pool, which closes with this one. Syncing or hashing a few large files can occupy all threads of this one for minutes. */
+    public DiskPool forSmallContent() {
+        return small == null ? this : small;
+    }
+
     /** The number of threads, which start on demand and end when they are idle. */
     public int threads() {
         return executor.getMaximumPoolSize();
@@ -98,7 +110,7 @@ public final class DiskPool implements AutoCloseable {
 
     /** The number of this node's queued and running tasks. */
     public int pendingTasks() {
-        return tasksMax - room.availablePermits();
+        return tasksMax - room.availablePermits() + (small == null ? 0 : small.pendingTasks());
     }
 
     /** The number of tasks refused since the pool was created. */
@@ -113,6 +125,9 @@ public final class DiskPool implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
+        if (small != null) {
+            small.close();
+        }
         if (!shared) {
             executor.shutdown();
         }
@@ -124,6 +139,6 @@ public final class DiskPool implements AutoCloseable {
         if (ended) {
             room.release(tasksMax);
         }
-        return ended;
+        return ended && (small == null || small.awaitEnd(atMost));
     }
 }

@@ -35,6 +35,20 @@ class DiskPoolTest {
     }
 
     @Test
+    void smallContentDoesNotWaitForAFullPool() throws Exception {
+        DiskPool pool = new DiskPool(new DiskPoolSettings(1, false, 1), "n");
+        CountDownLatch smallRan = new CountDownLatch(1);
+        pool.offer(() -> awaitQuietly(smallRan));
+        pool.offer(() -> awaitQuietly(smallRan));
+
+        assertThat(pool.forSmallContent().offer(smallRan::countDown)).isTrue();
+
+        pool.close();
+        assertThat(pool.awaitEnd(SOON)).isTrue();
+        assertThat(pool.forSmallContent().isClosed()).isTrue();
+    }
+
+    @Test
     void aClosedPoolTakesNothingButRunsWhatWaits() throws Exception {
         DiskPool pool = new DiskPool(new DiskPoolSettings(1, false, 8), "n");
         CountDownLatch go = new CountDownLatch(1);
