@@ -35,7 +35,6 @@ public final class Upload {
     private final ScratchFile file;
     private final Claim room;
     private final LongSupplier nanoClock;
-    private final long createdNanos;
     private volatile long usedNanos;
 
     /** Guarded by this object, like the following fields. */
@@ -57,8 +56,7 @@ public final class Upload {
         this.file = file;
         this.room = room;
         this.nanoClock = nanoClock;
-        this.createdNanos = nanoClock.getAsLong();
-        this.usedNanos = createdNanos;
+        this.usedNanos = nanoClock.getAsLong();
         missing.set(0, description.index().count());
     }
 
@@ -79,8 +77,7 @@ public final class Upload {
     }
 
     boolean isExpired() {
-        return idleNanos() >= UploadLimits.IDLE_TIMEOUT.toNanos()
-                || nanoClock.getAsLong() - createdNanos >= UploadLimits.LIFETIME.toNanos();
+        return idleNanos() >= UploadLimits.IDLE_TIMEOUT.toNanos();
     }
 
     void touch() {
