@@ -12,7 +12,7 @@ import java.io.IOException;
 import java.util.List;
 
 /** Handles the requests that read or delete manifests, and those that list tags and referrers. Blocking; thread-safe. */
-record ImageRequests(ImageCommands commands, Delivery delivery) {
+record ImageRequests(ImageCommands commands) {
     void pull(RegistryCall call) throws IOException {
         List<PushedImage> named = call.content().images().stream()
                 .filter(image -> call.isByDigest()
@@ -83,7 +83,8 @@ record ImageRequests(ImageCommands commands, Delivery delivery) {
                     "the image was also pushed to members outside the grant, which is limited to "
                             + content.selector());
         }
-        delivery.remove(content.repository(), call.reference(), content.selector());
+        Delivery.await(commands.remove(
+                content.repository(), call.reference(), content.selector(), true, call::requireExpectedManifest));
         call.exchange().respond(Status.ACCEPTED, 0);
     }
 

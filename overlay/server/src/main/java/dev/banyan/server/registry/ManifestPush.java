@@ -3,8 +3,11 @@ package dev.banyan.server.registry;
 import dev.banyan.overlay.deploy.ImageCommands;
 import dev.banyan.overlay.deploy.core.AuxiliaryImages;
 import dev.banyan.overlay.deploy.core.PushedImage;
+import dev.banyan.overlay.deploy.core.Retention;
 import dev.banyan.overlay.storage.Claim;
 import dev.banyan.overlay.storage.DiskBudget;
+import dev.banyan.overlay.text.NameList;
+import dev.banyan.server.access.ImageRetention;
 import dev.banyan.server.image.MissingBlobException;
 import dev.banyan.server.image.UploadedImage;
 import dev.banyan.server.mirror.common.Status;
@@ -20,9 +23,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /** Turns an uploaded manifest into a pushed image, and responds when the grant's members serve it. Blocking; thread-safe. */
-record ManifestPush(StagingArea staging, Delivery delivery, DiskBudget budget) {
+record ManifestPush(ImageCommands commands, StagingArea staging, Delivery delivery, DiskBudget budget) {
+    private static final int NAMES_MAX = 5;
+
     void handle(RegistryCall call) throws IOException, InterruptedException {
         if (call.isByDigest()) {
             RegistryCall.requireDigest(call.reference());
@@ -31,20 +37,40 @@ record ManifestPush(StagingArea staging, Delivery delivery, DiskBudget budget) {
         }
         Path directory = Files.createDirectory(staging.newPath());
         UploadedImage image;
-        List<PushedImage> added;
+        ImageCommands.Result result;
         try (Claim room = budget.claim(directory, "the image")) {
             image = verify(call, receive(call.body(), directory.resolve("manifest"), room));
             Path layout = directory.resolve("layout");
             image.writeLayout(layout, room);
             room.require(0);
-            added = delivery.record(sources(call, image, layout), call.content().selector());
+            result = Delivery.await(commands.push(sources(call, image, layout), options(call)));
         } finally {
             StagingArea.delete(directory);
         }
         staging.release(call.content().owner(), image.digests());
-        delivery.confirm(added);
+        if (!result.expired().isEmpty()) {
+            List<String> names =
+                    result.expired().stream().map(ManifestPush::name).toList();
+            call.exchange()
+                    .responseHeaders()
+                    .set("Warning", "299 - \"--keep has removed " + NameList.abbreviated(names, NAMES_MAX) + '"');
+        }
+        delivery.confirm(result.added());
         image.subject().ifPresent(subject -> call.exchange().responseHeaders().set("OCI-Subject", subject));
         call.created(RegistryPath.MANIFESTS, image.digest());
+    }
+
+    private static ImageCommands.Options options(RegistryCall call) {
+        VisibleContent content = call.content();
+        ImageRetention own = content.caller().grant().permissions().retention();
+        Retention retention = own == null ? Retention.RECORDED : own.rules();
+        return new ImageCommands.Options(
+                content.selector(), OptionalInt.empty(), false, 0, retention, call::requireExpectedManifest);
+    }
+
+    private static String name(PushedImage image) {
+        String tag = AuxiliaryImages.isGenerated(image.tag()) ? "" : ":" + image.tag();
+        return AuxiliaryImages.ownerOf(image.repository()) + tag + "@" + image.digest();
     }
 
     private static Path receive(RequestBody body, Path file, Claim room) throws IOException {

@@ -63,8 +63,8 @@ public final class PushRegistry implements AutoCloseable {
     /** Returns the routes. A repository name may contain {@code blobs} or {@code manifests}, so the end of a path decides. */
     public List<RemoteRoute> routes() {
         BlobRequests blobs = new BlobRequests(staging);
-        ImageRequests images = new ImageRequests(commands, delivery);
-        ManifestPush push = new ManifestPush(staging, delivery, budget);
+        ImageRequests images = new ImageRequests(commands);
+        ManifestPush push = new ManifestPush(commands, staging, delivery, budget);
         return List.of(
                 RemoteRoute.of(HttpMethods.GET, "/v2/", Rule.can(Verb.READ), PushRegistry::ping)
                         .withAnyParameters(),

@@ -47,6 +47,10 @@ record RegistryCall(Exchange exchange, RequestBody body, VisibleContent content,
         }
     }
 
+    void requireExpectedManifest() {
+        requirePreconditions(content.resolve(reference));
+    }
+
     /** The refusal to delete a part of an image. */
     RegistryException undeletable(String allowedMethods, String message) {
         exchange.responseHeaders().set("Allow", allowedMethods);
