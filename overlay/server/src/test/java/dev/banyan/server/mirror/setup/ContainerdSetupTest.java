@@ -398,7 +398,9 @@ class ContainerdSetupTest {
         put(OWN, "dial_addr = 'unix:///run/registry.sock'\n[host]\n");
         Map<Path, String> before = snapshot();
 
-        assertThatThrownBy(this::write).hasMessageContaining("dial_addr");
+        write();
+
+        assertThat(said).anyMatch(line -> line.contains("dial_addr"));
         assertThat(snapshot()).isEqualTo(before);
     }
 
