@@ -5,6 +5,7 @@ import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.Questions;
 import dev.banyan.overlay.TopicCodec;
 import dev.banyan.overlay.fetch.cache.Pins;
+import dev.banyan.overlay.fetch.cache.Pins.Listing;
 import dev.banyan.overlay.fetch.cache.Pins.Pin;
 import dev.banyan.overlay.state.QueryService;
 import java.io.IOException;
@@ -42,13 +43,6 @@ public final class PinSurvey {
 
     /** Of sets whose pages are arriving. The oldest is dropped, and then refused. */
     private static final int ARRIVING_MAX = 16;
-
-    /**
-     * The pins of one member.
-     *
-     * @param omitted the number of further pins, for which the response had no room
-     */
-    public record Listing(List<Pins.Summary> pins, int omitted) {}
 
     /** Consecutive entries of a set of {@code count}. */
     record Page(String source, long id, int offset, int count, Pin part, boolean extend, boolean dryRun) {}

@@ -2,7 +2,12 @@ package dev.banyan.server.access;
 
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.JWSHeader;
+import com.nimbusds.jose.jwk.Curve;
+import com.nimbusds.jose.jwk.JWKMatcher;
+import com.nimbusds.jose.jwk.JWKSelector;
 import com.nimbusds.jose.jwk.JWKSet;
+import com.nimbusds.jose.jwk.OctetKeyPair;
 import com.nimbusds.jose.jwk.source.ImmutableJWKSet;
 import com.nimbusds.jose.proc.BadJOSEException;
 import com.nimbusds.jose.proc.JWSVerificationKeySelector;
@@ -10,10 +15,15 @@ import com.nimbusds.jose.proc.SecurityContext;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
 import com.nimbusds.jwt.proc.DefaultJWTProcessor;
+import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
+import java.security.Signature;
+import java.security.spec.X509EncodedKeySpec;
 import java.text.ParseException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -22,6 +32,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Verifies OIDC ID tokens against the {@link OidcTrust} of a grant. Thread-safe; no method blocks. */
@@ -37,6 +48,17 @@ final class IdTokens {
             JWSAlgorithm.ES256,
             JWSAlgorithm.ES384,
             JWSAlgorithm.ES512);
+
+    /** Nimbus would need a further library to verify these. */
+    private static final Set<JWSAlgorithm> EDWARDS =
+            Set.of(JWSAlgorithm.EdDSA, JWSAlgorithm.Ed25519, JWSAlgorithm.Ed448);
+
+    /** What precedes the public key of each curve in its X.509 encoding (RFC 8410). */
+    private static final Map<Curve, String> KEY_PREFIXES =
+            Map.of(Curve.Ed25519, "302a300506032b6570032100", Curve.Ed448, "3043300506032b6571033a00");
+
+    /** Other types, such as those of access and logout tokens, are signed with the same keys. */
+    private static final Pattern TYPE = Pattern.compile("(?i)(application/)?(jwt|jose)");
 
     /** A new token must be accepted although the node's clock is behind the issuer's. */
     private static final Duration CLOCK_TOLERANCE = Duration.ofMinutes(1);
@@ -70,8 +92,13 @@ final class IdTokens {
         } catch (ParseException | RuntimeException e) {
             throw refusal(grant, "is not a signed JWT");
         }
-        if (!ALGORITHMS.contains(token.getHeader().getAlgorithm())) {
-            throw refusal(grant, "is not signed with RSA or ECDSA");
+        JWSHeader header = token.getHeader();
+        if (!ALGORITHMS.contains(header.getAlgorithm()) && !EDWARDS.contains(header.getAlgorithm())) {
+            throw refusal(grant, "is not signed with RSA, ECDSA or EdDSA");
+        }
+        if (header.getType() != null
+                && !TYPE.matcher(header.getType().getType()).matches()) {
+            throw refusal(grant, "has the type " + quoted(header.getType()) + ", not 'JWT'");
         }
         if (!Objects.requireNonNull(grant.oidc()).issuer().equals(issuer)) {
             throw refusal(grant, "is from another issuer, " + quoted(issuer));
@@ -94,12 +121,33 @@ final class IdTokens {
     private static Optional<JWTClaimsSet> signedClaims(SignedJWT token, JWKSet keys) {
         DefaultJWTProcessor<SecurityContext> processor = new DefaultJWTProcessor<>();
         processor.setJWSKeySelector(new JWSVerificationKeySelector<>(ALGORITHMS, new ImmutableJWKSet<>(keys)));
+        processor.setJWSTypeVerifier((type, context) -> {});
         // They are checked afterwards, so that a refusal can name the claim.
         processor.setJWTClaimsSetVerifier((claims, context) -> {});
         try {
-            return Optional.of(processor.process(token, null));
-        } catch (BadJOSEException | JOSEException e) {
+            if (!EDWARDS.contains(token.getHeader().getAlgorithm())) {
+                return Optional.of(processor.process(token, null));
+            }
+            boolean isSigned = token.getHeader().getCriticalParams() == null
+                    && new JWKSelector(JWKMatcher.forJWSHeader(token.getHeader()))
+                            .select(keys).stream()
+                                    .anyMatch(key -> key instanceof OctetKeyPair pair && isSignedBy(pair, token));
+            return isSigned ? Optional.of(token.getJWTClaimsSet()) : Optional.empty();
+        } catch (BadJOSEException | JOSEException | ParseException e) {
             return Optional.empty();
+        }
+    }
+
+    private static boolean isSignedBy(OctetKeyPair key, SignedJWT token) {
+        HexFormat hex = HexFormat.of();
+        byte[] encoded = hex.parseHex(KEY_PREFIXES.getOrDefault(key.getCurve(), "") + hex.formatHex(key.getDecodedX()));
+        try {
+            Signature signature = Signature.getInstance("EdDSA");
+            signature.initVerify(KeyFactory.getInstance("EdDSA").generatePublic(new X509EncodedKeySpec(encoded)));
+            signature.update(token.getSigningInput());
+            return signature.verify(token.getSignature().decode());
+        } catch (GeneralSecurityException e) {
+            return false;
         }
     }
 
@@ -118,6 +166,16 @@ final class IdTokens {
         if (!claims.getAudience().contains(trust.audience())) {
             throw refusal(
                     grant, "is for the audience " + quoted(claims.getAudience()) + ", not " + quoted(trust.audience()));
+        }
+        // OpenID Connect Core, 3.1.3.7: any other audience could replay the token here.
+        for (String audience : claims.getAudience()) {
+            if (!trust.audience().equals(audience)
+                    && !matches(trust.claims().getOrDefault("aud", List.of()), audience)) {
+                throw refusal(
+                        grant,
+                        "is also for the audience " + quoted(audience)
+                                + "; request a token for one audience, or list all in the grant with --claim aud=NAME");
+            }
         }
         for (Map.Entry<String, List<String>> required : trust.claims().entrySet()) {
             Object value = claims.getClaim(required.getKey());

@@ -1,17 +1,19 @@
 package dev.banyan.server.access;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.nimbusds.jose.jwk.JWK;
 import com.nimbusds.jose.jwk.JWKSet;
 import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.fetch.origin.Origin;
 import dev.banyan.overlay.fetch.origin.OriginAnswer;
 import java.io.IOException;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.text.ParseException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -111,7 +113,7 @@ public final class IssuerKeys {
                     downloaded = clock.instant();
                 }
                 return fetched;
-            } catch (IOException | ParseException e) {
+            } catch (IOException e) {
                 throw new CompletionException(e);
             } finally {
                 synchronized (this) {
@@ -140,26 +142,41 @@ public final class IssuerKeys {
         }
     }
 
-    private JWKSet fetch(String issuer) throws IOException, ParseException {
+    private JWKSet fetch(String issuer) throws IOException {
         URI discovery = URI.create(issuer.replaceFirst("/$", "") + "/.well-known/openid-configuration");
-        JsonNode configuration = AccessDirectory.JSON.readTree(get(discovery));
+        boolean isPlain = !OidcTrust.isProtected(discovery, false);
+        OriginAnswer answer = client.get().ask(discovery, FetchOptions.defaults(), "GET");
+        JsonNode configuration = read(discovery, answer, isPlain);
         if (!configuration.path("issuer").asText().equals(issuer)) {
             throw new IOException(discovery + " names the issuer " + configuration.get("issuer")
                     + "; create the grant with exactly that value");
         }
-        URI keys = Origin.requireUri(configuration.path("jwks_uri").asText());
-        if (!Origin.isSameServer(discovery, keys)) {
-            throw new IOException("its keys are on another server, at " + keys);
+        URI location = Origin.requireUri(configuration.path("jwks_uri").asText());
+        if (!OidcTrust.isProtected(location, isPlain)) {
+            throw new IOException("its jwks_uri does not use HTTPS: " + location);
         }
-        return JWKSet.parse(get(keys)).toPublicJWKSet();
+        List<JWK> keys = new ArrayList<>();
+        for (JsonNode key : read(location, client.get().askNamedBy(answer, location, FetchOptions.defaults()), isPlain)
+                .path("keys")) {
+            try {
+                keys.add(JWK.parse(key.toString()));
+            } catch (ParseException e) {
+                // RFC 7517, section 5: such a key must not invalidate the others.
+                LOG.debug("ignoring a key of {}", issuer, e);
+            }
+        }
+        if (keys.isEmpty()) {
+            throw new IOException(location + " has no supported key");
+        }
+        return new JWKSet(keys).toPublicJWKSet();
     }
 
-    private String get(URI uri) throws IOException {
-        try (OriginAnswer answer = client.get().ask(uri, FetchOptions.defaults(), "GET")) {
+    /** Closes the response. Only an issuer that itself uses HTTP on a loopback address may redirect to one. */
+    private static JsonNode read(URI uri, OriginAnswer answer, boolean isPlain) throws IOException {
+        try (answer) {
             if (!answer.responses().stream()
-                    .allMatch(
-                            response -> Origin.isSameServer(uri, response.url().toUri()))) {
-                throw new IOException(uri + " redirects to another server");
+                    .allMatch(response -> OidcTrust.isProtected(response.url().toUri(), isPlain))) {
+                throw new IOException(uri + " redirects to a URL without HTTPS");
             }
             if (answer.status() != OK) {
                 throw new IOException(uri + " responded with status " + answer.status());
@@ -168,7 +185,7 @@ public final class IssuerKeys {
             if (body.length > DOCUMENT_BYTES_MAX) {
                 throw new IOException(uri + " exceeds " + DOCUMENT_BYTES_MAX + " bytes");
             }
-            return new String(body, StandardCharsets.UTF_8);
+            return AccessDirectory.JSON.readTree(body);
         }
     }
 }

@@ -11,7 +11,8 @@ import java.util.TreeMap;
  * The ID tokens that a grant accepts in place of a secret.
  *
  * @param issuer an HTTPS URL, exactly as in the claim {@code iss}; HTTP only on a loopback address
- * @param claims the patterns of each required claim, one of which its value must match; at least one claim
+ * @param claims the patterns of each required claim, one of which its value must match; at least one claim. Those of {@code aud} also name
+ *     the further audiences that a token may have
  */
 public record OidcTrust(String issuer, String audience, Map<String, List<String>> claims) {
     private static final List<String> LOOPBACK = List.of("127.0.0.1", "[::1]", "localhost");
@@ -40,15 +41,20 @@ public record OidcTrust(String issuer, String audience, Map<String, List<String>
                 && patterns.stream().noneMatch(pattern -> pattern.matches("[*/:]*"));
     }
 
+    /** Whether nobody on the network can forge a response: the URL uses HTTPS or, if that is allowed, HTTP on a loopback address. */
+    static boolean isProtected(URI url, boolean allowsLoopback) {
+        return url.getHost() != null
+                && ("https".equalsIgnoreCase(url.getScheme())
+                        || (allowsLoopback && "http".equals(url.getScheme()) && LOOPBACK.contains(url.getHost())));
+    }
+
     private static boolean isIssuer(String text) {
         try {
             URI url = new URI(text);
-            return url.getHost() != null
-                    && url.getRawQuery() == null
+            return url.getRawQuery() == null
                     && url.getRawFragment() == null
                     && url.getRawUserInfo() == null
-                    && ("https".equals(url.getScheme())
-                            || ("http".equals(url.getScheme()) && LOOPBACK.contains(url.getHost())));
+                    && isProtected(url, true);
         } catch (URISyntaxException e) {
             return false;
         }

@@ -6,10 +6,12 @@ import static dev.banyan.server.access.TestIssuer.sign;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.nimbusds.jose.JOSEObjectType;
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.JWSHeader;
 import com.nimbusds.jose.crypto.MACSigner;
 import com.nimbusds.jose.crypto.RSASSASigner;
+import com.nimbusds.jose.util.Base64URL;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.PlainJWT;
 import com.nimbusds.jwt.SignedJWT;
@@ -17,10 +19,15 @@ import dev.banyan.overlay.fetch.origin.Origin;
 import dev.banyan.overlay.fetch.origin.OriginSettings;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
+import java.security.Signature;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Date;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +39,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class AuthenticatorTest {
     private static final Executor OWN_THREAD = task -> new Thread(task).start();
@@ -61,8 +70,13 @@ class AuthenticatorTest {
     }
 
     private void put(String id, long expiresMillis) throws IOException {
-        Map<String, List<String>> claims =
-                Map.of("repository", List.of("acme/shop"), "ref", List.of("refs/heads/main", "refs/tags/v*"));
+        put(
+                id,
+                expiresMillis,
+                Map.of("repository", List.of("acme/shop"), "ref", List.of("refs/heads/main", "refs/tags/v*")));
+    }
+
+    private void put(String id, long expiresMillis, Map<String, List<String>> claims) throws IOException {
         directory.put(new Grant(
                 "ci",
                 id,
@@ -95,7 +109,7 @@ class AuthenticatorTest {
     @Test
     void acceptsAnyPatternOfAClaimAndDownloadsTheKeysOnce() throws Exception {
         open(sign(claims(), FIRST));
-        open(sign(claims().claim("ref", "refs/tags/v1.2").audience(List.of("other", "banyan")), FIRST));
+        open(sign(claims().claim("ref", "refs/tags/v1.2"), FIRST));
 
         assertThat(issuer.keyRequests).hasValue(1);
     }
@@ -124,7 +138,7 @@ class AuthenticatorTest {
 
         assertRefused(new PlainJWT(claims().build()).serialize(), "not a signed JWT");
         assertRefused("bnVsbA.bnVsbA.bnVsbA", "not a signed JWT");
-        assertRefused(hmac.serialize(), "not signed with RSA or ECDSA");
+        assertRefused(hmac.serialize(), "not signed with RSA, ECDSA or EdDSA");
         assertThat(issuer.keyRequests).hasValue(0);
     }
 
@@ -147,13 +161,66 @@ class AuthenticatorTest {
     }
 
     @Test
-    void downloadsKeysOnlyFromTheIssuersServer() throws Exception {
+    void downloadsKeysFromTheServerThatTheIssuerNames() throws Exception {
         try (TestIssuer other = new TestIssuer()) {
             issuer.keysUrl = other.keysUrl;
+            other.published = SECOND;
 
-            assertUnavailable(sign(claims(), FIRST));
-            assertThat(other.keyRequests).hasValue(0);
+            open(sign(claims(), SECOND));
+            assertThat(issuer.keyRequests).hasValue(0);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "https://keys.test/k, false, true",
+        "http://keys.test/k, true, false",
+        "http://127.0.0.1/k, false, false",
+        "http://127.0.0.1/k, true, true"
+    })
+    void onlyALoopbackIssuerMayHaveKeysWithoutHttps(URI keys, boolean isLoopbackIssuer, boolean isAllowed) {
+        assertThat(OidcTrust.isProtected(keys, isLoopbackIssuer)).isEqualTo(isAllowed);
+    }
+
+    @Test
+    void acceptsFurtherAudiencesOnlyIfTheGrantListsThem() throws Exception {
+        String token = sign(claims().audience(List.of("vault", "banyan")), FIRST);
+        assertRefused(token, "also for the audience 'vault'");
+
+        put("second-id", 0, Map.of("repository", List.of("acme/shop"), "aud", List.of("banyan", "vault")));
+        open(token);
+        assertRefused(sign(claims().audience("vault"), FIRST), "not 'banyan'");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"Ed25519, EdDSA", "Ed25519, Ed25519", "Ed448, EdDSA", "Ed448, Ed448"})
+    void acceptsEdwardsCurvesBesideKeysThatItDoesNotUnderstand(String curve, String algorithm) throws Exception {
+        KeyPair pair = KeyPairGenerator.getInstance(curve).generateKeyPair();
+        byte[] encoded = pair.getPublic().getEncoded();
+        issuer.otherKeys = """
+                {"kty":"EC","crv":"future"},{"kty":"OKP","crv":"%s","x":"%s"},""".formatted(curve, Base64URL.encode(Arrays.copyOfRange(encoded, 12, encoded.length)));
+        String header = Base64URL.encode("{\"alg\":\"" + algorithm + "\",\"typ\":\"JOSE\"}") + ".";
+        String signed = header + Base64URL.encode(claims().build().toString());
+        Signature signature = Signature.getInstance(curve);
+        signature.initSign(pair.getPrivate());
+        signature.update(signed.getBytes(StandardCharsets.UTF_8));
+        String suffix = "." + Base64URL.encode(signature.sign());
+
+        open(signed + suffix);
+        now = now.plus(IssuerKeys.DOWNLOAD_INTERVAL);
+        assertRefused(header + Base64URL.encode(claims().build().toString()) + suffix, "not signed by its issuer");
+    }
+
+    @Test
+    void refusesAnAccessToken() throws Exception {
+        SignedJWT token = new SignedJWT(
+                new JWSHeader.Builder(JWSAlgorithm.RS256)
+                        .type(new JOSEObjectType("at+jwt"))
+                        .build(),
+                claims().build());
+        token.sign(new RSASSASigner(FIRST));
+
+        assertRefused(token.serialize(), "has the type 'at+jwt'");
     }
 
     @Test

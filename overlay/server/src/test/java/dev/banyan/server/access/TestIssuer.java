@@ -4,7 +4,6 @@ import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.JWSHeader;
 import com.nimbusds.jose.crypto.RSASSASigner;
-import com.nimbusds.jose.jwk.JWKSet;
 import com.nimbusds.jose.jwk.RSAKey;
 import com.nimbusds.jose.jwk.gen.RSAKeyGenerator;
 import com.nimbusds.jwt.JWTClaimsSet;
@@ -26,6 +25,9 @@ final class TestIssuer implements AutoCloseable {
 
     final AtomicInteger keyRequests = new AtomicInteger();
     volatile RSAKey published = FIRST;
+    /** Precede the published key, each with a comma. */
+    volatile String otherKeys = "";
+
     volatile int status = 200;
     volatile String keysUrl;
 
@@ -39,7 +41,7 @@ final class TestIssuer implements AutoCloseable {
                 () -> "{\"issuer\":\"%s\",\"jwks_uri\":\"%s\"}".formatted(url(), keysUrl));
         serve("/keys", () -> {
             keyRequests.incrementAndGet();
-            return new JWKSet(published).toString();
+            return "{\"keys\":[" + otherKeys + published.toPublicJWK() + "]}";
         });
         server.start();
     }

@@ -3,6 +3,7 @@ package dev.banyan.server.cli;
 import dev.banyan.server.cli.Console.Features;
 import dev.banyan.server.cli.download.GetCommand;
 import dev.banyan.server.cli.download.MirrorCommand;
+import dev.banyan.server.cli.download.PinCommand;
 import dev.banyan.server.cli.download.PreloadCommand;
 import dev.banyan.server.cli.download.StoreCommand;
 import dev.banyan.server.cli.inspect.ConsoleCommand;
@@ -54,6 +55,7 @@ public final class TestConsole {
                 ReceiveCommand.class,
                 GetCommand.class,
                 PreloadCommand.class,
+                PinCommand.class,
                 RollbackCommand.class,
                 AskCommand.class,
                 AnswerCommand.class,

@@ -258,7 +258,7 @@ public final class CacheSpace implements StorageArea {
 
     @Override
     public List<Path> withDigest(String hex) {
-        return List.of(store.path(Digests.KEY + hex));
+        return List.of(store.path(Digests.KEY + hex), store.path(CacheKeys.PUSHED + Digests.KEY + hex));
     }
 
     @Override

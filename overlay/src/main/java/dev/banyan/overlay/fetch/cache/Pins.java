@@ -66,6 +66,13 @@ public final class Pins {
      */
     public record Summary(String name, String version, int files, long bytes, long missingBytes) {}
 
+    /**
+     * The pins of one member.
+     *
+     * @param omitted the number of further pins, for which the response had no room
+     */
+    public record Listing(List<Summary> pins, int omitted) {}
+
     /** Immutable, so that evictions read it without a lock. */
     private record State(Map<String, Pin> byName, Map<String, Long> entries, long bytes) {
         static State of(Map<String, Pin> byName) {

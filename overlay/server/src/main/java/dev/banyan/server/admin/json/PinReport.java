@@ -1,6 +1,6 @@
 package dev.banyan.server.admin.json;
 
-import dev.banyan.overlay.member.PinSurvey;
+import dev.banyan.overlay.fetch.cache.Pins;
 import java.util.List;
 import java.util.SortedMap;
 
@@ -21,5 +21,5 @@ public interface PinReport {
     record Removed(List<String> removed, List<String> unsupported, List<String> unreported) {}
 
     /** The pins of each member. */
-    record Listed(SortedMap<String, PinSurvey.Listing> members, List<String> unsupported, List<String> unreported) {}
+    record Listed(SortedMap<String, Pins.Listing> members, List<String> unsupported, List<String> unreported) {}
 }

@@ -90,7 +90,10 @@ public final class ImageRegistry {
         Map<String, String> all = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         all.putAll(headers);
         all.put("Accept", MANIFEST_TYPES);
-        return new ImageRegistry(image, registry, new RegistrySession(origin, registry, all, stored));
+        return new ImageRegistry(
+                image,
+                registry,
+                new RegistrySession(origin, registry, all, host -> stored.find(host, image.repository())));
     }
 
     /**

@@ -17,7 +17,7 @@ import java.net.URI;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** A manifest. A HEAD request, which Docker Hub does not count as a pull, resolves it to a digest; the group delivers the bytes. */
+/** A manifest. One request both authorizes the client and resolves the tag to a digest; the group delivers the bytes. */
 record Manifest(Pull pull, RegistryPath path, Tags tags) implements Resource {
     private static final ObjectMapper JSON = JsonMapper.builder().build();
 
@@ -31,7 +31,18 @@ record Manifest(Pull pull, RegistryPath path, Tags tags) implements Resource {
         if (pull.exchange().isHead()) {
             return false;
         }
-        Optional<Tags.Resolution> resolution;
+        OriginAnswer answer = pull.check(path);
+        Optional<Tags.Resolution> resolution = resolve(answer);
+        if (!CheckedDownloads.isGranted(answer)) {
+            throw new GroupException(new CheckedDownloads.RefusedException(answer));
+        }
+        if (resolution.isPresent()) {
+            return send(
+                    resolution.get(),
+                    pull.fetchGranted(byDigest(resolution.get().digest()), answer),
+                    false);
+        }
+        // Some registries state the digest only in response to HEAD.
         try (OriginAnswer head = pull.head(uri())) {
             resolution = resolve(head);
         }
@@ -87,7 +98,7 @@ record Manifest(Pull pull, RegistryPath path, Tags tags) implements Resource {
                 ? path.reference()
                 : answer.header(Relay.DIGEST).orElse("");
         String type = answer.header("Content-Type").orElse("");
-        if (answer.status() != Status.OK || !byDigest(digest).hasDigest()) {
+        if (!CheckedDownloads.isGranted(answer) || !byDigest(digest).hasDigest()) {
             return Optional.empty();
         }
         // A generic type may be the default of a server that sets the real one only for GET.
@@ -101,9 +112,12 @@ record Manifest(Pull pull, RegistryPath path, Tags tags) implements Resource {
         return new RegistryPath(path.name(), RegistryPath.MANIFESTS, digest);
     }
 
-    /** Reads the whole manifest first, so that a failure, such as a digest that does not match, can still be answered otherwise. */
     private boolean send(Tags.Resolution resolution, boolean onlyCached) throws IOException {
-        FetchedContent content = pull.fetch(byDigest(resolution.digest()), onlyCached);
+        return send(resolution, pull.fetch(byDigest(resolution.digest()), onlyCached), onlyCached);
+    }
+
+    /** Reads the whole manifest first, so that a failure, such as a digest that does not match, can still be answered otherwise. */
+    private boolean send(Tags.Resolution resolution, FetchedContent content, boolean onlyCached) throws IOException {
         if (content.bytes() > ManifestTypes.BYTES_MAX) {
             return false;
         }

@@ -115,7 +115,8 @@ final class PublicImages {
         }
         String login = request.headers().getOrDefault("Authorization", "");
         Optional<Grant> granted = granted(request, answer);
-        if (!login.isEmpty()) {
+        // Any forwarded header may be a key.
+        if (request.headers().keySet().stream().anyMatch(name -> !name.equalsIgnoreCase("Accept"))) {
             boolean isNews = !isLatest(request) && current(request, granted).isEmpty();
             if (isNews && stored.local(key(request.url())).isPresent()) {
                 withdraw(request);

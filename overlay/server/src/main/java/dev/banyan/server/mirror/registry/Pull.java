@@ -82,6 +82,16 @@ final class Pull {
         return ask(uri, "HEAD", headers());
     }
 
+    /** Asks whether the client may read a path, and returns the closed response. */
+    OriginAnswer check(RegistryPath path) throws IOException {
+        return await(client.check(uri(path), FetchOptions.defaults().withHeaders(headers())), unused -> {});
+    }
+
+    /** Gets a manifest through the group, after a successful {@link #check} of its digest or its tag. */
+    FetchedContent fetchGranted(RegistryPath path, OriginAnswer grant) throws IOException {
+        return shared(client.fetchGranted(uri(path), options(path), grant));
+    }
+
     OriginAnswer get(URI uri, ByteRange range) throws IOException {
         Map<String, String> headers = headers();
         headers.put("Range", range.request());
@@ -150,7 +160,7 @@ final class Pull {
     }
 
     String credentials() {
-        return exchange.headers("Authorization").toString();
+        return MirroredHeaders.credentials(exchange).toString();
     }
 
     private FetchOptions options(RegistryPath path) {
@@ -167,10 +177,10 @@ final class Pull {
     }
 
     private Map<String, String> headers(String... more) {
-        return MirroredHeaders.ofRequest(
-                exchange,
-                Stream.concat(Stream.of("Accept", "Authorization"), Stream.of(more))
-                        .toList());
+        Map<String, String> headers = MirroredHeaders.credentials(exchange);
+        headers.putAll(MirroredHeaders.ofRequest(
+                exchange, Stream.concat(Stream.of("Accept"), Stream.of(more)).toList()));
+        return headers;
     }
 
     /** @param discard releases a result that arrives after the wait has ended */

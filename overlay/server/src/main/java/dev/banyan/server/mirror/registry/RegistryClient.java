@@ -9,6 +9,7 @@ import dev.banyan.overlay.fetch.origin.OriginAnswer;
 import dev.banyan.overlay.fetch.origin.OriginContent;
 import dev.banyan.overlay.fetch.origin.OriginException;
 import dev.banyan.overlay.fetch.origin.core.HttpUrl;
+import dev.banyan.overlay.fetch.origin.core.OriginRequest;
 import dev.banyan.overlay.fetch.origin.core.Representation;
 import dev.banyan.server.mirror.config.Registry;
 import java.io.IOException;
@@ -100,15 +101,40 @@ final class RegistryClient {
 
     /** Sends a request to the registry. The future fails with an {@link OriginException} if there is no response. */
     CompletableFuture<OriginAnswer> ask(URI uri, FetchOptions options, String method) {
+        return send(() -> origins.origin().ask(uri, options, method));
+    }
+
+    /** Like {@link #ask}, for the request of {@link CheckedDownloads#check}. */
+    CompletableFuture<OriginAnswer> check(URI uri, FetchOptions options) {
+        return send(() -> CheckedDownloads.check(origins.origin(), Origin.request(uri, options)));
+    }
+
+    private interface Request {
+        OriginAnswer send() throws OriginException;
+    }
+
+    private CompletableFuture<OriginAnswer> send(Request request) {
         return tracked(() -> CompletableFuture.supplyAsync(
                 () -> {
                     try {
-                        return origins.origin().ask(uri, options, method);
+                        return request.send();
                     } catch (OriginException e) {
                         throw new CompletionException(e);
                     }
                 },
                 origins.blocking()));
+    }
+
+    /** Like {@link #fetch}, for a manifest that the registry has just granted to this client in a {@link #check} of its digest or tag. */
+    CompletableFuture<FetchedContent> fetchGranted(URI uri, FetchOptions options, OriginAnswer grant) {
+        OriginRequest request = Origin.request(uri, options);
+        Representation found = origins.origin().describe(request, grant);
+        // A single byte may be the range, sent without saying so.
+        if (found.restriction().isPresent() || found.length().orElse(0) <= 1) {
+            return fetch(uri, options);
+        }
+        publicImages.observe(request, grant);
+        return fetchAuthorized(uri, options, found.length().getAsLong());
     }
 
     /** Gets content through the group. The future fails with a {@link GroupException}. */

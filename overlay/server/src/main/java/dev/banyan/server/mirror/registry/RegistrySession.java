@@ -46,12 +46,11 @@ final class RegistrySession {
     /** The lookup waits until the registry asks, since a credential helper may be slow or interactive. */
     private boolean isPasswordLookedUp;
 
-    /** @param headers sent with every request to the registry */
-    RegistrySession(Origin origin, Registry registry, Map<String, String> headers, StoredCredentials stored) {
-        this(origin, registry, headers, stored::find);
-    }
-
-    private RegistrySession(
+    /**
+     * @param headers sent with every request to the registry
+     * @param stored finds the user's {@code Authorization} header for a host
+     */
+    RegistrySession(
             Origin origin, Registry registry, Map<String, String> headers, Function<String, Optional<String>> stored) {
         this.origin = origin;
         this.registry = registry;

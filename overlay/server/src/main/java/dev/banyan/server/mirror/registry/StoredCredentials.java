@@ -51,11 +51,12 @@ public final class StoredCredentials {
      * The value of an {@code Authorization} header.
      *
      * @param host of the registry, with its port if it has one
+     * @param repository selects among logins for single namespaces, which podman stores
      */
-    Optional<String> find(String host) {
+    Optional<String> find(String host, String repository) {
         return files().stream()
                 .filter(Files::exists)
-                .flatMap(file -> find(file, canonical(host)).stream())
+                .flatMap(file -> find(file, canonical(host), repository).stream())
                 .findFirst();
     }
 
@@ -81,14 +82,19 @@ public final class StoredCredentials {
                 .map(Path::of);
     }
 
-    private Optional<String> find(Path file, String host) {
+    private Optional<String> find(Path file, String host, String repository) {
         try {
             JsonNode config = JSON.readTree(file.toFile());
             String helper = entry(config.path("credHelpers"), host)
                     .orElse(config.path("credsStore"))
                     .asText();
             Optional<String> fromHelper = helper.isEmpty() ? Optional.empty() : askHelper(helper, host);
-            return fromHelper.or(() -> entry(config.path("auths"), host).flatMap(StoredCredentials::header));
+            return fromHelper.or(() -> Stream.iterate(
+                            host + "/" + repository,
+                            key -> !key.isEmpty(),
+                            key -> key.substring(0, Math.max(0, key.lastIndexOf('/'))))
+                    .flatMap(key -> entry(config.path("auths"), key).flatMap(StoredCredentials::header).stream())
+                    .findFirst());
         } catch (JsonProcessingException e) {
             // Jackson's message quotes the input.
             warnings.accept("ignoring the credentials of " + file + ": it or its helper's output is not valid JSON");
@@ -105,7 +111,7 @@ public final class StoredCredentials {
                 .findFirst();
     }
 
-    /** Older clients store a URL. A key with a path but no scheme is podman's login for one namespace, and matches no host. */
+    /** Older clients store a URL. A key with a path but no scheme is podman's login for one namespace, and keeps its path. */
     private static String canonical(String key) {
         String host = key.toLowerCase(Locale.ROOT).replaceFirst("^https?://([^/]*).*", "$1");
         return DOCKER_HUB_HOSTS.contains(host) ? Registry.DOCKER_HUB : host;

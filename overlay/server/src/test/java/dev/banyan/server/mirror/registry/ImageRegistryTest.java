@@ -112,7 +112,8 @@ class ImageRegistryTest {
                 Optional.empty(),
                 Duration.ZERO,
                 false,
-                List.of("*"));
+                List.of("*"),
+                Optional.empty());
         return ImageRegistry.of(
                 origin,
                 ImageName.parse(registry.name() + "/app" + reference),
@@ -250,6 +251,35 @@ class ImageRegistryTest {
         registry.renewed(layer);
         assertThat(count).hasValue(2);
         assertThatThrownBy(() -> registry.renewed(layer)).hasMessageContainingAll("429", "21600 s");
+    }
+
+    @Test
+    void nestedIndexesAreSearchedAndOnlyAllIncludesAttestations() throws Exception {
+        String attestation = manifest("{\"config\":{\"digest\":\"" + CONFIG + "\"}}");
+        String nested = manifest("""
+                {"manifests":[{"digest":"%s","platform":{"os":"linux","architecture":"amd64"}},
+                 {"digest":"%s","platform":{"os":"unknown","architecture":"unknown"}}]}""".formatted(amd, attestation));
+        String root = manifest("""
+                {"manifests":[{"digest":"%s","mediaType":"application/vnd.oci.image.index.v1+json"}]}""".formatted(nested));
+
+        ImageRegistry.Contents one = registry(":v1").contents(List.of(Platform.parse("linux/amd64/v3")));
+        assertThat(one.parts())
+                .extracting(part -> part.options().digest().orElseThrow())
+                .containsExactly(root, nested, amd, CONFIG, LAYER);
+        assertThat(one.omitted()).isEmpty();
+        assertThat(registry(":v1").contents(List.of()).parts())
+                .extracting(part -> part.options().digest().orElseThrow())
+                .containsExactly(root, nested, amd, CONFIG, LAYER, attestation);
+    }
+
+    @Test
+    void aManifestWithoutAPlatformFitsAny() throws Exception {
+        manifest("{\"manifests\":[{\"digest\":\"" + amd + "\"}]}");
+
+        assertThat(registry(":v1")
+                        .contents(List.of(Platform.parse("linux/s390x")))
+                        .parts())
+                .hasSize(4);
     }
 
     @Test

@@ -27,10 +27,18 @@ class StoredCredentialsTest {
     void findsTheLoginOfExactlyThatRegistry() throws IOException {
         StoredCredentials stored = withDockerConfig("""
                 {"auths": {"https://index.docker.io/v1/": {"auth": "aHViOjE="}, "r.test:5000": {"username": "a", "password": "b"}}}""");
-        assertThat(stored.find("docker.io")).contains("Basic aHViOjE=");
-        assertThat(stored.find("r.test:5000")).contains("Basic YTpi");
-        assertThat(stored.find("r.test")).isEmpty();
+        assertThat(stored.find("docker.io", "app")).contains("Basic aHViOjE=");
+        assertThat(stored.find("r.test:5000", "app")).contains("Basic YTpi");
+        assertThat(stored.find("r.test", "app")).isEmpty();
         assertThat(warnings).isEmpty();
+    }
+
+    @Test
+    void theLoginOfTheClosestNamespaceWins() throws IOException {
+        StoredCredentials stored = withDockerConfig("""
+                {"auths": {"r.test": {"auth": "MQ=="}, "r.test/team": {"auth": "Mg=="}}}""");
+        assertThat(stored.find("r.test", "team/web/app")).contains("Basic Mg==");
+        assertThat(stored.find("r.test", "teams/app")).contains("Basic MQ==");
     }
 
     @Test
@@ -39,7 +47,7 @@ class StoredCredentialsTest {
                 Files.createDirectories(home.resolve(".config/containers")).resolve("auth.json"),
                 "{\"auths\": {\"r.test\": {\"auth\": \"cDox\"}}}");
         assertThat(withDockerConfig("{\"auths\": {\"r.test\": {\"auth\": \"ZDox\"}}}")
-                        .find("r.test"))
+                        .find("r.test", "app"))
                 .contains("Basic cDox");
     }
 
@@ -53,15 +61,15 @@ class StoredCredentialsTest {
         Files.setPosixFilePermissions(helper, PosixFilePermissions.fromString("rwx------"));
         StoredCredentials stored = withDockerConfig("""
                 {"auths": {"r.test": {}}, "credsStore": "test", "credHelpers": {"cloud.test": "absent"}}""");
-        assertThat(stored.find("r.test")).contains("Basic YTpi");
-        assertThat(stored.find("other.test")).isEmpty();
-        assertThat(stored.find("cloud.test")).isEmpty();
+        assertThat(stored.find("r.test", "app")).contains("Basic YTpi");
+        assertThat(stored.find("other.test", "app")).isEmpty();
+        assertThat(stored.find("cloud.test", "app")).isEmpty();
         assertThat(warnings).singleElement().asString().contains("docker-credential-absent is not on the PATH");
     }
 
     @Test
     void aBrokenFileIsReportedWithoutItsContent() throws IOException {
-        assertThat(withDockerConfig("{\"auths\": SECRET").find("r.test")).isEmpty();
+        assertThat(withDockerConfig("{\"auths\": SECRET").find("r.test", "app")).isEmpty();
         assertThat(warnings).singleElement().asString().contains("config.json").doesNotContain("SECRET");
     }
 }
