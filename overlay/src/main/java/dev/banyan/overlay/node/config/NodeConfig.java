@@ -160,6 +160,7 @@ public final class NodeConfig {
         NodeSettings.from(Section.at(named, ROOT, defaults::put));
         new JoinSettings(Section.at(named, ROOT, defaults::put).section("join"), Map.of());
         // Read by the standalone node, which the library does not know.
+        defaults.put(ROOT + ".mirror.content-store", "");
         defaults.put(ROOT + ".mirror.hosts-directory", "");
         defaults.put(ROOT + ".mirror.public-image-max-age", Duration.ofDays(1));
         defaults.put(ROOT + ".mirror.pushed-names", List.of());
