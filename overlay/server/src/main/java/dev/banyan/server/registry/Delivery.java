@@ -13,13 +13,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Records pushes and removals, and waits until they are in effect on the members. Blocking; thread-safe. */
+/** Waits until pushes and removals are in effect on the members. Blocking; thread-safe. */
 final class Delivery {
     /** How long a request waits for one step. The members continue afterwards. */
     static final Duration TIMEOUT = Duration.ofMinutes(15);
@@ -32,13 +31,6 @@ final class Delivery {
 
     Delivery(ImageCommands commands) {
         this.commands = commands;
-    }
-
-    /** Stores and records one manifest under its tags. The layout is no longer needed afterwards. */
-    List<PushedImage> record(List<ImageCommands.Source> sources, String selector)
-            throws NoSpaceException, InterruptedException {
-        return await(commands.push(sources, new ImageCommands.Options(selector, OptionalInt.empty(), false, 0)))
-                .added();
     }
 
     /** Returns when a pull from this node or from any running target gives the manifest. As in any registry, a later push may have moved its tag meanwhile. */
@@ -100,11 +92,6 @@ final class Delivery {
                                 + ")")
                         .toList(),
                 NAMES_MAX);
-    }
-
-    /** Removes a tag or a digest within a selector, and returns when the members that respond no longer serve it. */
-    void remove(String repository, String reference, String limit) throws NoSpaceException, InterruptedException {
-        await(commands.remove(repository, reference, limit));
     }
 
     static <T> T await(CompletableFuture<T> step) throws NoSpaceException, InterruptedException {

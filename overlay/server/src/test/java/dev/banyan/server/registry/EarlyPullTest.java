@@ -179,7 +179,7 @@ class EarlyPullTest {
         nodes.stop("web");
         // A push needs a target that is online.
         RegistryClient all = RegistryClient.ofToken(
-                nodes.at("issuer", "access", "create", "all", "--names", "*", "--can", "push", "-q")
+                nodes.at("issuer", "access", "create", "all", "--names", "*", "--all-members", "--can", "push", "-q")
                         .succeeds()
                         .out()
                         .strip());

@@ -231,8 +231,9 @@ class PushRegistryTest {
 
         RegistryClient other = grant("other", "shop*", "role=web", "push");
         String mount = "shop/derived/blobs/uploads/?mount=" + Sha256.of(layer);
-        assertCreated(other.send("POST", mount + "&from=shop/base"), layer);
-        assertCreated(other.send("POST", mount), layer);
+        Reply mounted = other.send("POST", mount + "&from=shop/base").is(201);
+        assertThat(mounted.header("Docker-Content-Digest")).isEqualTo(Sha256.of(layer));
+        assertThat(other.get(mounted.location()).body()).isEqualTo(layer);
         other.send("HEAD", "shop/derived/blobs/" + Sha256.of(layer)).is(200);
         other.put("shop/derived", "1", manifest).is(201);
         assertThat(web.get("shop/derived/blobs/" + Sha256.of(layer)).body()).isEqualTo(layer);
@@ -380,7 +381,7 @@ class PushRegistryTest {
         ci.put("shop/multi", "1", index).is(201);
         assertServed(web, "shop/multi/manifests/1", ManifestTypes.OCI_INDEX, index);
 
-        ci.send("DELETE", "shop/multi/manifests/" + Sha256.of(index)).is(202);
+        run("image", "remove", "shop/multi@" + Sha256.of(index), "--json");
         assertThat(run("image", "list", "shop/multi", "--json")).isEmpty();
         for (RegistryClient client : List.of(ci, web)) {
             client.get("shop/multi/manifests/1").is(404);
