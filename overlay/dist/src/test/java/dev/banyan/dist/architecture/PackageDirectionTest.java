@@ -350,6 +350,7 @@ class PackageDirectionTest {
                         "tree.protocol"),
                 Part.of(
                         "overlay.member",
+                        "overlay.fetch.cache",
                         "overlay.topicsigning",
                         "overlay.security",
                         "overlay.route",
@@ -604,10 +605,11 @@ class PackageDirectionTest {
                         "tree.config"),
                 Part.of("server.admin.console"),
                 Part.of("server.service", "overlay", "overlay.security"),
-                Part.of("server.admin.request", "overlay", "overlay.fetch.origin", "tree.config"),
-                Part.of("server.admin.json", "overlay", "overlay.status"),
+                Part.of("server.admin.request", "overlay", "overlay.fetch..", "tree.config"),
+                Part.of("server.admin.json", "overlay", "overlay.fetch.cache", "overlay.status"),
                 Part.of(
                         "server.admin",
+                        "overlay.fetch..",
                         "overlay.live.core",
                         "overlay.topic",
                         "overlay",
