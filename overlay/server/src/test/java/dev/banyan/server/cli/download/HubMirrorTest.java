@@ -155,6 +155,23 @@ class HubMirrorTest {
     }
 
     @Test
+    @Tag("extended")
+    void sharesAFileThatExceedsTheCacheInSegments() throws Exception {
+        String large = "0123456789".repeat(800_000);
+        String revision = hub.commit(Map.of("large.bin", large));
+        startNode(true, "banyan.origin.limit=5MiB", "banyan.origin.segment-size=1MiB");
+
+        assertThat(get(MockHub.TOKEN, "hf://org/model", "--output-dir", directory + "/out"))
+                .as(console.err())
+                .isZero();
+        HttpResponse<String> response = send("GET", revision + "/large.bin", MockHub.TOKEN);
+
+        assertThat(console.err()).doesNotContain("not shared");
+        assertThat(response.headers().firstValue("Banyan-From")).isPresent();
+        assertThat(response.body().equals(large)).isTrue();
+    }
+
+    @Test
     void keepsAFileThatWasCachedUnderItsValidator() throws Exception {
         startNode(false);
         getByUrl(hub);
