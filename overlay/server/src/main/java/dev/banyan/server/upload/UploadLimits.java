@@ -14,9 +14,6 @@ public record UploadLimits(long bytesMax) {
     /** An upload is deleted after this time without a new chunk or a request that uses it. */
     public static final Duration IDLE_TIMEOUT = Duration.ofMinutes(10);
 
-    /** An upload is deleted this long after its creation, however active it is. */
-    public static final Duration LIFETIME = Duration.ofHours(6);
-
     /** The uploads that one grant may have at a time. */
     public static final int PER_GRANT_MAX = 16;
 

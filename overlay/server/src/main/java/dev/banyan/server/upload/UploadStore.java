@@ -184,7 +184,7 @@ public final class UploadStore implements AutoCloseable {
         upload.discard();
     }
 
-    /** Deletes the uploads that have been idle for too long, or have outlived their lifetime. The node calls it periodically. */
+    /** Deletes the uploads that have been idle for too long. The node calls it periodically. */
     public void expire() {
         uploads.values().stream().filter(Upload::isExpired).toList().forEach(upload -> {
             LOG.info(

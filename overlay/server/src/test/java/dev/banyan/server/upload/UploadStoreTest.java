@@ -294,9 +294,9 @@ class UploadStoreTest {
     }
 
     @Test
-    void aTricklingUploadEndsWithItsLifetime() throws IOException {
+    void anUploadThatMakesProgressDoesNotExpire() throws IOException {
         Duration step = UploadLimits.IDLE_TIMEOUT.dividedBy(2);
-        int steps = (int) UploadLimits.LIFETIME.dividedBy(step);
+        int steps = (int) Duration.ofHours(7).dividedBy(step);
         byte[] data = random(1, (steps + 1) * CHUNK);
         Upload upload = begin(CI, "app", data);
         for (int chunk = 0; chunk < steps; chunk++) {
@@ -304,8 +304,7 @@ class UploadStoreTest {
             advance(step);
         }
 
-        assertRefused(Reason.UNKNOWN, "expired", () -> store.get(CI, upload.id()));
-        assertThat(filesHeld()).isZero();
+        assertThat(store.get(CI, upload.id()).missing().stream()).containsExactly(steps);
     }
 
     @Test
