@@ -334,9 +334,13 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
         if (resources.store().isEmpty()) {
             return Optional.of("banyan.origin.directory is not set");
         }
-        return store().space().accepts(header.fileBytes())
+        String key = FetchCore.keyOf(header);
+        // Requested content has its room already.
+        return (find(key) != null
+                        ? store().space().accepts(header.fileBytes())
+                        : store().space().accepts(key, header.fileBytes()))
                 ? Optional.empty()
-                : Optional.of("its " + header.fileBytes() + " bytes exceed banyan.origin.limit");
+                : Optional.of("its " + header.fileBytes() + " bytes exceed banyan.origin.limit, less pinned content");
     }
 
     @Override

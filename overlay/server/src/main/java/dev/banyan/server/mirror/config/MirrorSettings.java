@@ -47,32 +47,6 @@ public record MirrorSettings(
 
     private static final int PORT_MAX = 65_535;
 
-    /** Without a content store. */
-    public MirrorSettings(
-            int port,
-            SortedMap<String, Registry> registries,
-            SortedMap<Integer, Registry> ports,
-            boolean withoutOrigin,
-            SortedMap<Integer, MirroredOrigin> http,
-            List<String> pushedNames,
-            Optional<Path> hostsDirectory,
-            Duration publicMaxAge,
-            boolean publicTags,
-            List<String> users) {
-        this(
-                port,
-                registries,
-                ports,
-                withoutOrigin,
-                http,
-                pushedNames,
-                hostsDirectory,
-                publicMaxAge,
-                publicTags,
-                users,
-                Optional.empty());
-    }
-
     /** Reads and checks the section. */
     public static MirrorSettings from(Section section) {
         TreeMap<String, Registry> registries = new TreeMap<>();
