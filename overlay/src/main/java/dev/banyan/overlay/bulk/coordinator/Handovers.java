@@ -24,6 +24,9 @@ final class Handovers {
     /** Above this rate, 150 Mbit/s, a disk or a CPU is as likely to be the limit, and a probe tests neither. */
     private static final long SLOW_RATE = 18_750_000;
 
+    /** Replaces {@link #SLOW_RATE} while this node is short of CPU time: 10 Mbit/s, which even a busy machine exceeds. */
+    private static final long BUSY_SLOW_RATE = 1_250_000;
+
     private static final long SECOND_NANOS = 1_000_000_000;
 
     /** The shortest period over which a rate is averaged, and between two offers of this node. */
@@ -103,7 +106,7 @@ final class Handovers {
     /**
      * Records a measurement window of any transfer, and returns the offer to send, if one is due.
      *
-     * @param isReliable false if a CPU or the limit between sites may have slowed the transfer
+     * @param isReliable false if a shortage of CPU time may have slowed the transfer
      */
     Optional<TransferMessage.LeaseOffered> measured(
             TransferRecord transfer, AccessRate window, boolean isReliable, long nowNanos) {
@@ -126,15 +129,14 @@ final class Handovers {
         Sample end = new Sample(nowNanos, sentBytes, verified);
         // A successor would end a preload for those who have not requested it. A complete recipient can supply the
         // others.
-        boolean mayOffer = lease.reliability > 0
-                && !fetch.preloaded()
-                && transfer.limit.bitsPerSecond() == 0
-                && outcome.verifiedCount() == 0;
+        boolean mayOffer = !fetch.preloaded() && transfer.limit.bitsPerSecond() == 0 && outcome.verifiedCount() == 0;
+        long rateMax = lease.reliability > 0 ? SLOW_RATE : BUSY_SLOW_RATE;
         lease.start = Optional.of(end);
         lease.reliability = 0;
         return start.filter(first -> mayOffer && verified > first.verifiedBytes())
                 .map(end::rateSince)
-                .filter(rate -> isWorthProbing(lease, rate, transfer.header.fileBytes() - verified, nowNanos))
+                .filter(rate ->
+                        rate < rateMax && isWorthProbing(lease, rate, transfer.header.fileBytes() - verified, nowNanos))
                 .flatMap(rate -> offer(fetch.key(), lease, outcome, rate, nowNanos));
     }
 
@@ -157,8 +159,7 @@ final class Handovers {
     private boolean isWorthProbing(Lease lease, long rate, long remainingBytes, long nowNanos) {
         AccessRate own = access.own(nowNanos);
         boolean isKnownToBeFast = Math.min(own.up(), own.down()) / Byte.SIZE >= SPEEDUP * rate;
-        return rate < SLOW_RATE
-                && rate >= 2 * lease.formerRate
+        return rate >= 2 * lease.formerRate
                 && !isKnownToBeFast
                 && lease.probeCount < Math.min(PROBES_MAX, remainingBytes / rate / SECONDS_PER_PROBE);
     }

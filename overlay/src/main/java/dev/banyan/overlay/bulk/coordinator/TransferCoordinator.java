@@ -271,8 +271,8 @@ public final class TransferCoordinator {
         if (transfer != null && !neighbourhood.starved) {
             access.measured(transfer, rate, busy, nowNanos);
         }
-        if (transfer != null) {
-            boolean isReliable = !busy && !neighbourhood.starved && slots.limitBitsPerSecond() == 0;
+        if (transfer != null && slots.limitBitsPerSecond() == 0) {
+            boolean isReliable = !busy && !neighbourhood.starved;
             handovers
                     .measured(transfer, rate, isReliable, nowNanos)
                     .ifPresent(offer -> leases.offered(offer, true, nowNanos));

@@ -21,6 +21,8 @@ class HandoversTest extends OneDirectory {
     private static final long RATE = 500_000;
     private static final LeaseOffered OFFER = new LeaseOffered(KEY, SELF, 2, RATE, 4 * RATE);
 
+    private long sendRate = RATE;
+
     private static TransferHeader downloadBy(NodeId source, long grant) {
         return Fixtures.header(source, 100_000_000).as("file", new TransferKind.Fetched(new OriginFetch(KEY, grant)));
     }
@@ -30,17 +32,17 @@ class HandoversTest extends OneDirectory {
         told(directory.want(nowNanos, KEY, true));
     }
 
-    /** Downloads for ten seconds, of which the child receives {@link #RATE}, and returns this node's offers. */
+    /** Downloads for ten seconds, of which the child receives {@link #sendRate}, and returns this node's offers. */
     private List<LeaseOffered> supplyChild(long downloadRate, long limit, boolean busy) {
         TransferHeader own = downloadBy(SELF, 1);
         neighbours().told(directory.want(nowNanos, KEY, true));
         from(PARENT, new TransferMessage.FetchGranted(KEY, SELF, 1)).send(own, limit, Optional.empty());
         List<LeaseOffered> offers = new ArrayList<>();
         for (int second = 1; second <= 10; second++) {
-            ResultEntry progress = new ResultEntry(CHILD, second, new MemberState.Receiving(second * RATE));
+            ResultEntry progress = new ResultEntry(CHILD, second, new MemberState.Receiving(second * sendRate));
             after(1000).from(CHILD, new TransferMessage.Results(own.id(), List.of(progress), false));
             told(directory.fetching(nowNanos, KEY, second * downloadRate));
-            told(directory.measured(nowNanos, own.id(), new AccessRate(0, 8 * RATE, true), busy));
+            told(directory.measured(nowNanos, own.id(), new AccessRate(0, 8 * sendRate, true), busy));
             offers.addAll(sentTo(PARENT, LeaseOffered.class));
         }
         return offers;
@@ -62,8 +64,14 @@ class HandoversTest extends OneDirectory {
     }
 
     @Test
-    void aSourceThatWaitsForACpuKeepsItsLease() {
-        assertThat(supplyChild(RATE, 0, true)).isEmpty();
+    void aSourceThatWaitsForACpuOffersItsLeaseIfItIsVerySlow() {
+        assertThat(supplyChild(RATE, 0, true)).hasSize(1);
+    }
+
+    @Test
+    void aSourceThatWaitsForACpuKeepsItsLeaseOtherwise() {
+        sendRate = 4 * RATE;
+        assertThat(supplyChild(sendRate, 0, true)).isEmpty();
     }
 
     @Test
