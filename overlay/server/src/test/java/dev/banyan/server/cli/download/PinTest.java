@@ -216,6 +216,17 @@ class PinTest {
     }
 
     @Test
+    void anEmptyFileIsPartOfItsSet() throws IOException {
+        server.file("/empty", new byte[0], "\"0\"");
+        Path list = Files.write(
+                directory.resolve("with-empty"),
+                List.of(file("full"), server.uri("/empty").toString()));
+        run(ExitCode.OK, "preload", "-i", list.toString());
+
+        assertThat(run(ExitCode.OK, "pin", "list").out()).containsPattern("with-empty +2 +300\\S* kB +b, c\n");
+    }
+
+    @Test
     void aFailedPreloadKeepsTheEarlierSet() {
         run(ExitCode.OK, "preload", file("good"), "--pin", "data");
         run(ExitCode.FAILED, "preload", server.uri("/absent").toString(), "--pin", "data");
