@@ -20,7 +20,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -167,9 +166,7 @@ public final class Bundles {
                                     now, key, hasAll && bundle.scope().equals(coordinator.bundleScope()))
                             : coordinator.lacksAllParts(now, key)));
         };
-        try {
-            resources.downloads().execute(search);
-        } catch (RejectedExecutionException e) {
+        if (!resources.downloads().offer(search)) {
             wiring.group().later(() -> wiring.tell((coordinator, now) -> coordinator.lookedUp(now, key, false)));
         }
     }
@@ -193,12 +190,8 @@ public final class Bundles {
     void arriving(String key, SharedCopy copy) {
         Optional.ofNullable(byKey.get(key)).ifPresent(job -> job.receive(copy));
         if (Bundle.isKey(key)) {
-            wiring.group()
-                    .later(
-                            RELAY_TIME,
-                            () -> resources
-                                    .downloads()
-                                    .offer(() -> fetches.requests().evict(key)));
+            Runnable evict = () -> fetches.requests().evict(key);
+            wiring.group().later(RELAY_TIME, () -> resources.downloads().offer(evict));
         }
     }
 
@@ -325,9 +318,7 @@ public final class Bundles {
         synchronized void receive(SharedCopy copy) {
             if (state.offered(wiring.nowNanos())) {
                 notifyAll();
-                try {
-                    resources.downloads().execute(() -> unpack(copy));
-                } catch (RejectedExecutionException e) {
+                if (!resources.downloads().offer(() -> unpack(copy))) {
                     change(BundleJob::end);
                 }
             }

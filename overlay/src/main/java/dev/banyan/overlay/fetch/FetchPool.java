@@ -57,12 +57,14 @@ final class FetchPool implements Executor {
         threads.execute(task);
     }
 
-    /** Runs a task that may be skipped, unless the pool is full or closed. */
-    void offer(Runnable task) {
+    /** Runs a task, unless the pool is full or closed. Returns whether it does. */
+    boolean offer(Runnable task) {
         try {
             threads.execute(task);
+            return true;
         } catch (RejectedExecutionException e) {
             LOG.debug("skipping a task: {}", e.getMessage());
+            return false;
         }
     }
 

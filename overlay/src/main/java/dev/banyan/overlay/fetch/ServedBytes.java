@@ -9,28 +9,20 @@ public final class ServedBytes {
     private final LongAdder group = new LongAdder();
     private final LongAdder origin = new LongAdder();
 
-    public ServedBytes() {}
-
     public void add(From from, long bytes) {
-        switch (from) {
-            case STORE -> store.add(bytes);
-            case ORIGIN -> origin.add(bytes);
-            case GROUP, UNDECIDED -> group.add(bytes);
-        }
+        counter(from).add(bytes);
     }
 
-    /** Bytes that were already in the cache. */
-    public long fromStore() {
-        return store.sum();
+    /** Returns the bytes from one source. Those of an undecided source count as the group's. */
+    public long from(From from) {
+        return counter(from).sum();
     }
 
-    /** Bytes that were received from other members. */
-    public long fromGroup() {
-        return group.sum();
-    }
-
-    /** Bytes that this node downloaded from their origin. */
-    public long fromOrigin() {
-        return origin.sum();
+    private LongAdder counter(From from) {
+        return switch (from) {
+            case STORE -> store;
+            case ORIGIN -> origin;
+            case GROUP, UNDECIDED -> group;
+        };
     }
 }

@@ -1,6 +1,7 @@
 package dev.banyan.overlay.node;
 
 import dev.banyan.overlay.ClusterView;
+import dev.banyan.overlay.FetchedContent.From;
 import dev.banyan.overlay.Metric;
 import dev.banyan.overlay.NodeLimits;
 import dev.banyan.overlay.NodeRole;
@@ -212,7 +213,7 @@ final class StatusReporter {
     }
 
     private static NodeStatus.Fetched fetched(ServedBytes given) {
-        return new NodeStatus.Fetched(given.fromStore(), given.fromGroup(), given.fromOrigin());
+        return new NodeStatus.Fetched(given.from(From.STORE), given.from(From.GROUP), given.from(From.ORIGIN));
     }
 
     private static NodeStatus.TransferEnds ends(OutcomeCounter.Counts counts) {

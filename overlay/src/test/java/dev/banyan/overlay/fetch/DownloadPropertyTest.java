@@ -107,7 +107,12 @@ class DownloadPropertyTest {
     private record InMemory(OriginScenario scenario) implements HttpTransport {
         @Override
         public Response send(
-                String method, HttpUrl url, Map<String, String> headers, Routes.Route route, Duration timeout) {
+                String method,
+                HttpUrl url,
+                Map<String, String> headers,
+                Optional<byte[]> body,
+                Routes.Route route,
+                Duration timeout) {
             OriginScenario.Response response = scenario.answer(method, url.target(), headers::get);
             Map<String, List<String>> lines = new TreeMap<>();
             response.headers().forEach((name, value) -> lines.put(name, List.of(value)));

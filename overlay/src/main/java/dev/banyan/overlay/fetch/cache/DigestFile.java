@@ -33,16 +33,14 @@ final class DigestFile implements Closeable, VerifiedFile.ChunkDigests {
     private static final int FORMAT_WITH_CHECKSUMS = 2;
     private static final int HEADER_BYTES = 20;
 
-    private final Path path;
-    private final FileChannel channel;
+    private final FileRegion file;
     private final int chunkBytes;
     private final long contentBytes;
     private final long checksumsAt;
     private final boolean hasChecksums;
 
     private DigestFile(Path path, FileChannel channel, int chunkBytes, long contentBytes) throws IOException {
-        this.path = path;
-        this.channel = channel;
+        this.file = new FileRegion(path, channel, 0, channel);
         this.chunkBytes = chunkBytes;
         this.contentBytes = contentBytes;
         long count = chunkCount(contentBytes, chunkBytes);
@@ -148,16 +146,12 @@ final class DigestFile implements Closeable, VerifiedFile.ChunkDigests {
 
     private ByteBuf read(long position, int length) throws StoreException {
         ByteBuf bytes = Unpooled.wrappedBuffer(new byte[length]).clear();
-        try {
-            Positional.read(channel, position, length, bytes);
-        } catch (IOException e) {
-            throw StoreException.of("read", path, e);
-        }
+        file.read(position, length, bytes);
         return bytes;
     }
 
     @Override
     public void close() throws IOException {
-        channel.close();
+        file.close();
     }
 }

@@ -167,22 +167,16 @@ final class ApacheTransport implements HttpTransport {
     }
 
     @Override
-    public Response send(String method, HttpUrl url, Map<String, String> headers, Routes.Route route, Duration timeout)
+    public Response send(
+            String method,
+            HttpUrl url,
+            Map<String, String> headers,
+            Optional<byte[]> body,
+            Routes.Route route,
+            Duration timeout)
             throws OriginException {
-        return execute(new HttpUriRequestBase(method, URI.create("/")), url, headers, route, timeout);
-    }
-
-    @Override
-    public Response post(HttpUrl url, Map<String, String> headers, byte[] body, Routes.Route route, Duration timeout)
-            throws OriginException {
-        HttpUriRequestBase request = new HttpUriRequestBase("POST", URI.create("/"));
-        request.setEntity(new ByteArrayEntity(body, null));
-        return execute(request, url, headers, route, timeout);
-    }
-
-    private Response execute(
-            HttpUriRequestBase request, HttpUrl url, Map<String, String> headers, Routes.Route route, Duration timeout)
-            throws OriginException {
+        HttpUriRequestBase request = new HttpUriRequestBase(method, URI.create("/"));
+        body.ifPresent(bytes -> request.setEntity(new ByteArrayEntity(bytes, null)));
         request.setScheme(url.scheme());
         request.setAuthority(new URIAuthority(url.bareHost(), url.authority().equals(url.host()) ? -1 : url.port()));
         request.setPath(url.target());

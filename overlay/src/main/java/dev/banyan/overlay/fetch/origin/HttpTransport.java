@@ -6,6 +6,7 @@ import java.io.InputStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Sends single HTTP requests and follows no redirect. Blocking; any thread. */
 public interface HttpTransport extends AutoCloseable {
@@ -32,20 +33,20 @@ public interface HttpTransport extends AutoCloseable {
     record Response(int status, Map<String, List<String>> headers, Body body) {}
 
     /**
-     * Sends a request without a body and waits for the response headers.
+     * Sends a request and waits for the response headers. It must be idempotent, because it is repeated on a stale connection.
      *
      * @param route the only addresses that may be connected to
      * @param timeout for the headers, and for the first byte of the body
      * @throws OriginException if there is no response
      */
-    Response send(String method, HttpUrl url, Map<String, String> headers, Routes.Route route, Duration timeout)
+    Response send(
+            String method,
+            HttpUrl url,
+            Map<String, String> headers,
+            Optional<byte[]> body,
+            Routes.Route route,
+            Duration timeout)
             throws OriginException;
-
-    /** Like {@link #send}, with a body. The request must be idempotent, because it is repeated on a stale connection. */
-    default Response post(HttpUrl url, Map<String, String> headers, byte[] body, Routes.Route route, Duration timeout)
-            throws OriginException {
-        throw new UnsupportedOperationException("this transport sends no request bodies");
-    }
 
     @Override
     void close();

@@ -52,7 +52,13 @@ public final class Origin implements AutoCloseable {
      *
      * @param body from the first byte on; the receiver closes it
      */
-    public record Opened(OriginContent content, Optional<InputStream> body) {}
+    public record Opened(OriginContent content, Optional<InputStream> body) {
+        /** Closes the body, and returns the content. */
+        public OriginContent discardBody() {
+            body.ifPresent(Origin::close);
+            return content;
+        }
+    }
 
     public Origin(
             HttpTransport transport, Routes routes, HttpSettings settings, Function<String, Optional<String>> logins) {
@@ -126,26 +132,25 @@ public final class Origin implements AutoCloseable {
         if (request.isConditional()) {
             return get(request);
         }
-        Optional<OriginAnswer> answer = head(request);
-        Optional<ResponseHead> head = answer.map(OriginAnswer::head);
-        Optional<Representation> announced = head.map(response -> rules.describe(request, response));
+        OriginAnswer answer = head(request).orElse(null);
+        Representation announced = answer == null ? null : describe(request, answer);
         // Some servers report 0 because the response to HEAD has no body.
-        boolean hasLength =
-                announced.filter(known -> known.length().orElse(0) > 0).isPresent();
-        if (hasLength && isMeteredManifest(request, head.orElseThrow())) {
-            return new Opened(new OriginContent(request, announced.orElseThrow()), Optional.empty());
+        if (answer == null || announced == null || announced.length().orElse(0) == 0) {
+            return probe(request, Optional.empty());
         }
-        if (hasLength && HubFiles.isDescribed(request, answer.orElseThrow().responses())) {
-            OriginContent plain = content(request, announced.orElseThrow(), answer.orElseThrow());
-            OriginContent content = takesLinkedDigest ? linked(plain, answer.orElseThrow()) : plain;
+        if (isMeteredManifest(request, answer.head())) {
+            return new Opened(new OriginContent(request, announced), Optional.empty());
+        }
+        if (HubFiles.isDescribed(request, answer.responses())) {
+            OriginContent plain = content(request, announced, answer);
+            OriginContent content = takesLinkedDigest ? linked(plain, answer) : plain;
             if (content.cacheKey().isPresent()) {
                 return new Opened(content, Optional.empty());
             }
         }
-        if (hasLength && announced.orElseThrow().restriction().isPresent()) {
-            return keepIfUnshared(get(request));
-        }
-        return probe(request, hasLength ? head : Optional.empty());
+        return announced.restriction().isPresent()
+                ? keepIfUnshared(get(request))
+                : probe(request, Optional.of(answer.head()));
     }
 
     /** Docker Hub authorizes HEAD like GET, and counts every GET of a manifest as a pull. Proxies pass its quota header on. */
@@ -159,9 +164,8 @@ public final class Origin implements AutoCloseable {
     /** The successful response to HEAD, closed. Other outcomes prove nothing about GET, except that the origin is unreachable or asks to wait. */
     private Optional<OriginAnswer> head(OriginRequest request) throws OriginException {
         boolean isShortened = HEAD_TIMEOUT.compareTo(timeout) < 0;
-        RedirectChain chain =
-                new RedirectChain(transport, routes, request, logins, isShortened ? HEAD_TIMEOUT : timeout);
-        try (OriginAnswer answer = chain.follow("HEAD", Map.of(), routes.toRequested(request.url()))) {
+        try (OriginAnswer answer =
+                chain(request, isShortened ? HEAD_TIMEOUT : timeout).follow("HEAD", Map.of())) {
             if (asksToWait(answer.head())) {
                 throw OriginException.refused(request.url(), answer.head());
             }
@@ -212,11 +216,9 @@ public final class Origin implements AutoCloseable {
     }
 
     private static Opened keepIfUnshared(Opened opened) {
-        if (opened.content().representation().restriction().isPresent()) {
-            return opened;
-        }
-        opened.body().ifPresent(Origin::close);
-        return new Opened(opened.content(), Optional.empty());
+        return opened.content().representation().restriction().isPresent()
+                ? opened
+                : new Opened(opened.discardBody(), Optional.empty());
     }
 
     /** Closes a body of a download, which never fails. */
@@ -257,16 +259,13 @@ public final class Origin implements AutoCloseable {
     /** Identifies the file of a trusted hub by its digest, so that all revisions and {@code hf://} share one copy. */
     private OriginContent linked(OriginContent plain, OriginAnswer answer) {
         OriginRequest request = plain.request();
-        return HubFiles.linked(request, answer.responses())
-                .filter(linked -> SharingRules.isPlain(request, answer.head()) && hasTrustedDigest.test(plain))
-                .map(linked -> new OriginContent(
-                        linked,
-                        plain.representation()
-                                .renamed(new Representation.ByDigest(
-                                        linked.digest().orElseThrow())),
-                        Optional.empty(),
-                        plain.target()))
-                .orElse(plain);
+        OriginRequest linked = HubFiles.linked(request, answer.responses()).orElse(null);
+        if (linked == null || !SharingRules.isPlain(request, answer.head()) || !hasTrustedDigest.test(plain)) {
+            return plain;
+        }
+        Representation.Identity digest =
+                new Representation.ByDigest(linked.digest().orElseThrow());
+        return new OriginContent(linked, plain.representation().renamed(digest), Optional.empty(), plain.target());
     }
 
     /**
@@ -279,10 +278,9 @@ public final class Origin implements AutoCloseable {
         if (!answer.head().isWhole()
                 && found.length().isEmpty()
                 && found.identity().isPresent()) {
-            Opened checked = check(request);
-            checked.body().ifPresent(Origin::close);
-            if (checked.content().representation().isSameAs(found)) {
-                return checked.content();
+            OriginContent checked = check(request).discardBody();
+            if (checked.representation().isSameAs(found)) {
+                return checked;
             }
         }
         return linked(content(request, found, answer), answer);
@@ -329,8 +327,11 @@ public final class Origin implements AutoCloseable {
     }
 
     private RangeRequests rangeRequests(OriginContent content, Duration limit) {
-        return new RangeRequests(
-                content, rules, routes, request -> new RedirectChain(transport, routes, request, logins, limit));
+        return new RangeRequests(content, rules, routes, request -> chain(request, limit));
+    }
+
+    private RedirectChain chain(OriginRequest request, Duration limit) {
+        return new RedirectChain(transport, routes, request, logins, limit);
     }
 
     /**
@@ -345,10 +346,9 @@ public final class Origin implements AutoCloseable {
         }
         OriginContent whole = content;
         if (content.request().digest().isPresent()) {
-            Opened checked = check(
-                    new OriginRequest(content.request().url(), content.request().headers(), Optional.empty()), false);
-            checked.body().ifPresent(Origin::close);
-            whole = checked.content();
+            OriginRequest request =
+                    new OriginRequest(content.request().url(), content.request().headers(), Optional.empty());
+            whole = check(request, false).discardBody();
         }
         Optional<String> obstacle = whole.representation().restriction();
         if (obstacle.isPresent() || whole.bytes() != content.bytes()) {
@@ -382,8 +382,7 @@ public final class Origin implements AutoCloseable {
      */
     public OriginAnswer askNamedBy(OriginAnswer naming, URI uri, FetchOptions options) throws OriginException {
         OriginRequest request = request(uri, options);
-        return new RedirectChain(transport, routes, request, logins, timeout)
-                .follow("GET", Map.of(), routes.toNamed(request.url(), naming.route()));
+        return chain(request, timeout).follow("GET", Map.of(), routes.toNamed(request.url(), naming.route()));
     }
 
     /** Returns what a successful response to the request proves about its content. */
@@ -397,28 +396,24 @@ public final class Origin implements AutoCloseable {
      * @param extra sent to every server of a redirect chain, so they must not contain credentials
      */
     public OriginAnswer send(OriginRequest request, String method, Map<String, String> extra) throws OriginException {
-        return new RedirectChain(transport, routes, request, logins, timeout)
-                .follow(method, extra, routes.toRequested(request.url()));
+        return chain(request, timeout).follow(method, extra);
     }
 
     /** Like {@link #send} with HEAD, but returns a redirect that already has what the caller needs. */
     public OriginAnswer headUntil(OriginRequest request, Map<String, String> extra, Predicate<ResponseHead> suffices)
             throws OriginException {
-        return new RedirectChain(transport, routes, request, logins, timeout)
-                .stoppingAt(suffices)
-                .follow("HEAD", extra, routes.toRequested(request.url()));
+        return chain(request, timeout).stoppingAt(suffices).follow("HEAD", extra);
     }
 
     /** Follows a redirect that {@link #headUntil} has returned, and that may be closed. */
     public OriginAnswer follow(OriginRequest request, OriginAnswer redirect, String method, Map<String, String> extra)
             throws OriginException {
-        return new RedirectChain(transport, routes, request, logins, timeout).resume(redirect, method, extra);
+        return chain(request, timeout).resume(redirect, method, extra);
     }
 
     /** Like {@link #send}, for a POST that only reads. */
     public OriginAnswer post(OriginRequest request, Map<String, String> extra, byte[] body) throws OriginException {
-        return new RedirectChain(transport, routes, request, logins, timeout)
-                .post(body, extra, routes.toRequested(request.url()));
+        return chain(request, timeout).post(body, extra);
     }
 
     /** Closes all connections; requests in progress fail. */

@@ -13,35 +13,25 @@ import java.util.OptionalLong;
 /** A response. It holds its connection until it is closed. One thread reads it; any thread may close it. */
 public final class OriginAnswer implements AutoCloseable {
     private final ResponseHead head;
-    private final ResponseHead requestedHead;
+
     private final List<ResponseHead> chain;
     private final Routes.Route route;
     private final HttpTransport.Body body;
 
-    OriginAnswer(ResponseHead head, Routes.Route route, HttpTransport.Body body) {
-        this(head, head, List.of(head), route, body);
-    }
-
-    private OriginAnswer(
-            ResponseHead head,
-            ResponseHead requestedHead,
-            List<ResponseHead> chain,
-            Routes.Route route,
-            HttpTransport.Body body) {
-        this.head = head;
-        this.requestedHead = requestedHead;
-        this.chain = chain;
+    /** @param chain see {@link #responses} */
+    OriginAnswer(List<ResponseHead> chain, Routes.Route route, HttpTransport.Body body) {
+        this.head = chain.get(chain.size() - 1);
+        this.chain = List.copyOf(chain);
         this.route = route;
         this.body = body;
     }
 
-    OriginAnswer after(List<ResponseHead> responses, ResponseHead requested) {
-        return new OriginAnswer(head, requested, List.copyOf(responses), route, body);
-    }
-
     /** All lines of a header in the last response of the requested server, which may have been a redirect to another server. */
     public List<String> headersOfRequestedServer(String name) {
-        return requestedHead.lines(name);
+        ResponseHead first = chain.get(0);
+        return chain.stream()
+                .reduce(first, (last, next) -> first.url().sharesCredentialsWith(next.url()) ? next : last)
+                .lines(name);
     }
 
     /** All lines of a header in the first response of the redirect chain that has it. */

@@ -22,13 +22,12 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import javax.net.ssl.KeyManager;
-import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
+import org.apache.hc.core5.ssl.SSLContextBuilder;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,6 +47,7 @@ final class OriginTrust {
 
     private static final Pattern PEM = Pattern.compile("-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----");
     private static final int FILE_BYTES_MAX = 8 << 20;
+    private static final char[] NO_PASSWORD = {};
 
     /** Servers without files of their own share one context. */
     private static final int CONTEXTS_MAX = 64;
@@ -117,7 +117,9 @@ final class OriginTrust {
                 Stream.of(names == null ? new String[0] : names)
                         .forEach(name -> trusted.addAll(readOptional(directory.resolve(name))));
             }
-            for (TrustManager manager : trustManagers(null)) {
+            TrustManagerFactory defaults = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+            defaults.init((KeyStore) null);
+            for (TrustManager manager : defaults.getTrustManagers()) {
                 if (manager instanceof X509TrustManager x509) {
                     trusted.addAll(List.of(x509.getAcceptedIssuers()));
                 }
@@ -127,17 +129,23 @@ final class OriginTrust {
             for (Certificate certificate : trusted) {
                 store.setCertificateEntry("ca-" + store.size(), certificate);
             }
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(
-                    own.clients().isEmpty() ? keyManagers() : keyManagers(server, own), trustManagers(store), null);
-            return context;
+            SSLContextBuilder context = SSLContextBuilder.create().loadTrustMaterial(store, null);
+            // Only the JVM's default context reads this client certificate by itself.
+            File keyStore = new File(System.getProperty("javax.net.ssl.keyStore", ""));
+            if (!own.clients().isEmpty()) {
+                context.loadKeyMaterial(clientKeys(server, own), NO_PASSWORD);
+            } else if (keyStore.isFile()) {
+                char[] password =
+                        System.getProperty("javax.net.ssl.keyStorePassword", "").toCharArray();
+                context.loadKeyMaterial(KeyStore.getInstance(keyStore, password), password);
+            }
+            return context.build();
         } catch (GeneralSecurityException | IOException e) {
             throw new OriginException(OriginException.Kind.PERMANENT, "cannot set up TLS for origins: " + e, e);
         }
     }
 
-    private static KeyManager[] keyManagers(HttpUrl server, TlsFiles own) throws GeneralSecurityException, IOException {
-        char[] password = new char[0];
+    private static KeyStore clientKeys(HttpUrl server, TlsFiles own) throws GeneralSecurityException, IOException {
         KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
         store.load(null, null);
         for (TlsFiles.ClientCertificate client : own.clients()) {
@@ -145,7 +153,7 @@ final class OriginTrust {
                 store.setKeyEntry(
                         "client-" + store.size(),
                         PemFile.read(client.key()).key(),
-                        password,
+                        NO_PASSWORD,
                         read(client.certificate()).toArray(Certificate[]::new));
             } catch (IOException | GeneralSecurityException e) {
                 LOG.warn(
@@ -155,28 +163,7 @@ final class OriginTrust {
                         e.toString());
             }
         }
-        KeyManagerFactory factory = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-        factory.init(store, password);
-        return factory.getKeyManagers();
-    }
-
-    /** The client certificate that {@code javax.net.ssl.keyStore} names, which only the JVM's default context reads by itself. */
-    private static KeyManager[] keyManagers() throws GeneralSecurityException, IOException {
-        File file = new File(System.getProperty("javax.net.ssl.keyStore", ""));
-        if (!file.isFile()) {
-            return new KeyManager[0];
-        }
-        char[] password =
-                System.getProperty("javax.net.ssl.keyStorePassword", "").toCharArray();
-        KeyManagerFactory factory = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-        factory.init(KeyStore.getInstance(file, password), password);
-        return factory.getKeyManagers();
-    }
-
-    private static TrustManager[] trustManagers(@Nullable KeyStore store) throws GeneralSecurityException {
-        TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        factory.init(store);
-        return factory.getTrustManagers();
+        return store;
     }
 
     private static List<Certificate> readRequired(Path file) throws OriginException {

@@ -1,7 +1,6 @@
 package dev.banyan.overlay.fetch.origin;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -12,7 +11,7 @@ import java.util.concurrent.Semaphore;
  * Content that is downloaded as concurrent ranges and read in order. It starts with one range, and adds more once the origin has shown that
  * it supports ranges. Not thread-safe.
  */
-final class ParallelBody extends InputStream {
+final class ParallelBody extends HttpTransport.Body {
     /**
      * The resources of a download.
      *
@@ -55,12 +54,6 @@ final class ParallelBody extends InputStream {
                 buffer.fail(new IOException(failure));
             }
         })));
-    }
-
-    @Override
-    public int read() throws IOException {
-        byte[] one = new byte[1];
-        return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
     }
 
     @Override

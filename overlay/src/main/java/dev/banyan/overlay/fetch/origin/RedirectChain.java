@@ -42,7 +42,7 @@ final class RedirectChain {
     private final CookieJar cookies = new CookieJar();
     private Predicate<ResponseHead> isFinal = response -> false;
 
-    private List<ResponseHead> earlier = List.of();
+    private final List<ResponseHead> responses = new ArrayList<>();
 
     /** Makes the next request a POST. */
     private Optional<byte[]> body = Optional.empty();
@@ -74,14 +74,19 @@ final class RedirectChain {
 
     /** Continues the chain of a redirect that was not followed. */
     OriginAnswer resume(OriginAnswer redirect, String method, Map<String, String> extra) throws OriginException {
-        earlier = redirect.responses();
+        responses.addAll(redirect.responses());
         return follow(method, extra, redirect.route());
     }
 
     /** Like {@link #follow} with POST. Redirects other than 307 and 308 continue with GET. */
-    OriginAnswer post(byte[] content, Map<String, String> extra, Routes.Route first) throws OriginException {
+    OriginAnswer post(byte[] content, Map<String, String> extra) throws OriginException {
         body = Optional.of(content);
-        return follow("GET", extra, first);
+        return follow("GET", extra);
+    }
+
+    /** Sends a client's own request and follows redirects. */
+    OriginAnswer follow(String method, Map<String, String> extra) throws OriginException {
+        return follow(method, extra, routes.toRequested(request.url()));
     }
 
     /**
@@ -94,28 +99,21 @@ final class RedirectChain {
         requireValidHeaders();
         HttpUrl url = request.url();
         Routes.Route route = first;
-        ResponseHead requested = null;
-        List<ResponseHead> responses = new ArrayList<>(earlier);
-        for (ResponseHead redirect : earlier) {
-            requested = request.url().sharesCredentialsWith(redirect.url()) ? redirect : requested;
+        for (ResponseHead redirect : responses) {
             cookies.store(redirect.url(), redirect.lines("Set-Cookie"));
             url = next(redirect.url(), redirect.header("Location").orElseThrow());
         }
-        for (int redirects = earlier.size(); redirects <= REDIRECTS_MAX; redirects++) {
+        while (responses.size() <= REDIRECTS_MAX) {
             OriginAnswer answer;
             try {
-                route = redirects == 0 ? first : routes.toNamed(url, route);
+                route = responses.isEmpty() ? first : routes.toNamed(url, route);
                 answer = send(method, url, extra, route);
             } catch (OriginException e) {
                 throw request.url().sharesCredentialsWith(url) ? e : e.at(url);
             }
-            responses.add(answer.head());
-            if (requested == null || request.url().sharesCredentialsWith(url)) {
-                requested = answer.head();
-            }
             Optional<String> location = answer.header("Location");
             if (!REDIRECTS.contains(answer.status()) || location.isEmpty() || isFinal.test(answer.head())) {
-                return answer.after(responses, requested);
+                return answer;
             }
             answer.close();
             body = KEEPING_METHOD.contains(answer.status()) ? body : Optional.empty();
@@ -166,11 +164,11 @@ final class RedirectChain {
         headers.put("Accept-Encoding", "identity");
         headers.putAll(ofClient);
         headers.putAll(extra);
-        HttpTransport.Response response = body.isPresent()
-                ? transport.post(url, headers, body.get(), route, timeout)
-                : transport.send(method, url, headers, route, timeout);
+        HttpTransport.Response response =
+                transport.send(body.isPresent() ? "POST" : method, url, headers, body, route, timeout);
         ResponseHead head = new ResponseHead(url, response.status(), response.headers(), ofClient);
-        return new OriginAnswer(headers.containsKey("Range") ? head.toRangeRequest() : head, route, response.body());
+        responses.add(headers.containsKey("Range") ? head.toRangeRequest() : head);
+        return new OriginAnswer(responses, route, response.body());
     }
 
     private Map<String, String> clientHeaders(HttpUrl url, Routes.Route route) {

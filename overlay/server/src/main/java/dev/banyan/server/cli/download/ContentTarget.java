@@ -14,7 +14,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.DigestInputStream;
 import java.security.MessageDigest;
-import java.util.HexFormat;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
@@ -28,7 +27,7 @@ final class ContentTarget implements AutoCloseable {
     private final @Nullable Path part;
     private volatile OutputStream out;
     private final Optional<String> digest;
-    private final MessageDigest found;
+    private final MessageDigest found = Sha256.create();
     private @Nullable String foundDigest;
     private long bytes;
     private volatile boolean closed;
@@ -49,7 +48,6 @@ final class ContentTarget implements AutoCloseable {
         this.part = part;
         this.out = out;
         this.digest = digest;
-        this.found = Sha256.create();
     }
 
     /** @param digest the expected digest, as {@code sha256:HEX} */
@@ -226,7 +224,7 @@ final class ContentTarget implements AutoCloseable {
 
     private String foundDigest() {
         if (foundDigest == null) {
-            foundDigest = "sha256:" + HexFormat.of().formatHex(found.digest());
+            foundDigest = Sha256.text(found.digest());
         }
         return foundDigest;
     }
@@ -235,9 +233,9 @@ final class ContentTarget implements AutoCloseable {
     synchronized void finish() {
         requireOpen();
         keptVersion = null;
-        if (digest.isPresent() && !hasDigest()) {
-            throw new CommandFailedException("the content has the digest " + foundDigest() + ", not " + digest.get()
-                    + " (--digest)" + (file == null ? "" : "; nothing was written"));
+        if (!hasDigest()) {
+            throw new CommandFailedException("the content has the digest " + foundDigest() + ", not "
+                    + digest.orElseThrow() + " (--digest)" + (file == null ? "" : "; nothing was written"));
         }
         try {
             out.flush();

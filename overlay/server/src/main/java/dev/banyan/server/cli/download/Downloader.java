@@ -4,6 +4,7 @@ import com.typesafe.config.ConfigException;
 import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.fetch.origin.Origin;
 import dev.banyan.overlay.fetch.origin.core.HttpUrl;
+import dev.banyan.overlay.lazy.Lazy;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.Progress;
@@ -37,13 +38,14 @@ final class Downloader implements AutoCloseable {
     /** Why there is no client; null until the first download has looked for the node. */
     private @Nullable String noNode;
     /** Created only if the command downloads from the origin itself. */
-    private volatile @Nullable Origin origin;
+    private final Lazy<Origin> origin;
 
     Downloader(Console console, NodeOptions node, Netrc netrc, Duration timeout) {
         this.console = console;
         this.node = node;
         this.netrc = netrc;
         this.timeout = timeout;
+        this.origin = new Lazy<>(() -> Origin.of(node.originSettingsOrDefaults(), netrc::login));
         this.exitNotice = new Thread(() -> {
             if (!throughNode.isEmpty()) {
                 console.note("banyan: the node continues the download if it fits into the cache; 'banyan transfer list"
@@ -67,19 +69,18 @@ final class Downloader implements AutoCloseable {
             throughNode.remove(target);
             return direct(uri, options, reason);
         };
-        String from;
         try {
             ContentSource first = firstSource(uri, options, target);
             if (first instanceof NodeSource) {
                 throughNode.add(target);
             }
-            from = new ResumableDownload(console, HttpUrl.of(uri).toString(), target, direct, display, timeout)
+            String from = new ResumableDownload(console, HttpUrl.of(uri).toString(), target, direct, display, timeout)
                     .run(first);
+            target.finish();
+            return from;
         } finally {
             throughNode.remove(target);
         }
-        target.finish();
-        return from;
     }
 
     private synchronized ContentSource firstSource(URI uri, FetchOptions options, ContentTarget target) {
@@ -107,12 +108,7 @@ final class Downloader implements AutoCloseable {
         if (reportedReasons.add(reason)) {
             console.note("banyan: downloading directly from the origin: " + reason);
         }
-        Origin shared = origin;
-        if (shared == null) {
-            shared = Origin.of(node.originSettingsOrDefaults(), netrc::login);
-            origin = shared;
-        }
-        return new OriginSource(shared, Origin.request(uri, options));
+        return new OriginSource(origin.get(), Origin.request(uri, options));
     }
 
     @Override
@@ -122,6 +118,6 @@ final class Downloader implements AutoCloseable {
         } catch (IllegalStateException e) {
             // The process is already shutting down.
         }
-        Optional.ofNullable(origin).ifPresent(Origin::close);
+        origin.ifStarted().ifPresent(Origin::close);
     }
 }

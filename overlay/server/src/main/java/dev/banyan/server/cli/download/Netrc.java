@@ -53,8 +53,7 @@ final class Netrc {
     static Netrc parse(String text) {
         Map<String, String> logins = new HashMap<>();
         Map<String, String> entry = new HashMap<>();
-        Iterator<String> tokens =
-                tokens(text.startsWith("\uFEFF") ? text.substring(1) : text).iterator();
+        Iterator<String> tokens = tokens(text).iterator();
         while (tokens.hasNext()) {
             String keyword = tokens.next().toLowerCase(Locale.ROOT);
             if (keyword.equals("machine") || keyword.equals("default")) {

@@ -47,9 +47,7 @@ final class OriginSource implements ContentSource {
         OriginContent known = content;
         if (known == null) {
             // A node supplied the first part.
-            Origin.Opened checked = origin.check(request);
-            checked.body().ifPresent(Origin::close);
-            known = checked.content();
+            known = origin.check(request).discardBody();
             content = known;
         }
         return opened(known, origin.open(known, position));

@@ -42,25 +42,13 @@ public final class Credentials {
     public static Optional<Instant> expiry(OriginRequest request) {
         String query = PercentEncoding.decode(request.url().query().orElse(""), false);
         String all = query + " " + String.join(" ", request.headers().values());
-        return Stream.of(
-                        find(EPOCH_EXPIRY, query, Credentials::epoch),
-                        find(
-                                AZURE_EXPIRY,
-                                query,
-                                text -> OffsetDateTime.parse(text).toInstant()),
-                        find(
-                                        V4_START,
-                                        query,
-                                        text -> OffsetDateTime.parse(text, V4_TIME)
-                                                .toInstant())
-                                .flatMap(start ->
-                                        find(V4_SECONDS, query, text -> start.plusSeconds(Long.parseLong(text)))),
-                        find(
-                                        JWT_CLAIMS,
-                                        all,
-                                        text -> new String(
-                                                Base64.getUrlDecoder().decode(text), StandardCharsets.UTF_8))
-                                .flatMap(claims -> find(JWT_EXPIRY, claims, Credentials::epoch)))
+        Optional<Instant> azure =
+                find(AZURE_EXPIRY, query, OffsetDateTime::parse).map(OffsetDateTime::toInstant);
+        Optional<Instant> v4 = find(V4_START, query, text -> V4_TIME.parse(text, Instant::from))
+                .flatMap(start -> find(V4_SECONDS, query, Long::valueOf).map(start::plusSeconds));
+        Optional<Instant> jwt = find(JWT_CLAIMS, all, Base64.getUrlDecoder()::decode)
+                .flatMap(claims -> find(JWT_EXPIRY, new String(claims, StandardCharsets.UTF_8), Credentials::epoch));
+        return Stream.of(find(EPOCH_EXPIRY, query, Credentials::epoch), azure, v4, jwt)
                 .flatMap(Optional::stream)
                 .min(Comparator.naturalOrder());
     }

@@ -1,10 +1,8 @@
 package dev.banyan.overlay.fetch.origin.core;
 
-import java.util.Collections;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
@@ -19,9 +17,7 @@ public record OriginRequest(HttpUrl url, Map<String, String> headers, Optional<S
     private static final int NAME_CHARS_MAX = 80;
 
     public OriginRequest {
-        TreeMap<String, String> sorted = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-        sorted.putAll(headers);
-        headers = Collections.unmodifiableMap(sorted);
+        headers = ResponseHead.caseless(headers);
     }
 
     /** Whether the client set a range or a precondition, so that the response need not be the whole resource. */

@@ -49,7 +49,7 @@ public record ResponseHead(HttpUrl url, int status, Map<String, List<String>> he
         sent = caseless(sent);
     }
 
-    private static <T> Map<String, T> caseless(Map<String, T> values) {
+    static <T> Map<String, T> caseless(Map<String, T> values) {
         TreeMap<String, T> sorted = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         sorted.putAll(values);
         return Collections.unmodifiableMap(sorted);
@@ -161,9 +161,7 @@ public record ResponseHead(HttpUrl url, int status, Map<String, List<String>> he
 
     /** This response as one to a request with {@code Range}: some servers send the range with status 200. */
     public ResponseHead toRangeRequest() {
-        return isWhole() && header("Content-Range").isPresent()
-                ? new ResponseHead(url, PARTIAL_CONTENT, headers, sent)
-                : this;
+        return isWhole() && header("Content-Range").isPresent() ? withStatus(PARTIAL_CONTENT) : this;
     }
 
     /** This response with the header values of a 304 that confirmed it (RFC 9111, 3.2). */
