@@ -2,10 +2,12 @@ package dev.banyan.overlay.security;
 
 import dev.banyan.overlay.digest.Sha256;
 import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
+import java.security.KeyStore;
 import java.security.PublicKey;
 import java.security.cert.CertPathBuilder;
 import java.security.cert.CertStore;
@@ -30,6 +32,9 @@ import javax.naming.ldap.LdapName;
 import javax.naming.ldap.Rdn;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509ExtendedTrustManager;
+import org.jspecify.annotations.Nullable;
 
 /** Reads the facts that Banyan needs from certificates. */
 public final class Certificates {
@@ -164,6 +169,30 @@ public final class Certificates {
                     && Signer.verifies(authority.getPublicKey(), own.getTBSCertificate(), own.getSignature());
         } catch (CertificateEncodingException e) {
             return false;
+        }
+    }
+
+    /**
+     * Returns the JDK's path validation for these trust anchors.
+     *
+     * @param anchors null for the CAs of the JVM
+     */
+    public static X509ExtendedTrustManager trusting(@Nullable List<X509Certificate> anchors)
+            throws CertificateException {
+        try {
+            KeyStore store = null;
+            if (anchors != null) {
+                store = KeyStore.getInstance(Credentials.KEY_STORE_TYPE);
+                store.load(null, null);
+                for (X509Certificate anchor : anchors) {
+                    store.setCertificateEntry("anchor-" + store.size(), anchor);
+                }
+            }
+            TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+            factory.init(store);
+            return (X509ExtendedTrustManager) factory.getTrustManagers()[0];
+        } catch (GeneralSecurityException | IOException e) {
+            throw new CertificateException("cannot load the trusted CAs", e);
         }
     }
 }

@@ -13,7 +13,7 @@ import java.util.List;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
-import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.TrustManager;
 
 /**
  * Creates contexts for the JDK's implementation of TLS. Netty's builder is not used, because it parses a sample key with Bouncy Castle if that is on
@@ -53,29 +53,17 @@ final class JdkTls {
     private static SSLContext context(Signer own, List<X509Certificate> trusted) throws SSLException {
         try {
             char[] noPassword = {};
-            KeyStore identity = emptyStore();
+            KeyStore identity = KeyStore.getInstance(Credentials.KEY_STORE_TYPE);
+            identity.load(null, null);
             identity.setKeyEntry("node", own.key(), noPassword, own.chain().toArray(X509Certificate[]::new));
             KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
             keys.init(identity, noPassword);
 
-            KeyStore anchors = emptyStore();
-            for (X509Certificate authority : trusted) {
-                anchors.setCertificateEntry("ca-" + anchors.size(), authority);
-            }
-            TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-            trust.init(anchors);
-
             SSLContext context = SSLContext.getInstance(PROTOCOL);
-            context.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
+            context.init(keys.getKeyManagers(), new TrustManager[] {Certificates.trusting(trusted)}, null);
             return context;
         } catch (GeneralSecurityException | IOException e) {
             throw new SSLException("cannot create a TLS context", e);
         }
-    }
-
-    private static KeyStore emptyStore() throws GeneralSecurityException, IOException {
-        KeyStore store = KeyStore.getInstance(Credentials.KEY_STORE_TYPE);
-        store.load(null, null);
-        return store;
     }
 }

@@ -74,10 +74,9 @@ public final class RemoteCertificates {
                 CertificateChain.of(node.signer().key(), all).orElseThrow());
     }
 
-    /** Returns the key and chain for a client that has asked for this host name, or for none. */
-    Signer forHost(Optional<String> host) {
-        return ofNode.filter(own -> host.filter(CertificateNames.of(own.certificate())::contains)
-                        .isPresent())
+    /** Returns the key and chain for a client that has asked for this host name, which is empty if it has named none. */
+    Signer forHost(String host) {
+        return ofNode.filter(own -> CertificateNames.of(own.certificate()).contains(host))
                 .orElse(general);
     }
 

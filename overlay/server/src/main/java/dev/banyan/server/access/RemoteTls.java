@@ -2,7 +2,6 @@ package dev.banyan.server.access;
 
 import dev.banyan.overlay.digest.Sha256;
 import dev.banyan.overlay.security.SecretFiles;
-import dev.banyan.overlay.security.Signer;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Files;
@@ -15,7 +14,6 @@ import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Supplier;
 import javax.net.ssl.ExtendedSSLSession;
 import javax.net.ssl.KeyManager;
@@ -103,10 +101,6 @@ public final class RemoteTls {
             this.certificates = certificates;
         }
 
-        private Signer signer(String alias) {
-            return certificates.forHost(Optional.of(alias));
-        }
-
         @Override
         public @Nullable String chooseEngineServerAlias(String keyType, Principal[] issuers, SSLEngine engine) {
             String host = ((ExtendedSSLSession) engine.getHandshakeSession())
@@ -115,17 +109,17 @@ public final class RemoteTls {
                             .map(name -> ((SNIHostName) name).getAsciiName())
                             .findFirst()
                             .orElse("");
-            return signer(host).key().getAlgorithm().equals(keyType) ? host : null;
+            return certificates.forHost(host).key().getAlgorithm().equals(keyType) ? host : null;
         }
 
         @Override
         public X509Certificate[] getCertificateChain(String alias) {
-            return signer(alias).chain().toArray(X509Certificate[]::new);
+            return certificates.forHost(alias).chain().toArray(X509Certificate[]::new);
         }
 
         @Override
         public PrivateKey getPrivateKey(String alias) {
-            return signer(alias).key();
+            return certificates.forHost(alias).key();
         }
 
         @Override

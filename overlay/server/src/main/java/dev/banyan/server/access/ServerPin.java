@@ -2,10 +2,8 @@ package dev.banyan.server.access;
 
 import dev.banyan.overlay.security.CertificateNames;
 import dev.banyan.overlay.security.Certificates;
-import java.io.IOException;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
@@ -15,9 +13,7 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The servers to which a client may reveal its token.
@@ -109,33 +105,13 @@ public record ServerPin(List<String> keyIds, String node) {
             }
             if (pin.node.isEmpty()) {
                 anchors.addAll(authorities);
-                anchors.addAll(List.of(trusting(null).getAcceptedIssuers()));
+                anchors.addAll(List.of(Certificates.trusting(null).getAcceptedIssuers()));
             }
             if (anchors.isEmpty()) {
                 throw new CertificateException("the server's certificate does not match the token; a proxy may be"
                         + " intercepting TLS, or the node has another CA now and the token must be replaced");
             }
-            return trusting(anchors);
-        }
-
-        /** @param anchors null for the CAs of the JVM */
-        private static X509ExtendedTrustManager trusting(@Nullable List<X509Certificate> anchors)
-                throws CertificateException {
-            try {
-                KeyStore store = null;
-                if (anchors != null) {
-                    store = KeyStore.getInstance(KeyStore.getDefaultType());
-                    store.load(null, null);
-                    for (int i = 0; i < anchors.size(); i++) {
-                        store.setCertificateEntry("anchor-" + i, anchors.get(i));
-                    }
-                }
-                TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
-                factory.init(store);
-                return (X509ExtendedTrustManager) factory.getTrustManagers()[0];
-            } catch (GeneralSecurityException | IOException e) {
-                throw new CertificateException("cannot load the trusted CAs", e);
-            }
+            return Certificates.trusting(anchors);
         }
 
         @Override

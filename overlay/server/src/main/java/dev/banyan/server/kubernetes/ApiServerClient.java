@@ -2,6 +2,7 @@ package dev.banyan.server.kubernetes;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.banyan.overlay.security.Certificates;
 import dev.banyan.overlay.security.PemFile;
 import java.io.IOException;
 import java.io.InputStream;
@@ -11,13 +12,11 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.X509Certificate;
 import java.util.Optional;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
-import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /** Calls the API server from inside a pod of the chart. Not thread-safe. */
@@ -118,15 +117,9 @@ public final class ApiServerClient implements KubernetesApi {
 
     private SSLSocketFactory sockets() throws IOException, GeneralSecurityException {
         if (sockets == null) {
-            KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
-            store.load(null, null);
-            for (X509Certificate certificate : PemFile.readCertificates(volume.resolve("ca.crt"))) {
-                store.setCertificateEntry("ca-" + store.size(), certificate);
-            }
-            TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-            trust.init(store);
+            TrustManager trust = Certificates.trusting(PemFile.readCertificates(volume.resolve("ca.crt")));
             SSLContext context = SSLContext.getInstance("TLS");
-            context.init(null, trust.getTrustManagers(), null);
+            context.init(null, new TrustManager[] {trust}, null);
             sockets = context.getSocketFactory();
         }
         return sockets;

@@ -1,11 +1,13 @@
 package dev.banyan.server.registry;
 
+import io.netty.util.concurrent.DefaultThreadFactory;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 
 /** Runs each registry request on a thread of its own, within a limit for each grant, so that no grant can take all of them. Thread-safe. */
@@ -15,17 +17,12 @@ final class RequestThreads implements AutoCloseable {
 
     static final int TOTAL_MAX = 384;
 
-    private final ExecutorService workers = Executors.newCachedThreadPool(RequestThreads::daemon);
-    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(RequestThreads::daemon);
+    private final ThreadFactory threads = new DefaultThreadFactory("banyan-registry", true);
+    private final ExecutorService workers = Executors.newCachedThreadPool(threads);
+    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(threads);
 
     /** By grant. Guarded by this object. */
     private final Map<String, Integer> running = new HashMap<>();
-
-    private static Thread daemon(Runnable task) {
-        Thread thread = new Thread(task, "banyan-registry");
-        thread.setDaemon(true);
-        return thread;
-    }
 
     /** Returns false, and does not run the request, at a limit or after {@link #close}. */
     synchronized boolean tryRun(String grant, Runnable request) {

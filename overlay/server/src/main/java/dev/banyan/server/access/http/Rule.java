@@ -7,20 +7,12 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** The condition under which a route's handler runs. Every rule but {@link #open} requires valid credentials. */
-public final class Rule {
+public record Rule(boolean isOpen, Consumer<RemoteRequest> condition) {
     /** The path variable that {@link #named(Verb)} and {@link #deployment} check. */
     public static final String NAME = "name";
 
     /** The query parameter that {@link #deployment} checks. */
     public static final String ENVIRONMENT = "environment";
-
-    private final boolean open;
-    private final Consumer<RemoteRequest> check;
-
-    private Rule(boolean open, Consumer<RemoteRequest> check) {
-        this.open = open;
-        this.check = check;
-    }
 
     /** Needs no credentials. Only for logins and static files. */
     public static Rule open() {
@@ -68,16 +60,11 @@ public final class Rule {
 
     /** Adds a check, which throws a {@link ForbiddenException} to refuse the request. */
     public Rule and(Consumer<RemoteRequest> further) {
-        return new Rule(open, check.andThen(further));
-    }
-
-    /** Whether the route needs no credentials. */
-    public boolean isOpen() {
-        return open;
+        return new Rule(isOpen, condition.andThen(further));
     }
 
     /** Throws a {@link ForbiddenException} unless the request is allowed. */
     public void check(RemoteRequest request) {
-        check.accept(request);
+        condition.accept(request);
     }
 }

@@ -1,6 +1,7 @@
 package dev.banyan.server.mirror.setup;
 
 import dev.banyan.server.mirror.config.MirrorSettings;
+import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -22,11 +23,8 @@ public final class HostsRefresher implements AutoCloseable {
     /** Well below the 10 s after which a kubelet retries a pull. */
     private static final long PERIOD_SECONDS = 2;
 
-    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(task -> {
-        Thread thread = new Thread(task, "banyan-hosts-refresher");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ScheduledExecutorService timer =
+            Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("banyan-hosts-refresher", true));
     private List<String> loggedWarnings = List.of();
 
     /** Does nothing without a hosts directory. */
