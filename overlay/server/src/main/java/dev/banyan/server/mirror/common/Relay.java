@@ -42,11 +42,7 @@ public final class Relay {
                 exchange.responseHeaders().set(name, values);
             }
         }
-        sendBody(exchange, answer);
-    }
 
-    /** Like {@link #send}, with the header fields that the caller has set. */
-    static void sendBody(HttpExchange exchange, OriginAnswer answer) throws IOException {
         exchange.respond(answer.status(), length(answer));
         if (exchange.isHead()) {
             return;

@@ -4,6 +4,7 @@ import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.FetchedContent;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.fetch.Bundles;
+import dev.banyan.overlay.fetch.FetchRequests;
 import dev.banyan.overlay.fetch.FetchResources;
 import dev.banyan.overlay.fetch.origin.Origin;
 import dev.banyan.overlay.fetch.origin.OriginAnswer;
@@ -21,13 +22,14 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
  * Delivers content only after the registry has granted this client a GET of its first byte. Proxies and download policies in front of a
  * registry may allow HEAD to clients that must not read.
  */
-record CheckedDownloads(GroupDownloads group, FetchResources origins, PublicImages publicImages)
+record CheckedDownloads(Supplier<FetchRequests> group, FetchResources origins, PublicImages publicImages)
         implements GroupDownloads {
     private static final Pattern MANIFEST_PATH = Pattern.compile(".*/" + RegistryPath.MANIFESTS + "/[^/]*");
 
@@ -74,20 +76,20 @@ record CheckedDownloads(GroupDownloads group, FetchResources origins, PublicImag
     @Override
     public CompletionStage<FetchedContent> fetch(URI uri, FetchOptions options) {
         return options.onlyFromGroup()
-                ? group.fetch(uri, options)
+                ? group.get().fetch(uri, options)
                 : checked(uri, options)
-                        .thenCompose(
-                                found -> found.map(group::fetchAuthorized).orElseGet(() -> group.fetch(uri, options)));
+                        .thenCompose(found -> found.map(this::fetchAuthorized)
+                                .orElseGet(() -> group.get().fetch(uri, options)));
     }
 
     @Override
     public CompletionStage<FetchedContent> fetchOfLength(URI uri, FetchOptions options, long bytes) {
         return checked(uri, options).thenCompose(found -> {
             if (found.isEmpty()) {
-                return group.fetchOfLength(uri, options, bytes);
+                return group.get().fetchOfLength(uri, options, bytes);
             }
             return found.get().bytes() == bytes
-                    ? group.fetchAuthorized(found.get())
+                    ? fetchAuthorized(found.get())
                     : CompletableFuture.failedFuture(
                             new OverlayException("it does not have the expected " + bytes + " bytes"));
         });
@@ -95,12 +97,16 @@ record CheckedDownloads(GroupDownloads group, FetchResources origins, PublicImag
 
     @Override
     public CompletionStage<FetchedContent> fetchAuthorized(OriginContent content) {
-        return group.fetchAuthorized(content);
+        return group.get().fetchAuthorized(content);
     }
 
     @Override
     public Optional<Bundles> bundles() {
-        return group.bundles();
+        try {
+            return Optional.of(group.get().bundles());
+        } catch (OverlayException e) {
+            return Optional.empty();
+        }
     }
 
     /** Under the lease of a bundle, this client's GET of the whole blob is both the check and the download. Returns the closed response. */

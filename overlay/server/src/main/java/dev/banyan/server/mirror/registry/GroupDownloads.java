@@ -2,14 +2,11 @@ package dev.banyan.server.mirror.registry;
 
 import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.FetchedContent;
-import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.fetch.Bundles;
-import dev.banyan.overlay.fetch.FetchRequests;
 import dev.banyan.overlay.fetch.origin.OriginContent;
 import java.net.URI;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
 
 /** The mirrors' access to the group's cache. Thread-safe; the methods do not block. */
 interface GroupDownloads {
@@ -24,32 +21,4 @@ interface GroupDownloads {
 
     /** Returns the jobs that fetch small blobs together; empty while the node is not in its group. */
     Optional<Bundles> bundles();
-
-    static GroupDownloads of(Supplier<FetchRequests> requests) {
-        return new GroupDownloads() {
-            @Override
-            public Optional<Bundles> bundles() {
-                try {
-                    return Optional.of(requests.get().bundles());
-                } catch (OverlayException e) {
-                    return Optional.empty();
-                }
-            }
-
-            @Override
-            public CompletionStage<FetchedContent> fetch(URI uri, FetchOptions options) {
-                return requests.get().fetch(uri, options);
-            }
-
-            @Override
-            public CompletionStage<FetchedContent> fetchOfLength(URI uri, FetchOptions options, long bytes) {
-                return requests.get().fetchOfLength(uri, options, bytes);
-            }
-
-            @Override
-            public CompletionStage<FetchedContent> fetchAuthorized(OriginContent content) {
-                return requests.get().fetchAuthorized(content);
-            }
-        };
-    }
 }

@@ -1,7 +1,5 @@
 package dev.banyan.server.mirror.registry;
 
-import dev.banyan.overlay.fetch.origin.OriginAnswer;
-import dev.banyan.server.mirror.common.Relay;
 import dev.banyan.server.mirror.common.Status;
 import java.io.IOException;
 import java.net.URI;
@@ -14,11 +12,6 @@ record Ping(Pull pull) implements Resource {
     @Override
     public URI uri() {
         return pull.registry().ping();
-    }
-
-    @Override
-    public void relay(OriginAnswer answer) throws IOException {
-        Relay.send(pull.exchange(), answer);
     }
 
     @Override

@@ -43,7 +43,7 @@ public final class RegistryMirror {
         Function<Registry, RegistryClient> newClient = registry -> {
             Duration lifetime = settings.withoutOrigin() ? Duration.ZERO : settings.publicMaxAge();
             PublicImages images = new PublicImages(registry, lifetime, settings.publicTags(), origins, stored, cached);
-            GroupDownloads checked = new CheckedDownloads(GroupDownloads.of(group), origins, images);
+            GroupDownloads checked = new CheckedDownloads(group, origins, images);
             return new RegistryClient(
                     registry, origins, checked, images, origins.settings().reuseAuthorization());
         };

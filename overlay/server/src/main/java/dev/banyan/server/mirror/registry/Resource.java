@@ -1,11 +1,15 @@
 package dev.banyan.server.mirror.registry;
 
 import dev.banyan.overlay.fetch.origin.OriginAnswer;
+import dev.banyan.server.mirror.common.Relay;
 import java.io.IOException;
 import java.net.URI;
 
 /** What one request asks for, and the ways to serve it. {@link Failover} chooses among them. */
 interface Resource {
+    /** The request. */
+    Pull pull();
+
     /** Its URL at the registry. */
     URI uri();
 
@@ -20,7 +24,9 @@ interface Resource {
     }
 
     /** Serves the registry's response to the client's own request. */
-    void relay(OriginAnswer answer) throws IOException;
+    default void relay(OriginAnswer answer) throws IOException {
+        Relay.send(pull().exchange(), answer);
+    }
 
     /**
      * Serves it without contacting the registry.

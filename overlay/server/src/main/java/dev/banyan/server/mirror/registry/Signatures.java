@@ -1,9 +1,6 @@
 package dev.banyan.server.mirror.registry;
 
-import dev.banyan.overlay.fetch.origin.OriginAnswer;
-import dev.banyan.server.mirror.common.Relay;
 import dev.banyan.server.mirror.oci.RegistryPath;
-import java.io.IOException;
 import java.net.URI;
 import java.util.Optional;
 
@@ -26,10 +23,5 @@ record Signatures(Pull pull, URI uri) implements Resource {
         return RegistryPath.parse(manifest)
                 .filter(RegistryPath::hasDigest)
                 .map(valid -> new Signatures(pull, pull.registry().extension(path.substring(PREFIX.length()))));
-    }
-
-    @Override
-    public void relay(OriginAnswer answer) throws IOException {
-        Relay.send(pull.exchange(), answer);
     }
 }
