@@ -44,7 +44,7 @@ public record ContainerdStore(Path directory) implements StorageArea {
     Optional<String> problem() {
         return ContentIndex.list(blobs(), 1).stream().anyMatch(Files::isReadable)
                 ? Optional.empty()
-                : Optional.of("containerd's layers are not shared: " + blobs() + " is missing, empty or unreadable;"
+                : Optional.of("found no layers of containerd to share: " + blobs() + " is missing, empty or unreadable;"
                         + " check banyan.mirror.content-store, or containerd.contentStore in the Helm chart");
     }
 }
