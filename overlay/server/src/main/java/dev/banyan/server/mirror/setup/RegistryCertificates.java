@@ -12,22 +12,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The CAs and client certificates that containerd uses for the servers of the mirrored registries. Blocking; any thread. */
-public final class RegistryCertificates implements TlsFiles.Source {
+public record RegistryCertificates(Path root, Collection<Registry> registries) implements TlsFiles.Source {
     private static final Logger LOG = LoggerFactory.getLogger(RegistryCertificates.class);
-
-    private final HostsDirectory directory;
-    private final Collection<Registry> registries;
-
-    private RegistryCertificates(HostsDirectory directory, Collection<Registry> registries) {
-        this.directory = directory;
-        this.registries = registries;
-    }
 
     /** Returns the certificates in {@code banyan.mirror.hosts-directory}; none if that is not set. */
     public static TlsFiles.Source from(MirrorSettings settings) {
         return settings.hostsDirectory()
                 .<TlsFiles.Source>map(root -> new RegistryCertificates(
-                        new HostsDirectory(root), settings.containerdPorts().keySet()))
+                        root, settings.containerdPorts().keySet()))
                 .orElse(server -> TlsFiles.NONE);
     }
 
@@ -41,7 +33,7 @@ public final class RegistryCertificates implements TlsFiles.Source {
 
     private TlsFiles filesOf(Registry registry) {
         try {
-            Optional<HostsFolder> found = directory.original(registry);
+            Optional<HostsFolder> found = new HostsDirectory(root).original(registry);
             if (found.isEmpty()) {
                 return TlsFiles.NONE;
             }
