@@ -31,13 +31,9 @@ public record ServerPin(List<String> keyIds, String node) {
         keyIds = List.copyOf(keyIds);
     }
 
-    /** Returns a client context that performs all checks, including that of the name, during the handshake. */
-    public SSLContext clientContext() {
-        return clientContext(List.of());
-    }
-
     /**
-     * As {@link #clientContext()}. Sockets and engines must be created with the server's host.
+     * Returns a client context that performs all checks, including that of the name, during the handshake.
+     * Sockets and engines must be created with the server's host.
      *
      * @param authorities trusted for a supplied certificate, in addition to the CAs of the JVM
      */

@@ -18,6 +18,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -68,7 +69,7 @@ final class RemoteCluster implements AutoCloseable {
                 .version(HttpClient.Version.HTTP_1_1)
                 .sslContext(AccessToken.parse(grant("pin", "--names=x", "--can=read", "--all-members"))
                         .pin()
-                        .clientContext())
+                        .clientContext(List.of()))
                 .build();
     }
 

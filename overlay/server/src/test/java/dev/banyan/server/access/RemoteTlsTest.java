@@ -133,9 +133,10 @@ class RemoteTlsTest {
         node[0] = member(NODE);
         server.refresh();
 
-        assertThat(handshake(pin.clientContext(), NODE, server))
+        assertThat(handshake(pin.clientContext(List.of()), NODE, server))
                 .isEqualTo(node[0].signer().certificate());
-        assertThat(handshake(pin.clientContext(), "tunnel.example.com", server)).isNotNull();
+        assertThat(handshake(pin.clientContext(List.of()), "tunnel.example.com", server))
+                .isNotNull();
     }
 
     @Test
@@ -143,8 +144,10 @@ class RemoteTlsTest {
         ServerPin pin = certificates(OWN).pin();
         RemoteTls other = server(OWN, member(ALIAS));
 
-        assertThatThrownBy(() -> handshake(pin.clientContext(), ALIAS, other)).hasMessageContaining("is not the node");
-        assertThatThrownBy(() -> handshake(pin.clientContext(), NODE, other)).hasMessageContaining("does not match");
+        assertThatThrownBy(() -> handshake(pin.clientContext(List.of()), ALIAS, other))
+                .hasMessageContaining("is not the node");
+        assertThatThrownBy(() -> handshake(pin.clientContext(List.of()), NODE, other))
+                .hasMessageContaining("does not match");
     }
 
     @Test
@@ -153,8 +156,9 @@ class RemoteTlsTest {
         RemoteSettings settings = supplying(first);
         ServerPin pin = certificates(settings).pin();
         RemoteTls server = server(settings, member(NODE));
-        assertThat(handshake(pin.clientContext(), ALIAS, server)).isEqualTo(first.certificate());
-        assertThatThrownBy(() -> handshake(pin.clientContext(), NODE, server)).isInstanceOf(SSLException.class);
+        assertThat(handshake(pin.clientContext(List.of()), ALIAS, server)).isEqualTo(first.certificate());
+        assertThatThrownBy(() -> handshake(pin.clientContext(List.of()), NODE, server))
+                .isInstanceOf(SSLException.class);
 
         CertificateAuthority next = authority();
         Signer renewed = issue(next, ALIAS);
@@ -163,7 +167,8 @@ class RemoteTlsTest {
 
         assertThat(handshake(pin.clientContext(List.of(next.certificate())), ALIAS, server))
                 .isEqualTo(renewed.certificate());
-        assertThatThrownBy(() -> handshake(pin.clientContext(), ALIAS, server)).isInstanceOf(SSLException.class);
+        assertThatThrownBy(() -> handshake(pin.clientContext(List.of()), ALIAS, server))
+                .isInstanceOf(SSLException.class);
     }
 
     @Test
@@ -176,6 +181,6 @@ class RemoteTlsTest {
         Files.writeString(root.resolve("supplied.pem"), "");
 
         assertThatThrownBy(server::refresh).hasMessageContaining("supplied.pem");
-        assertThat(handshake(pin.clientContext(), ALIAS, server)).isEqualTo(first.certificate());
+        assertThat(handshake(pin.clientContext(List.of()), ALIAS, server)).isEqualTo(first.certificate());
     }
 }

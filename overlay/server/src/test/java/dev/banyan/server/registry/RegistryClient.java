@@ -69,7 +69,7 @@ public record RegistryClient(HttpClient http, URI base, String password) {
         return new RegistryClient(
                 HttpClient.newBuilder()
                         .version(HttpClient.Version.HTTP_1_1)
-                        .sslContext(token.pin().clientContext())
+                        .sslContext(token.pin().clientContext(List.of()))
                         .build(),
                 URI.create("https://" + token.addresses().get(0)),
                 text);
