@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nothing small waits behind something large, and nothing fast behind something slow. */
-@Tag("long")
+@Tag("extended")
 class HeadOfLineNodesTest {
     @TempDir
     Path directory;

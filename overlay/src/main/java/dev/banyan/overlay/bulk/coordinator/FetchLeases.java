@@ -103,6 +103,8 @@ final class FetchLeases {
         boolean preloads;
         /** When this node last showed that it obtains the content without chunks from its source, as with a patch. */
         long aliveNanos = NEVER_YET;
+        /** The earliest time to join another member's transfer. */
+        long joinNanos = NEVER_YET;
 
         /** See {@link TransferCoordinator#authorize}. */
         Optional<Boolean> authorized = Optional.empty();
@@ -295,8 +297,13 @@ final class FetchLeases {
             }
             return;
         }
+        if (want.grant > 0 && handovers.hasOffered(key, want.grant)) {
+            // The first member to join relays all stripes, and this one has just proved to be slow.
+            want.heardNanos = nowNanos;
+            want.joinNanos = nowNanos + QUIET.toNanos();
+        }
         want.grant = 0;
-        if (offer != null && !offer.takesPart) {
+        if (offer != null && !offer.takesPart && nowNanos >= want.joinNanos) {
             want.heardNanos = nowNanos;
             lifecycle.take(offer);
             planning.taken(offer, nowNanos);

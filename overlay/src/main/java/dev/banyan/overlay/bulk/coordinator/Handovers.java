@@ -164,6 +164,12 @@ final class Handovers {
                 && lease.probeCount < Math.min(PROBES_MAX, remainingBytes / rate / SECONDS_PER_PROBE);
     }
 
+    /** Whether this node has offered this lease to another member. */
+    boolean hasOffered(String key, long grant) {
+        Lease lease = leases.get(key);
+        return lease != null && lease.grant == grant && lease.probeCount > 0;
+    }
+
     private static long verifiedBytes(ResultEntry entry) {
         return entry.state() instanceof MemberState.Receiving receiving ? receiving.verifiedBytes() : 0;
     }
