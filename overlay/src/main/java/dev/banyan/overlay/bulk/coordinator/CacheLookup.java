@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
 final class CacheLookup {
     /**
      * The time after which a lookup returns a result without a holder, if the caller of {@link #begin} expects no
-     * holder. It is long enough for the members of one site to respond. Bundles use {@link #BUNDLE_TIMEOUT} instead.
+     * holder. It is long enough for the members of one site to respond. Bundles and the claims of authorized clients use
+     * {@link #BUNDLE_TIMEOUT} instead.
      */
     private static final Duration NEW_CONTENT_TIMEOUT = Duration.ofMillis(100);
     /**
@@ -133,7 +134,8 @@ final class CacheLookup {
         Lookup lookup = new Lookup(lastNumber, null);
         lookup.target = target;
         lookup.earlyResultNanos = expectsKeeper ? TreeProtocol.NEVER : nowNanos + NEW_CONTENT_TIMEOUT.toNanos();
-        if (Bundle.isKey(key)) {
+        // Nothing tells the root that a layer is in a member's containerd store, so a holder is always possible.
+        if (Bundle.isKey(key) || (!expectsKeeper && claim.authorized().isPresent())) {
             lookup.earlyResultNanos = nowNanos + BUNDLE_TIMEOUT.toNanos();
         }
         query(new TransferMessage.ContentSought(key, lookup.number, claim.authorized()), lookup, nowNanos);
