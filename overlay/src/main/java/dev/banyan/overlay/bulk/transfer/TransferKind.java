@@ -214,14 +214,6 @@ public sealed interface TransferKind {
         /** Describes the version. */
         DirectoryHeader directory();
 
-        /** Calls the visitor's method for this kind. */
-        <R> R acceptDirectory(DirectoryVisitor<R> visitor);
-
-        @Override
-        default <R> R accept(Visitor<R> visitor) {
-            return acceptDirectory(visitor);
-        }
-
         @Override
         default boolean isDirectory() {
             return true;
@@ -248,7 +240,7 @@ public sealed interface TransferKind {
     /** A version of a directory that becomes current on each recipient. */
     record Release(DirectoryHeader directory, long sentMillis) implements Directory {
         @Override
-        public <R> R acceptDirectory(DirectoryVisitor<R> visitor) {
+        public <R> R accept(Visitor<R> visitor) {
             return visitor.release(this);
         }
     }
@@ -259,7 +251,7 @@ public sealed interface TransferKind {
      */
     record Supply(DirectoryHeader directory) implements Directory {
         @Override
-        public <R> R acceptDirectory(DirectoryVisitor<R> visitor) {
+        public <R> R accept(Visitor<R> visitor) {
             return visitor.supply(this);
         }
 
@@ -301,7 +293,7 @@ public sealed interface TransferKind {
         }
 
         @Override
-        public <R> R acceptDirectory(DirectoryVisitor<R> visitor) {
+        public <R> R accept(Visitor<R> visitor) {
             return visitor.rollback(this);
         }
     }
@@ -361,22 +353,19 @@ public sealed interface TransferKind {
         }
     }
 
-    /** One method for each kind of {@link Directory}. */
-    interface DirectoryVisitor<R> {
-        R release(Release kind);
-
-        R supply(Supply kind);
-
-        R rollback(Rollback kind);
-    }
-
     /** One method for each kind. */
-    interface Visitor<R> extends DirectoryVisitor<R> {
+    interface Visitor<R> {
         R file(File kind);
 
         R piped(Piped kind);
 
         R fetched(Fetched kind);
+
+        R release(Release kind);
+
+        R supply(Supply kind);
+
+        R rollback(Rollback kind);
 
         R dryRun(DryRun kind);
     }

@@ -1,6 +1,5 @@
 package dev.banyan.overlay.release.receive;
 
-import dev.banyan.overlay.bulk.disk.FileOpener;
 import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.disk.StoreException.Kind;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
@@ -24,12 +23,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Applies one release or rollback to the versions of its name, as {@link History} decides. Blocking; any thread. */
-record Activations(
-        Versions versions,
-        TransferHeader header,
-        Activation.Listener listener,
-        FileOpener opener,
-        InstantSource clock) {
+record Activations(Versions versions, TransferHeader header, Activation.Listener listener, InstantSource clock) {
     /** The version that a rollback names. */
     static VersionId targetOf(TransferHeader rollback) {
         TransferKind.Rollback kind = TransferKind.Rollback.of(rollback);
@@ -112,7 +106,7 @@ record Activations(
         }
         VersionMetadata metadata = VersionMetadata.of(
                 header,
-                ContentId.of(stored, opener),
+                ContentId.of(stored, versions.opener()),
                 stored.metadata().entries(),
                 stored.metadata().withOwners());
         synchronized (versions.lock()) {
@@ -167,7 +161,7 @@ record Activations(
         versions.requireName();
         isRepeat(versions.history());
         StoredVersion target = requireTarget();
-        Optional<String> damage = Integrity.damage(target, opener);
+        Optional<String> damage = Integrity.damage(target, versions.opener());
         synchronized (versions.lock()) {
             History history = versions.history();
             boolean isRepeat = isRepeat(history);

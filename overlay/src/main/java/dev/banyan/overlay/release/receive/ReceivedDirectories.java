@@ -31,7 +31,6 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.InstantSource;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
@@ -50,7 +49,6 @@ public final class ReceivedDirectories implements DirectoryStore {
 
     private final boolean ownersAllowed;
     private final FileOpener opener;
-    private final InstantSource clock;
     private final Pruning pruning;
     private final DiskBudget budget;
     private final Reservations reservations;
@@ -72,7 +70,6 @@ public final class ReceivedDirectories implements DirectoryStore {
             Optional<Path> verifiedLayout) {
         this.ownersAllowed = ownersAllowed && Owners.canBeGiven();
         this.opener = opener;
-        this.clock = pruning.clock();
         this.budget = budget;
         this.pruning = pruning;
         this.reservations = reservations;
@@ -149,32 +146,22 @@ public final class ReceivedDirectories implements DirectoryStore {
                 : name;
     }
 
-    private Activations activations(Path target, TransferHeader header) {
-        return new Activations(new Versions(target, opener), header, listener, opener, clock);
+    private Activations activations(Path target, TransferHeader header) throws StoreException {
+        Path name = nameOf(target, header);
+        if (header.kind().isRequestedCopy() && name.equals(target)) {
+            throw new StoreException(Kind.NAME_REFUSED, header.fileName() + " does not name a version of a directory");
+        }
+        return new Activations(new Versions(name, opener), header, listener, pruning.clock());
     }
 
-    private Operation operation(Path target, TransferHeader header) {
-        return TransferKind.Directory.of(header).acceptDirectory(new TransferKind.DirectoryVisitor<Operation>() {
-            @Override
-            public Operation release(TransferKind.Release kind) {
-                return new ReleaseOperation(activations(target, header), kind.directory());
-            }
-
-            @Override
-            public Operation supply(TransferKind.Supply kind) {
-                return new SupplyOperation(target, header);
-            }
-
-            @Override
-            public Operation rollback(TransferKind.Rollback kind) {
-                return new RollbackOperation(activations(target, header));
-            }
-        });
+    private static boolean isRelease(TransferHeader header) {
+        return !header.kind().isRollback() && !header.kind().isRequestedCopy();
     }
 
     @Override
     public void require(Path target, TransferHeader header) throws StoreException {
-        int format = TransferKind.Directory.of(header).directory().format();
+        DirectoryHeader directory = TransferKind.Directory.of(header).directory();
+        int format = directory.format();
         if (format != DirectoryHeader.FORMAT) {
             throw new StoreException(
                     Kind.NAME_REFUSED,
@@ -182,12 +169,22 @@ public final class ReceivedDirectories implements DirectoryStore {
                             + "; upgrade Banyan on this node");
         }
         try {
-            Operation operation = operation(target, header);
-            Activations activations = operation.activations();
+            Activations activations = activations(target, header);
             Versions versions = activations.versions();
             requireLength(versions.target());
             versions.requireName();
-            operation.require(activations.isRepeat(versions.history()));
+            boolean isRepeat = activations.isRepeat(versions.history());
+            if (header.kind().isRollback()) {
+                activations.requireTarget();
+            } else if (isRelease(header)) {
+                if (isRepeat && isDamaged(versions)) {
+                    throw activations.repeated();
+                }
+                Optional<String> refusal = ownersRefusal(directory.withOwners() && !isRepeat);
+                if (refusal.isPresent()) {
+                    throw new StoreException(Kind.NAME_REFUSED, refusal.get());
+                }
+            }
         } catch (IOException e) {
             throw StoreException.of("inspect", target, e);
         }
@@ -217,11 +214,26 @@ public final class ReceivedDirectories implements DirectoryStore {
     @Override
     public Optional<SourceContent> existing(Path target, TransferHeader header) {
         try {
-            return operation(target, header).existing();
+            return isRelease(header) ? storedCopy(activations(target, header)) : Optional.empty();
         } catch (IOException e) {
             LOG.info("cannot compare {} with the incoming {}: {}", target, header.fileName(), e.toString());
             return Optional.empty();
         }
+    }
+
+    private Optional<SourceContent> storedCopy(Activations activations) throws IOException {
+        DirectoryHeader directory =
+                TransferKind.Directory.of(activations.header()).directory();
+        Versions versions = activations.versions();
+        Optional<StoredVersion> known = versions.take(new VersionId(directory.version(), ""));
+        // Files that the application has added call for a fresh copy only if the release is a new one.
+        if (known.isEmpty() || !(activations.isRepeat(versions.history()) || isUnmodified(known.get(), directory))) {
+            return Optional.empty();
+        }
+        return Optional.of(known.get().open(opener, () -> {
+            activations.releaseAgain(known.get());
+            pruning.schedule(versions);
+        }));
     }
 
     @Override
@@ -254,7 +266,21 @@ public final class ReceivedDirectories implements DirectoryStore {
     @Override
     public DirectoryCopy receive(Path target, TransferHeader header, Path tree, FileChannel stream, BitSet there)
             throws IOException {
-        return operation(target, header).receive(tree, stream, there);
+        Activations activations = activations(target, header);
+        if (header.kind().isRollback()) {
+            return new RollbackCopy(activations, () -> pruning.schedule(activations.versions()));
+        }
+        FileAdoption adoption = new FileAdoption(header, activations.versions(), budget.index(), verifiedLayout);
+        IncomingDirectory.Landing landing = (holder, index, withOwners, content) -> {
+            VersionMetadata metadata = VersionMetadata.of(header, content, index.entries(), withOwners);
+            StoredVersion version =
+                    isRelease(header) ? activations.release(holder, metadata) : activations.store(holder, metadata);
+            pruning.schedule(activations.versions());
+            return DirectoryContent.arrived(
+                            version.files(), version.openManifest(opener), index, metadata.contentBytes(), opener)
+                    .located(version.files()::resolve, !activations.versions().holdsImages());
+        };
+        return new IncomingDirectory(header, tree, stream, there, ownersAllowed, landing, opener, adoption);
     }
 
     /** Applies a rollback at the node that sends it, which does not receive its own transfer. */
@@ -327,140 +353,6 @@ public final class ReceivedDirectories implements DirectoryStore {
             }
         } catch (IOException e) {
             LOG.warn("cannot read the versions in {}: {}", receiveDirectory, e.toString());
-        }
-    }
-
-    /** The steps in which the kinds of directory transfer differ. */
-    private interface Operation {
-        /** Applies the transfer to the versions of the directory that it concerns. */
-        Activations activations() throws StoreException;
-
-        /** Fails if the transfer cannot take effect. {@code isRepeat} says that it already has. */
-        default void require(boolean isRepeat) throws IOException {}
-
-        /** As {@link DirectoryStore#existing}. */
-        default Optional<SourceContent> existing() throws IOException {
-            return Optional.empty();
-        }
-
-        /** As {@link DirectoryStore#receive}. */
-        DirectoryCopy receive(Path tree, FileChannel stream, BitSet there) throws IOException;
-    }
-
-    /** Moves a complete copy into the versions of its directory. */
-    @FunctionalInterface
-    private interface Commit {
-        StoredVersion apply(Path holder, VersionMetadata metadata) throws IOException;
-    }
-
-    private DirectoryCopy unpack(Activations activations, Path tree, FileChannel stream, BitSet there, Commit commit)
-            throws IOException {
-        TransferHeader header = activations.header();
-        FileAdoption adoption = new FileAdoption(header, activations.versions(), budget.index(), verifiedLayout);
-        IncomingDirectory.Landing landing = (holder, index, withOwners, content) -> {
-            VersionMetadata metadata = VersionMetadata.of(header, content, index.entries(), withOwners);
-            StoredVersion version = commit.apply(holder, metadata);
-            pruning.schedule(activations.versions());
-            return DirectoryContent.arrived(
-                            version.files(), version.openManifest(opener), index, metadata.contentBytes(), opener)
-                    .located(version.files()::resolve, !activations.versions().holdsImages());
-        };
-        return new IncomingDirectory(header, tree, stream, there, ownersAllowed, landing, opener, adoption);
-    }
-
-    private final class ReleaseOperation implements Operation {
-        private final Activations activations;
-        private final DirectoryHeader directory;
-
-        ReleaseOperation(Activations activations, DirectoryHeader directory) {
-            this.activations = activations;
-            this.directory = directory;
-        }
-
-        @Override
-        public Activations activations() {
-            return activations;
-        }
-
-        @Override
-        public void require(boolean isRepeat) throws IOException {
-            if (isRepeat && isDamaged(activations.versions())) {
-                throw activations.repeated();
-            }
-            Optional<String> refusal = ownersRefusal(directory.withOwners() && !isRepeat);
-            if (refusal.isPresent()) {
-                throw new StoreException(Kind.NAME_REFUSED, refusal.get());
-            }
-        }
-
-        @Override
-        public Optional<SourceContent> existing() throws IOException {
-            Versions versions = activations.versions();
-            Optional<StoredVersion> known = versions.take(new VersionId(directory.version(), ""));
-            // Files that the application has added call for a fresh copy only if the release is a new one.
-            if (known.isEmpty()
-                    || !(activations.isRepeat(versions.history()) || isUnmodified(known.get(), directory))) {
-                return Optional.empty();
-            }
-            return Optional.of(known.get().open(opener, () -> {
-                activations.releaseAgain(known.get());
-                pruning.schedule(versions);
-            }));
-        }
-
-        @Override
-        public DirectoryCopy receive(Path tree, FileChannel stream, BitSet there) throws IOException {
-            return unpack(activations, tree, stream, there, activations::release);
-        }
-    }
-
-    private final class SupplyOperation implements Operation {
-        private final Path target;
-        private final TransferHeader header;
-
-        SupplyOperation(Path target, TransferHeader header) {
-            this.target = target;
-            this.header = header;
-        }
-
-        /** Recovers the name of the directory from the {@link #supplyName}. */
-        @Override
-        public Activations activations() throws StoreException {
-            Path name = nameOf(target, header);
-            if (name.equals(target)) {
-                throw new StoreException(
-                        Kind.NAME_REFUSED, header.fileName() + " does not name a version of a directory");
-            }
-            return ReceivedDirectories.this.activations(name, header);
-        }
-
-        @Override
-        public DirectoryCopy receive(Path tree, FileChannel stream, BitSet there) throws IOException {
-            Activations activations = activations();
-            return unpack(activations, tree, stream, there, activations::store);
-        }
-    }
-
-    private final class RollbackOperation implements Operation {
-        private final Activations activations;
-
-        RollbackOperation(Activations activations) {
-            this.activations = activations;
-        }
-
-        @Override
-        public Activations activations() {
-            return activations;
-        }
-
-        @Override
-        public void require(boolean isRepeat) throws IOException {
-            activations.requireTarget();
-        }
-
-        @Override
-        public DirectoryCopy receive(Path tree, FileChannel stream, BitSet there) {
-            return new RollbackCopy(activations, () -> pruning.schedule(activations.versions()));
         }
     }
 }
