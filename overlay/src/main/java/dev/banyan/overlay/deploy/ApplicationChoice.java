@@ -104,7 +104,7 @@ record ApplicationChoice(DeploymentKey key, String selector, Ledger ledger, Surv
         if (tagged.isEmpty()) {
             throw unknown(name);
         }
-        List<Application.Image> meant = targets().stream()
+        List<Application.Image> meant = survey.selected()
                 .flatMap(member -> tagged.stream()
                         .filter(image -> survey.matches().test(member, image.selector()))
                         .limit(1))
@@ -123,20 +123,12 @@ record ApplicationChoice(DeploymentKey key, String selector, Ledger ledger, Surv
                 + " has not been pushed, or has expired; 'banyan image list' shows the pushed ones");
     }
 
-    /** Includes the silent ones, which catch up later. */
-    private List<String> targets() {
-        return Stream.concat(survey.targets().keySet().stream(), survey.silent().stream())
-                .toList();
-    }
-
     private Application checked(Application chosen) {
         if (chosen.equals(Application.NONE)) {
             return chosen;
         }
-        List<String> unwilling = survey.targets().entrySet().stream()
-                .filter(target -> !target.getValue().is(Report.Flag.APPLICATION_HOOKS))
-                .map(target -> target.getKey())
-                .toList();
+        List<String> unwilling =
+                survey.where(report -> report.state().follows() && !report.is(Report.Flag.APPLICATION_HOOKS));
         if (!unwilling.isEmpty() && Stream.of(Follower.Program.values()).anyMatch(chosen::defines)) {
             throw new OverlayException(
                     "cannot deploy " + key + " with its hooks: " + DeploySettings.APPLICATION_HOOKS
@@ -154,7 +146,7 @@ record ApplicationChoice(DeploymentKey key, String selector, Ledger ledger, Surv
             if (pushes.isEmpty()) {
                 throw unknown(image);
             }
-            List<String> missed = targets().stream()
+            List<String> missed = survey.selected()
                     .filter(member ->
                             pushes.stream().noneMatch(push -> survey.matches().test(member, push.selector())))
                     .toList();

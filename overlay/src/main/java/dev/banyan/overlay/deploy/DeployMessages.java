@@ -185,23 +185,21 @@ final class DeployMessages {
                         LedgerCodec.selector(one),
                         one.flag(),
                         Optional.empty())));
-        if (in.hasMore()) {
-            probes.replaceAll(one -> new Probe(
-                    one.key(),
-                    one.author(),
-                    one.selector(),
-                    one.verify(),
-                    in.list(1, LedgerCodec::selector).stream().findFirst()));
-        }
-        if (in.hasMore()) {
-            probes.replaceAll(one -> new Probe(
-                    one.key(),
-                    one.author(),
-                    one.selector(),
-                    one.verify(),
-                    one.scope(),
-                    in.list(1, DeployMessages::position).stream().findFirst()));
-        }
+
+        probes.replaceAll(one -> new Probe(
+                one.key(),
+                one.author(),
+                one.selector(),
+                one.verify(),
+                in.list(1, LedgerCodec::selector).stream().findFirst()));
+
+        probes.replaceAll(one -> new Probe(
+                one.key(),
+                one.author(),
+                one.selector(),
+                one.verify(),
+                one.scope(),
+                in.list(1, DeployMessages::position).stream().findFirst()));
         return probes;
     }
 

@@ -35,7 +35,6 @@ import dev.banyan.overlay.release.store.Versions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -52,7 +51,6 @@ final class DeployedName {
     private final ReceivedDirectories directories;
     private final Versions versions;
     private final FileOpener opener;
-    private final InstantSource clock;
     private final Pruning pruning;
 
     DeployedName(ReceivedDirectories directories, Path receiveDirectory, String name) {
@@ -60,7 +58,6 @@ final class DeployedName {
         this.versions = directories.versions(receiveDirectory, name);
         this.opener = versions.opener();
         this.pruning = directories.pruning();
-        this.clock = pruning.clock();
     }
 
     /** The ID under which a version is stored. */
@@ -212,8 +209,9 @@ final class DeployedName {
             // removed.
             VersionMetadata deployed =
                     version.metadata().deployed(keepVersions, history.applied().millis() + 1);
-            History next = history.release(deployed.asVersion(version.number(), clock.millis())
-                    .stamped(new ReleaseStamp(deployed.sentMillis(), activation)));
+            History next = history.release(
+                    deployed.asVersion(version.number(), pruning.clock().millis())
+                            .stamped(new ReleaseStamp(deployed.sentMillis(), activation)));
             versions.activate(version, next);
             record(version, deployed.with(deployed.content(), next.current().flatMap(Version::replaced)));
         }

@@ -80,7 +80,8 @@ final class LedgerCodec {
             int namesMax = names;
             List<Generation> kept = generations.stream()
                     .limit(count)
-                    .map(one -> one.with(one.progress().withTargetNames(namesMax)))
+                    .map(one -> one.with(
+                            one.progress().with(one.progress().targets().truncated(namesMax))))
                     .toList();
             FieldWriter writer = new FieldWriter()
                     .text(entry.group())

@@ -45,12 +45,14 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
 
     /** Checks that most of the members concerned accept commands from this node. */
     public void requireAuthorised() {
-        List<String> refusing = survey.in(Report.State.REFUSED).stream()
-                .filter(member -> !survey.is(member, Report.Flag.OVERLAP))
-                .toList();
+        List<String> refusing = survey.where(Commands::isRefusal);
         if (refusing.size() > survey.targets().size()) {
             throw refusedBy(refusing, "run the command on a node that they follow");
         }
+    }
+
+    private static boolean isRefusal(Report report) {
+        return report.state() == Report.State.REFUSED && !report.is(Report.Flag.OVERLAP);
     }
 
     private CommandRefusedException refusedBy(List<String> members, String alternative) {
@@ -262,12 +264,8 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
 
     /** Ends the deployment. */
     public Generation remove(Stamp stamp, boolean deleteFiles) {
-        List<String> remaining = survey.reports().entrySet().stream()
-                .filter(member -> member.getValue().state() == Report.State.REFUSED
-                        && !member.getValue().is(Report.Flag.OVERLAP)
-                        && !member.getValue().version().isEmpty())
-                .map(member -> member.getKey())
-                .toList();
+        List<String> remaining =
+                survey.where(report -> isRefusal(report) && !report.version().isEmpty());
         if (!remaining.isEmpty()) {
             throw refusedBy(remaining, "run the command on a node that they follow");
         }

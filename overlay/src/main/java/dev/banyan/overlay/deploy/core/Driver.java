@@ -272,10 +272,7 @@ public final class Driver {
 
     /** The targets that would still obey a former driver. */
     private static List<String> unaware(Survey survey) {
-        return survey.targets().entrySet().stream()
-                .filter(target -> target.getValue().is(Report.Flag.FORMER_DRIVER))
-                .map(Map.Entry::getKey)
-                .toList();
+        return survey.where(report -> report.state().follows() && report.is(Report.Flag.FORMER_DRIVER));
     }
 
     /** The recorded failures, and those that these members report. */

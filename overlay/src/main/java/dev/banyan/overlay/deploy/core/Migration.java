@@ -1,7 +1,6 @@
 package dev.banyan.overlay.deploy.core;
 
 import java.util.List;
-import java.util.Map;
 
 /**
  * The state of a rollout's migration: the hook {@code before-rollout}, which runs on one member before the first wave. The member is chosen with the
@@ -39,10 +38,7 @@ public record Migration(State state, String member, int run) {
 
     /** Chooses among the targets that have the hook. The member is kept if it responds or no other does, so that successive migrations do not overlap. */
     Migration planned(Survey survey, Targets targets, int nextRun) {
-        List<String> able = survey.targets().entrySet().stream()
-                .filter(target -> target.getValue().is(Report.Flag.MIGRATES))
-                .map(Map.Entry::getKey)
-                .toList();
+        List<String> able = survey.where(report -> report.state().follows() && report.is(Report.Flag.MIGRATES));
         boolean isOffline =
                 targets.missed().containsKey(member) && !survey.reports().containsKey(member);
         return new Migration(

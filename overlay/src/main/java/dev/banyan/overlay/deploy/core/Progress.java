@@ -141,11 +141,6 @@ public record Progress(
                 migration);
     }
 
-    /** Retains at most that many names of targets. */
-    public Progress withTargetNames(int namesMax) {
-        return with(targets.truncated(namesMax));
-    }
-
     public Progress with(Migration next) {
         return new Progress(turn, phase, attempt, repairs, waves, targets, failures, next);
     }

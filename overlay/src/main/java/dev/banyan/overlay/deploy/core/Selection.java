@@ -43,7 +43,7 @@ public record Selection(String name, Ledger ledger, Survey survey, String select
         return ledger.live()
                 .filter(head -> !Selectors.same(head.selector(), selector))
                 .map(head -> {
-                    List<String> added = Stream.concat(survey.targets().keySet().stream(), survey.silent().stream())
+                    List<String> added = survey.selected()
                             .filter(member -> !survey.matches().test(member, head.selector()))
                             .toList();
                     List<String> dropped = survey.in(Report.State.OTHER).stream()

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -57,10 +58,20 @@ public record Survey(
 
     /** The members in a state, sorted. */
     public List<String> in(Report.State state) {
+        return where(report -> report.state() == state);
+    }
+
+    /** The members whose reports meet a condition, sorted. */
+    public List<String> where(Predicate<Report> condition) {
         return reports.entrySet().stream()
-                .filter(entry -> entry.getValue().state() == state)
+                .filter(entry -> condition.test(entry.getValue()))
                 .map(Map.Entry::getKey)
                 .toList();
+    }
+
+    /** The targets that respond, followed by the silent ones, which catch up later. */
+    public Stream<String> selected() {
+        return Stream.concat(targets().keySet().stream(), silent.stream());
     }
 
     /** Whether a member has responded with a flag. */
@@ -71,7 +82,7 @@ public record Survey(
 
     /** The members that have responded with a flag, sorted. */
     public List<String> with(Report.Flag flag) {
-        return reports.keySet().stream().filter(member -> is(member, flag)).toList();
+        return where(report -> report.is(flag));
     }
 
     /** Whether most targets that follow the same generation know a later state of its rollout. The survey must be {@linkplain #relativeTo relative}. */
@@ -87,7 +98,7 @@ public record Survey(
     /** Whether an assignment applies to a member within a scope. */
     boolean concerns(Assignment assignment, String scope) {
         return assignment.covers(scope)
-                || Stream.concat(targets().keySet().stream(), silent.stream())
+                || selected()
                         .anyMatch(member -> matches.test(member, scope)
                                 && assignment.appliesTo(selector -> matches.test(member, selector)));
     }

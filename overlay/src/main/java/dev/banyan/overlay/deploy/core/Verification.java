@@ -27,11 +27,7 @@ public final class Verification {
 
     /** Records the responses to a request to verify. */
     public void requested(Survey responses) {
-        responses.targets().forEach((member, report) -> {
-            if (canVerify(report)) {
-                accepted.add(member);
-            }
-        });
+        accepted.addAll(responses.where(Verification::canVerify));
     }
 
     /** The members that need the request again. */
@@ -64,9 +60,7 @@ public final class Verification {
     }
 
     private Stream<String> missed(Survey survey) {
-        return survey.targets().entrySet().stream()
-                .filter(target -> canVerify(target.getValue()) && !accepted.contains(target.getKey()))
-                .map(target -> target.getKey());
+        return survey.where(Verification::canVerify).stream().filter(member -> !accepted.contains(member));
     }
 
     private static boolean canVerify(Report report) {
