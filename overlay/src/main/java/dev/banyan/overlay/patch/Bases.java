@@ -3,7 +3,6 @@ package dev.banyan.overlay.patch;
 import dev.banyan.overlay.bulk.disk.FileOpener;
 import dev.banyan.overlay.bulk.disk.SourceContent;
 import dev.banyan.overlay.bulk.disk.VersionedName;
-import dev.banyan.overlay.fetch.cache.ContentCache;
 import dev.banyan.overlay.platform.NameRules;
 import dev.banyan.overlay.release.store.StoredVersion;
 import dev.banyan.overlay.release.store.Versions;
@@ -15,32 +14,18 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Finds the versions that this node has sent, received or downloaded, best first. Unreadable ones are omitted. Blocking; any thread. */
-final class Bases {
+record Bases(Patches.Wiring wiring) {
     private static final Logger LOG = LoggerFactory.getLogger(Bases.class);
     private static final int VERSIONS_MAX = 6;
 
-    private final Supplier<Optional<Path>> receiveDirectory;
-    private final Supplier<Optional<ContentCache>> cache;
-    private final Optional<SentVersions> sent;
-
-    Bases(
-            Supplier<Optional<Path>> receiveDirectory,
-            Supplier<Optional<ContentCache>> cache,
-            Optional<SentVersions> sent) {
-        this.receiveDirectory = receiveDirectory;
-        this.cache = cache;
-        this.sent = sent;
-    }
-
     /** The versions of a name in the receive directory, followed by those of the names that differ only in a version. */
     List<Base> received(String name) {
-        return receiveDirectory
+        return wiring.receiveDirectory()
                 .get()
                 .filter(directory -> NameRules.current().violation(name).isEmpty())
                 .map(directory -> at(directory.resolve(name)))
@@ -74,13 +59,8 @@ final class Bases {
     }
 
     private static Optional<Base> identify(Base.Opener opener, boolean isNamesake) {
-        try {
-            SourceContent content = opener.open();
-            try {
-                return Optional.of(new Base(Base.fingerprint(content), isNamesake, opener));
-            } finally {
-                content.close();
-            }
+        try (SourceContent content = opener.open()) {
+            return Optional.of(new Base(Base.fingerprint(content), isNamesake, opener));
         } catch (IOException e) {
             LOG.debug("a version is unusable as a base", e);
             return Optional.empty();
@@ -89,16 +69,16 @@ final class Bases {
 
     /** The cache entry of a key. It counts as used, so that the new version does not evict it. */
     Optional<Base> cached(String key) {
-        return cache.get().flatMap(store -> store.find(key)).map(found -> entry(key));
+        return wiring.cache().get().flatMap(store -> store.find(key)).map(found -> entry(key));
     }
 
     /** The cache entry that a key has or will have. Does not block. */
     Base entry(String key) {
-        return new Base(key, false, Base.file(cache.get().orElseThrow().path(key)));
+        return new Base(key, false, Base.file(wiring.cache().get().orElseThrow().path(key)));
     }
 
     List<Base> sent(String name) {
-        return sent.map(versions -> versions.of(name)).orElse(List.of());
+        return wiring.resources().sent.map(versions -> versions.of(name)).orElse(List.of());
     }
 
     /** The versions of a name that this node has received or sent. */

@@ -30,8 +30,7 @@ record PatchFiles(PatchResources resources, BooleanSupplier cancelled) {
 
     /** Returns the patch, which the caller closes; empty if it would be too large. */
     Optional<SourceContent> encode(Base base, SourceContent target) throws IOException {
-        SourceContent earlier = base.opener().open();
-        try {
+        try (SourceContent earlier = base.opener().open()) {
             FileChannel file = resources.openScratch();
             Optional<SourceContent> patch = Optional.empty();
             try {
@@ -51,22 +50,17 @@ record PatchFiles(PatchResources resources, BooleanSupplier cancelled) {
                     file.close();
                 }
             }
-        } finally {
-            earlier.close();
         }
     }
 
     void decode(Base base, VerifiedFile patch, long targetBytes, OutputStream target) throws IOException {
-        SourceContent earlier = base.opener().open();
-        try {
+        try (SourceContent earlier = base.opener().open()) {
             PatchDecoder.decode(
                     new Input(earlier, this, new AtomicLong()),
                     new Chunks(patch),
                     targetBytes,
                     target,
                     resources::openScratch);
-        } finally {
-            earlier.close();
         }
     }
 

@@ -60,7 +60,7 @@ public final class Patches implements PatchHandler {
 
         Workers(Wiring wiring, PatchPolicy policy) {
             this.resources = wiring.resources();
-            Bases stored = new Bases(wiring.receiveDirectory(), wiring.cache(), resources.sent);
+            Bases stored = new Bases(wiring);
             this.maker = new PatchMaker(wiring, stored);
             this.offers = new PatchOffers(wiring, stored, maker);
             this.heard = new HeardOffers(wiring, stored, policy);

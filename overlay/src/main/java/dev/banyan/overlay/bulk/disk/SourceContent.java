@@ -3,6 +3,7 @@ package dev.banyan.overlay.bulk.disk;
 import dev.banyan.overlay.bulk.transfer.FileMetadata;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import java.io.Closeable;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.function.BiPredicate;
@@ -14,7 +15,7 @@ import java.util.stream.IntStream;
  * StoreException.Kind#SOURCE_CHANGED} if the content has changed since it was opened. The methods block and are
  * thread-safe.
  */
-public interface SourceContent extends ChunkFile {
+public interface SourceContent extends ChunkFile, Closeable {
     /** The path with which the content was opened. */
     Path path();
 
@@ -94,4 +95,7 @@ public interface SourceContent extends ChunkFile {
      * @throws StoreException if the content has been modified, renamed or removed since it was opened
      */
     void keep(FileMetadata metadata) throws StoreException;
+
+    @Override
+    void close() throws StoreException;
 }

@@ -1,5 +1,6 @@
 package dev.banyan.overlay.release.manifest;
 
+import dev.banyan.overlay.bulk.disk.CommitGuard;
 import dev.banyan.overlay.bulk.disk.DirectFile;
 import dev.banyan.overlay.bulk.disk.FileOpener;
 import dev.banyan.overlay.bulk.disk.Positional;
@@ -47,7 +48,10 @@ public final class DirectoryContent implements SourceContent {
     private final long contentBytes;
     private final ManifestIndex index;
     private final FileOpener opener;
-    private final Keeping keeping;
+
+    /** Runs when a directory that was received before proves to be what was sent again. */
+    private final CommitGuard.Step keeping;
+
     private final boolean bypassesCache;
 
     /** Finds the file of a relative path in the manifest. */
@@ -56,19 +60,13 @@ public final class DirectoryContent implements SourceContent {
     private boolean checksTimes = true;
     private final Instant opened = Instant.now();
 
-    /** What happens when a directory that was received before is what was sent again. */
-    @FunctionalInterface
-    public interface Keeping {
-        void keep() throws IOException;
-    }
-
     private DirectoryContent(
             Path root,
             FileChannel manifest,
             ManifestIndex index,
             long contentBytes,
             FileOpener opener,
-            Keeping keeping) {
+            CommitGuard.Step keeping) {
         this.root = root;
         this.manifest = manifest;
         this.manifestBytes = index.manifestBytes();
@@ -87,14 +85,11 @@ public final class DirectoryContent implements SourceContent {
         return this;
     }
 
-    private static ManifestReader.Bytes bytesOf(FileChannel manifest) {
-        return (position, length, into) -> Positional.read(manifest, position, length, into);
-    }
-
     /** Opens a directory that has just arrived, whose manifest is already validated. Closing the result closes the manifest. */
     public static DirectoryContent arrived(
             Path root, FileChannel manifest, ManifestIndex checked, long contentBytes, FileOpener opener) {
-        return new DirectoryContent(root, manifest, checked.in(bytesOf(manifest)), contentBytes, opener, () -> {});
+        return new DirectoryContent(
+                root, manifest, checked.in(ManifestReader.Bytes.of(manifest)), contentBytes, opener, () -> {});
     }
 
     /**
@@ -104,10 +99,10 @@ public final class DirectoryContent implements SourceContent {
      * @param contentBytes of all files together
      */
     public static DirectoryContent of(
-            Path root, FileChannel manifest, long contentBytes, FileOpener opener, Keeping keeping)
+            Path root, FileChannel manifest, long contentBytes, FileOpener opener, CommitGuard.Step keeping)
             throws StoreException {
         try {
-            ManifestIndex index = ManifestIndex.of(bytesOf(manifest), manifest.size(), contentBytes);
+            ManifestIndex index = ManifestIndex.of(ManifestReader.Bytes.of(manifest), manifest.size(), contentBytes);
             return new DirectoryContent(root, manifest, index, contentBytes, opener, keeping);
         } catch (IOException e) {
             StoreException failure = StoreException.of("read the manifest of", root, e);
@@ -137,10 +132,6 @@ public final class DirectoryContent implements SourceContent {
 
     public long manifestBytes() {
         return manifestBytes;
-    }
-
-    ManifestIndex index() {
-        return index;
     }
 
     @Override
@@ -245,7 +236,7 @@ public final class DirectoryContent implements SourceContent {
     @Override
     public void keep(FileMetadata metadata) throws StoreException {
         try {
-            keeping.keep();
+            keeping.run();
         } catch (IOException e) {
             throw StoreException.of("keep", root, e);
         }

@@ -1,9 +1,11 @@
 package dev.banyan.overlay.release.manifest;
 
+import dev.banyan.overlay.bulk.disk.Positional;
 import dev.banyan.overlay.bulk.disk.StoreException;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -24,6 +26,11 @@ public final class ManifestReader {
     public interface Bytes {
         /** Appends {@code length} bytes from {@code position} on to {@code into}, whose capacity suffices. */
         void read(long position, int length, ByteBuf into) throws IOException;
+
+        /** Reads a file, whose position does not change. */
+        static Bytes of(FileChannel file) {
+            return (position, length, into) -> Positional.read(file, position, length, into);
+        }
     }
 
     private final Bytes bytes;
@@ -44,6 +51,11 @@ public final class ManifestReader {
         this.filledTo = from;
         this.end = end;
         this.nextContentAt = contentAt;
+    }
+
+    /** Reads a manifest that fills a file, without validating it first. */
+    public static ManifestReader of(FileChannel manifest) throws IOException {
+        return new ManifestReader(Bytes.of(manifest), 0, manifest.size(), 0);
     }
 
     public boolean hasNext() {

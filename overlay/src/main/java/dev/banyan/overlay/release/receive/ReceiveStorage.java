@@ -11,8 +11,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 
-/** Where one group stores the files and directories that it receives on this node, and the hooks that run for them. Any thread. */
-public final class ReceiveStorage {
+/**
+ * Where one group stores the files and directories that it receives on this node, and the hooks that run for them. Any thread.
+ *
+ * @param currentDirectory returns the receive directory, which may change
+ */
+public record ReceiveStorage(
+        ReceivedDirectories directories,
+        ReceivedFiles files,
+        Hooks hooks,
+        DiskPool disk,
+        Supplier<Optional<Path>> currentDirectory) {
     /** The start of {@link #NO_DIRECTORY} in every release. Sources match on it, so it must not change. */
     public static final String NO_DIRECTORY_PREFIX = "no receive directory is set:";
 
@@ -20,29 +29,9 @@ public final class ReceiveStorage {
     public static final String NO_DIRECTORY =
             NO_DIRECTORY_PREFIX + " set banyan.bulk.receive-directory, or call Group.receiveInto";
 
-    private final ReceivedDirectories directories;
-    private final ReceivedFiles files;
-    private final Hooks hooks;
-    private final DiskPool disk;
-    private final Supplier<Optional<Path>> directory;
-
-    /** @param directory returns the current receive directory */
-    public ReceiveStorage(
-            ReceivedDirectories directories,
-            ReceivedFiles files,
-            Hooks hooks,
-            DiskPool disk,
-            Supplier<Optional<Path>> directory) {
-        this.directories = directories;
-        this.files = files;
-        this.hooks = hooks;
-        this.disk = disk;
-        this.directory = directory;
-    }
-
     /** The receive directory; empty if this node only relays. */
     public Optional<Path> directory() {
-        return directory.get();
+        return currentDirectory.get();
     }
 
     /** Why a file, release or rollback must not change a name. */
@@ -50,18 +39,6 @@ public final class ReceiveStorage {
         return directory()
                 .flatMap(path -> SafeName.refusal(NameRules.current(), name)
                         .or(() -> directories.reservations().refusal(path, name)));
-    }
-
-    public ReceivedDirectories directories() {
-        return directories;
-    }
-
-    public ReceivedFiles files() {
-        return files;
-    }
-
-    public Hooks hooks() {
-        return hooks;
     }
 
     /** Runs blocking work on the disk pool; fails if the pool is full or closed. */

@@ -1,6 +1,5 @@
 package dev.banyan.overlay.release.scan;
 
-import dev.banyan.overlay.bulk.disk.Positional;
 import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.disk.StoreException.Kind;
 import dev.banyan.overlay.platform.FileModes;
@@ -117,7 +116,7 @@ public final class DirectoryScan {
             scan.add(root, "", FileStatus.of(root));
             scan.enter(root, "", selection);
             String version = writer.finish();
-            scan.requireUnchanged(manifest, writer.bytes());
+            scan.requireUnchanged(manifest);
             return new Found(version, scan.contentBytes, scan.excluded, scan.devices, scan.specialCount);
         } catch (AccessDeniedException e) {
             throw scan.unreadable(e.getFile(), e);
@@ -254,9 +253,8 @@ public final class DirectoryScan {
      * All of it must have been as the manifest says at one moment: when the last name was read. A directory of which something is left out gets a
      * new time whenever that changes, so its time says nothing.
      */
-    private void requireUnchanged(FileChannel file, long bytes) throws IOException {
-        ManifestReader reader = new ManifestReader(
-                (position, length, into) -> Positional.read(file, position, length, into), 0, bytes, 0);
+    private void requireUnchanged(FileChannel file) throws IOException {
+        ManifestReader reader = ManifestReader.of(file);
         while (reader.hasNext()) {
             ManifestEntry entry = reader.next();
             FileStatus now = FileStatus.of(root.resolve(RawNames.toPath(entry.path())));

@@ -1,6 +1,5 @@
 package dev.banyan.overlay.release.scan;
 
-import dev.banyan.overlay.bulk.disk.Positional;
 import dev.banyan.overlay.release.manifest.ManifestEntry;
 import dev.banyan.overlay.release.manifest.ManifestReader;
 import java.io.IOException;
@@ -23,7 +22,7 @@ final class SendWarnings {
     static List<String> of(Path root, Path given, FileChannel manifest, DirectoryScan.Found found) throws IOException {
         Path absolute = given.toAbsolutePath().normalize();
         LinkCheck links = new LinkCheck(root, absolute, found.excluded());
-        ManifestReader entries = entries(manifest);
+        ManifestReader entries = ManifestReader.of(manifest);
         while (entries.hasNext()) {
             ManifestEntry entry = entries.next();
             if (entry.kind() == ManifestEntry.Kind.SYMBOLIC_LINK) {
@@ -40,7 +39,7 @@ final class SendWarnings {
         }
         warnings.addAll(links.warnings());
         warnings.addAll(AttributeCheck.of(root, sink -> {
-            for (ManifestReader all = entries(manifest); all.hasNext(); ) {
+            for (ManifestReader all = ManifestReader.of(manifest); all.hasNext(); ) {
                 ManifestEntry entry = all.next();
                 if (entry.kind() != ManifestEntry.Kind.SYMBOLIC_LINK) {
                     sink.accept(entry.path().isEmpty() ? "." : entry.path());
@@ -48,10 +47,5 @@ final class SendWarnings {
             }
         }));
         return List.copyOf(warnings);
-    }
-
-    private static ManifestReader entries(FileChannel manifest) throws IOException {
-        return new ManifestReader(
-                (position, length, into) -> Positional.read(manifest, position, length, into), 0, manifest.size(), 0);
     }
 }

@@ -2,14 +2,12 @@ package dev.banyan.overlay.release.store;
 
 import dev.banyan.overlay.buffer.BufferPools;
 import dev.banyan.overlay.bulk.disk.FileOpener;
-import dev.banyan.overlay.bulk.disk.Positional;
 import dev.banyan.overlay.digest.Sha256;
 import dev.banyan.overlay.release.manifest.DirectoryContent;
 import dev.banyan.overlay.release.manifest.ManifestReader;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.security.MessageDigest;
 import java.util.HexFormat;
 
@@ -29,13 +27,10 @@ public final class ContentId {
      * @throws dev.banyan.overlay.bulk.disk.StoreException if a file's size or time differs from the manifest
      */
     public static String of(StoredVersion version, FileOpener opener) throws IOException {
-        DirectoryContent content = version.open(opener);
-        try {
+        try (DirectoryContent content = version.open(opener)) {
             ContentId id = new ContentId();
             id.add(content::read, 0, content.sizeBytes());
             return id.finish();
-        } finally {
-            content.close();
         }
     }
 
@@ -44,11 +39,6 @@ public final class ContentId {
         for (ByteBuffer part : bytes.nioBuffers()) {
             digest.update(part);
         }
-    }
-
-    /** Appends the first {@code bytes} of a file. */
-    void add(FileChannel file, long bytes) throws IOException {
-        add((position, length, into) -> Positional.read(file, position, length, into), 0, bytes);
     }
 
     /** Appends a range, whose end is exclusive. */

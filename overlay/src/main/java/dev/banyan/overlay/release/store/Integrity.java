@@ -1,7 +1,6 @@
 package dev.banyan.overlay.release.store;
 
 import dev.banyan.overlay.bulk.disk.FileOpener;
-import dev.banyan.overlay.bulk.disk.Positional;
 import dev.banyan.overlay.platform.FileStatus;
 import dev.banyan.overlay.platform.RawNames;
 import dev.banyan.overlay.release.manifest.DirectoryContent;
@@ -76,22 +75,16 @@ public final class Integrity {
 
     static ManifestReader entries(StoredVersion version, FileChannel manifest) throws IOException {
         return ManifestIndex.of(
-                        (position, length, into) -> Positional.read(manifest, position, length, into),
+                        ManifestReader.Bytes.of(manifest),
                         manifest.size(),
                         version.metadata().contentBytes())
                 .read();
     }
 
-    /** Reads a manifest without validating it first. */
-    static ManifestReader entries(FileChannel manifest) throws IOException {
-        return new ManifestReader(
-                (position, length, into) -> Positional.read(manifest, position, length, into), 0, manifest.size(), 0);
-    }
-
     /** Describes the first file that is missing or has another length; empty if there is none. No contents are read. */
     public static Optional<String> missing(StoredVersion version, FileOpener opener) {
         try (FileChannel manifest = version.openManifest(opener)) {
-            for (ManifestReader entries = entries(manifest); entries.hasNext(); ) {
+            for (ManifestReader entries = ManifestReader.of(manifest); entries.hasNext(); ) {
                 ManifestEntry entry = entries.next();
                 File file = version.original(entry).toFile();
                 if (entry.kind() == ManifestEntry.Kind.FILE && !(file.isFile() && file.length() == entry.sizeBytes())) {
@@ -105,7 +98,7 @@ public final class Integrity {
     }
 
     private Optional<String> check(FileChannel manifest) throws IOException {
-        id.add(manifest, manifest.size());
+        id.add(ManifestReader.Bytes.of(manifest), 0, manifest.size());
         ManifestReader entries = entries(version, manifest);
         while (entries.hasNext()) {
             ManifestEntry entry = entries.next();
@@ -151,7 +144,7 @@ public final class Integrity {
         }
         if (hashes && entry.sizeBytes() > 0) {
             try (FileChannel file = opener.open(path, READ)) {
-                id.add(file, entry.sizeBytes());
+                id.add(ManifestReader.Bytes.of(file), 0, entry.sizeBytes());
             }
         }
         return true;

@@ -91,7 +91,8 @@ record LateWrites(Path holder, SharedStorage storage) {
     private void save(Path files, Path relative, long sinceMillis) throws IOException {
         Path own = files.resolve(relative);
         Path shared = storage.root().resolve(relative);
-        boolean isChanged = changedMillis(own) >= sinceMillis;
+        // The status change time, unlike the modification time, also reveals a file that was moved here.
+        boolean isChanged = FileStatus.changed(own).toEpochMilli() >= sinceMillis;
         if (Files.isDirectory(own, LinkOption.NOFOLLOW_LINKS)) {
             // It may have been moved here, which does not change the times of its files.
             try (DirectoryStream<Path> children = Files.newDirectoryStream(own)) {
@@ -109,10 +110,5 @@ record LateWrites(Path holder, SharedStorage storage) {
                     shared,
                     saved);
         }
-    }
-
-    /** The status change time, unlike the modification time, also reveals a file that was moved here. */
-    private static long changedMillis(Path path) throws IOException {
-        return FileStatus.changed(path).toEpochMilli();
     }
 }

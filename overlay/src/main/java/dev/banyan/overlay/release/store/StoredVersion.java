@@ -1,5 +1,6 @@
 package dev.banyan.overlay.release.store;
 
+import dev.banyan.overlay.bulk.disk.CommitGuard;
 import dev.banyan.overlay.bulk.disk.FileOpener;
 import dev.banyan.overlay.platform.AtomicFile;
 import dev.banyan.overlay.platform.RawNames;
@@ -51,7 +52,7 @@ public record StoredVersion(int number, Path directory, VersionMetadata metadata
     }
 
     /** The stream in which it arrived; the caller closes it. */
-    public DirectoryContent open(FileOpener opener, DirectoryContent.Keeping keeping) throws IOException {
+    public DirectoryContent open(FileOpener opener, CommitGuard.Step keeping) throws IOException {
         return DirectoryContent.of(files(), openManifest(opener), metadata.contentBytes(), opener, keeping)
                 .located(new SharedPaths(directory)::original, true);
     }

@@ -134,7 +134,7 @@ public final class UnsharedFiles {
         named.clear();
         Deque<Open> open = new ArrayDeque<>();
         try (FileChannel manifest = opener.open(Versions.manifestIn(holder), Set.of(StandardOpenOption.READ))) {
-            ManifestReader entries = Integrity.entries(manifest);
+            ManifestReader entries = ManifestReader.of(manifest);
             open.push(enter(entries.next().path(), Path.of("")));
             while (entries.hasNext()) {
                 ManifestEntry entry = entries.next();
