@@ -18,13 +18,14 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Pulls that follow a standard push at once. {@code web} is the target, and {@code db} has a mirror too. */
+/** Pulls that follow a standard push at once. {@code web} is the target, and {@code db}, which has little disk space, only for the grant {@code all}. */
 @Tag("long")
 class EarlyPullTest {
     private static final int WEB = FreePorts.next();
@@ -34,6 +35,7 @@ class EarlyPullTest {
 
     private static TokenCluster nodes;
     private static RegistryClient ci;
+    private static RegistryClient all;
     private static RegistryClient web;
     private static RegistryClient db;
 
@@ -48,7 +50,7 @@ class EarlyPullTest {
             nodes.join(nodes.token("--name", name), name).succeeds();
         }
         int dbPort = FreePorts.next();
-        nodes.start("db", "banyan.labels.role=db", "banyan.mirror.port=" + dbPort);
+        nodes.start("db", "banyan.labels.role=db", "banyan.mirror.port=" + dbPort, "banyan.storage.limit=1MB");
         startWeb();
         web = RegistryClient.ofMirror(WEB);
         db = RegistryClient.ofMirror(dbPort);
@@ -67,11 +69,16 @@ class EarlyPullTest {
                 .succeeds()
                 .out()
                 .strip());
+        all = RegistryClient.ofToken(
+                nodes.at("issuer", "access", "create", "all", "--names", "*", "--all-members", "--can", "push", "-q")
+                        .succeeds()
+                        .out()
+                        .strip());
         awaitMembers();
     }
 
     private static void startWeb() {
-        nodes.start("web", "banyan.labels.role=web", "banyan.mirror.port=" + WEB, "banyan.storage.limit=40MB");
+        nodes.start("web", "banyan.labels.role=web", "banyan.mirror.port=" + WEB);
     }
 
     private static void awaitMembers() {
@@ -102,10 +109,10 @@ class EarlyPullTest {
 
     @Test
     void aSlowMemberHoldsUpNeitherThePushNorTheFirstBytesNorAnotherRepository() throws Exception {
-        byte[] weights = random(1, 24 << 20);
+        byte[] weights = random(1, 8 << 20);
         byte[] model = ci.image("llm", "amd64", weights);
-        byte[] fix = random(2, 1 << 20);
-        nodes.at("web", "limits", "--down", "16mbit").succeeds();
+        byte[] fix = ci.image("fix", "amd64", random(2, 1 << 20));
+        nodes.at("web", "limits", "--down", "6mbit").succeeds();
 
         ci.put("llm", "1", model).is(201);
         assertThat(web.get("llm/manifests/1").is(200).body()).isEqualTo(model);
@@ -116,7 +123,7 @@ class EarlyPullTest {
                 .body()) {
             assertThat(layer.readNBytes(1000)).isEqualTo(Arrays.copyOf(weights, 1000));
 
-            ci.put("fix", "1", ci.image("fix", "amd64", fix)).is(201);
+            ci.put("fix", "1", fix).is(201);
             await().until(() -> Files.exists(stored("fix")));
             assertThat(stored("llm")).doesNotExist();
 
@@ -138,19 +145,19 @@ class EarlyPullTest {
 
     @Test
     void aMemberWithoutRoomDoesNotFailThePushAndLeavesThePreviousImage() {
-        ci.put("full", "1", ci.image("full", "small")).is(201);
-        byte[] large = ci.image("full", "amd64", random(3, 41_000_000));
+        all.put("full", "1", all.image("full", "small")).is(201);
+        byte[] large = all.image("full", "amd64", random(3, 1_100_000));
 
-        ci.put("full", "1", large).is(201);
+        all.put("full", "1", large).is(201);
 
-        ci.send("HEAD", "full/manifests/1").is(200);
-        assertThat(web.get("full/manifests/1").is(200).body()).isEqualTo(large);
+        all.send("HEAD", "full/manifests/1").is(200);
+        assertThat(db.get("full/manifests/1").is(200).body()).isEqualTo(large);
     }
 
     @Test
-    void aTargetThatCannotStoreAnImageServesOnlyItsPartsThroughTheGroup() throws IOException {
+    void aTargetThatCannotStoreAnImageServesOnlyItsPartsThroughTheGroupAndReusesThemLater() throws IOException {
         Files.writeString(stored("blocked"), "a file");
-        byte[] layer = random(4, 600_000);
+        byte[] layer = random(4, 1_200_000);
         byte[] manifest = ci.image("blocked", "amd64", layer);
         byte[] index = RegistryClient.index("", manifest);
         byte[] other = random(5, 100);
@@ -160,7 +167,7 @@ class EarlyPullTest {
 
         assertThat(web.get("blocked/manifests/1").is(200).body()).isEqualTo(index);
         String blob = "blocked/blobs/" + Sha256.of(layer);
-        assertThat(web.send("HEAD", blob).is(200).header("Content-Length")).isEqualTo("600000");
+        assertThat(web.send("HEAD", blob).is(200).header("Content-Length")).isEqualTo("1200000");
         assertThat(web.get(blob, "Range", "bytes=300000-300009").is(206).body())
                 .isEqualTo(Arrays.copyOfRange(layer, 300_000, 300_010));
         assertThat(web.get(blob).is(200).body()).isEqualTo(layer);
@@ -168,6 +175,15 @@ class EarlyPullTest {
         web.get("blocked/blobs/" + Sha256.of(other)).fails(404, "BLOB_UNKNOWN");
         db.get(blob).fails(404, "NAME_UNKNOWN");
         db.get("blocked/manifests/" + Sha256.of(index)).fails(404, "NAME_UNKNOWN");
+
+        Files.delete(stored("blocked"));
+        ci.put("blocked", "1", index).is(201);
+        Path copy = stored("blocked").resolve(StoredImages.BLOBS).resolve(Sha256.hex(layer));
+        await().until(() -> Files.exists(copy));
+        try (Stream<Path> cached = Files.find(
+                nodes.directory("web").resolve("state"), 3, (file, status) -> status.size() == layer.length)) {
+            assertThat(Files.isSameFile(cached.findFirst().orElseThrow(), copy)).isTrue();
+        }
     }
 
     @Test
@@ -177,12 +193,6 @@ class EarlyPullTest {
         ci.put("shop", "prod", old).is(201);
         await().until(() -> Files.exists(stored("shop")));
         nodes.stop("web");
-        // A push needs a target that is online.
-        RegistryClient all = RegistryClient.ofToken(
-                nodes.at("issuer", "access", "create", "all", "--names", "*", "--all-members", "--can", "push", "-q")
-                        .succeeds()
-                        .out()
-                        .strip());
         all.put("shop", "prod", all.image("shop", "next")).is(201);
 
         startWeb();
