@@ -216,6 +216,15 @@ class RegistryConformanceTest {
     }
 
     @Test
+    void aSinglePostWithAnotherDigestStoresNothing() {
+        String digest = Sha256.of(json("expected"));
+        ci.send("POST", "single/blobs/uploads/?digest=" + digest, json("other")).fails(400, "DIGEST_INVALID");
+
+        ci.get("single/blobs/" + digest).is(404);
+        ci.get("single/blobs/" + Sha256.of(json("other"))).is(404);
+    }
+
+    @Test
     void sha512IsRefusedBeforeTheUpload() {
         for (String query : List.of("digest-algorithm=sha512", "digest=" + SHA_512, "mount=" + SHA_512)) {
             Reply reply = ci.send("POST", "algorithm/blobs/uploads/?" + query);
