@@ -133,9 +133,12 @@ public final class Origin implements AutoCloseable {
             return get(request);
         }
         OriginAnswer answer = head(request).orElse(null);
-        Representation announced = answer == null ? null : describe(request, answer);
+        if (answer == null) {
+            return probe(request, Optional.empty());
+        }
+        Representation announced = describe(request, answer);
         // Some servers report 0 because the response to HEAD has no body.
-        if (answer == null || announced == null || announced.length().orElse(0) == 0) {
+        if (announced.length().orElse(0) == 0) {
             return probe(request, Optional.empty());
         }
         if (isMeteredManifest(request, answer.head())) {

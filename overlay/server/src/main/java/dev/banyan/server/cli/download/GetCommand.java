@@ -10,13 +10,11 @@ import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.DurationConverter;
 import dev.banyan.server.cli.JvmSignals;
 import dev.banyan.server.cli.Progress;
-import dev.banyan.server.cli.options.LimitConverter;
 import dev.banyan.server.cli.options.NodeOptions;
 import dev.banyan.server.cli.options.TargetOptions;
 import dev.banyan.server.cli.transfer.FileNames;
 import dev.banyan.server.cli.transfer.TransferMonitor;
 import dev.banyan.server.cli.transfer.WaitTarget;
-import dev.banyan.tree.config.BitRate;
 import dev.banyan.tree.config.Durations;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -83,25 +81,8 @@ public final class GetCommand implements Runnable {
                             + " appears, replacing any existing one, only when it is complete and verified. A new file is private if the request has credentials or a query.")
     private @Nullable String output;
 
-    @Option(
-            names = "--digest",
-            paramLabel = "sha256:HEX",
-            description = "The expected digest. Also finds content that members downloaded from another URL.")
-    private @Nullable String digest;
-
-    @Option(
-            names = {"-H", "--header"},
-            paramLabel = "'NAME: VALUE'",
-            description = "A request header for the origin, such as a token. Repeatable.")
-    private List<String> headers = List.of();
-
-    @Option(
-            names = "--limit",
-            paramLabel = "RATE",
-            converter = LimitConverter.class,
-            description = "Limit the rate at which each node uploads this file, in bits per second, such as"
-                    + " 64kbit or 40mbit.")
-    private @Nullable BitRate limit;
+    @Mixin
+    private final FetchArguments fetch = new FetchArguments();
 
     @Option(
             names = "--timeout",
@@ -156,14 +137,10 @@ public final class GetCommand implements Runnable {
 
     public GetCommand(Console console) {
         // Not System.out, which swallows write errors.
-        this(console, new FileOutputStream(FileDescriptor.out), System.getenv());
+        this(console, System.in, new FileOutputStream(FileDescriptor.out), System.getenv());
     }
 
-    /** Uses the given stdout and environment instead of those of this process. */
-    GetCommand(Console console, OutputStream stdout, Map<String, String> environment) {
-        this(console, System.in, stdout, environment);
-    }
-
+    /** Uses the given streams and environment instead of those of this process. */
     GetCommand(Console console, InputStream stdin, OutputStream stdout, Map<String, String> environment) {
         this.environment = environment;
         this.console = console;
@@ -181,11 +158,7 @@ public final class GetCommand implements Runnable {
                             : "with hf://, use --output-dir instead of -o, and 'banyan preload' for --to or --where");
         }
         list.validate(spec, List.of("--output", "--digest", "--to", "--where"), List.of("--output-dir", "--parallel"));
-        FetchOptions options = checked(() -> new FetchOptions(
-                RequestHeaders.parse(headers),
-                Optional.ofNullable(digest),
-                noOrigin,
-                limit == null ? 0 : limit.bitsPerSecond()));
+        FetchOptions options = checked(() -> fetch.options(noOrigin));
         if (list.isGiven()) {
             OutputDirectory directory = new OutputDirectory(directoryOr(""));
             getAll(

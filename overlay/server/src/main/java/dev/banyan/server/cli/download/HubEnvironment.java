@@ -16,12 +16,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /** Reads the hub's address and token from where the hub's own client finds them. */
-final class HubEnvironment {
-    private final Map<String, String> variables;
-
-    HubEnvironment(Map<String, String> variables) {
-        this.variables = variables;
-    }
+record HubEnvironment(Map<String, String> variables) {
 
     /** Returns the hub's URL. If {@code HF_ENDPOINT} is the node's own mirror, that is the mirror's origin. */
     String endpoint(NodeOptions node) {

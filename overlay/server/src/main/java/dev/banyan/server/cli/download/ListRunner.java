@@ -20,12 +20,12 @@ final class ListRunner {
     private final List<DownloadList.Entry> entries;
     private final Progress bar;
     private final AtomicInteger next = new AtomicInteger();
+    private final AtomicInteger succeededCount = new AtomicInteger();
 
     // Guarded by this, as is the bar.
     private long doneBytes;
     private long knownBytes;
     private int knownCount;
-    private int succeededCount;
 
     ListRunner(Console console, List<DownloadList.Entry> list, Progress bar) {
         this.console = console;
@@ -43,16 +43,15 @@ final class ListRunner {
             // The command that generates the list may have failed.
             throw new CommandFailedException("the list (-i) has no entries; write one URL per line", ExitCode.USAGE);
         }
-        List<Callable<Integer>> tasks = Collections.nCopies(parallel, () -> drain(work));
+        List<Callable<Object>> tasks = Collections.nCopies(parallel, Executors.callable(() -> drain(work)));
         ExecutorService workers = Executors.newFixedThreadPool(parallel, task -> {
             Thread thread = new Thread(task, "banyan-list");
             thread.setDaemon(true);
             return thread;
         });
-        int failed = 0;
         try {
-            for (Future<Integer> failures : workers.invokeAll(tasks)) {
-                failed += failures.get();
+            for (Future<?> task : workers.invokeAll(tasks)) {
+                task.get();
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -63,19 +62,23 @@ final class ListRunner {
             next.set(entries.size());
             workers.shutdownNow();
         }
+        int failed = entries.size() - succeededCount.get();
         if (failed > 0) {
             throw new CommandFailedException(
                     failed + " of " + entries.size() + " entries failed; repeat the command to retry");
         }
     }
 
-    /** Runs entries until none is left, and returns how many failed. The first unexpected failure is thrown only then. */
-    private int drain(BiConsumer<DownloadList.Entry, Progress> work) {
-        int failed = 0;
+    /** Runs entries until none is left. The first unexpected failure is thrown only then. */
+    private void drain(BiConsumer<DownloadList.Entry, Progress> work) {
         RuntimeException unexpected = null;
         for (int index = next.getAndIncrement(); index < entries.size(); index = next.getAndIncrement()) {
             try {
-                failed += attempt(entries.get(index), work) ? 0 : 1;
+                work.accept(entries.get(index), new EntryProgress());
+                succeededCount.incrementAndGet();
+                draw();
+            } catch (CommandFailedException | IllegalArgumentException e) {
+                console.error(entries.get(index).label() + ": " + e.getMessage());
             } catch (RuntimeException e) {
                 unexpected = unexpected == null ? e : unexpected;
             }
@@ -85,29 +88,13 @@ final class ListRunner {
         if (unexpected != null) {
             throw unexpected;
         }
-        return failed;
-    }
-
-    private boolean attempt(DownloadList.Entry entry, BiConsumer<DownloadList.Entry, Progress> work) {
-        EntryProgress progress = new EntryProgress();
-        try {
-            work.accept(entry, progress);
-        } catch (CommandFailedException | IllegalArgumentException e) {
-            console.error(entry.label() + ": " + e.getMessage());
-            return false;
-        }
-        synchronized (this) {
-            succeededCount++;
-            draw();
-        }
-        return true;
     }
 
     /** Entries that have not started are assumed to have the average size. */
     private synchronized void draw() {
         long unknownBytes = knownBytes / Math.max(1, knownCount) * (entries.size() - knownCount);
         bar.total(Math.max(doneBytes, knownBytes + unknownBytes));
-        bar.remark(succeededCount + " of " + entries.size() + " files");
+        bar.remark(succeededCount.get() + " of " + entries.size() + " files");
         bar.reached(doneBytes);
     }
 

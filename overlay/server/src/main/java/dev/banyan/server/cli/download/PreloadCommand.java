@@ -22,7 +22,6 @@ import dev.banyan.server.cli.Progress;
 import dev.banyan.server.cli.Signals;
 import dev.banyan.server.cli.client.AdminClient;
 import dev.banyan.server.cli.client.StorageClient;
-import dev.banyan.server.cli.options.LimitConverter;
 import dev.banyan.server.cli.options.NodeOptions;
 import dev.banyan.server.cli.options.TargetOptions;
 import dev.banyan.server.cli.options.WaitArguments;
@@ -35,7 +34,6 @@ import dev.banyan.server.mirror.oci.ImageName;
 import dev.banyan.server.mirror.oci.Platform;
 import dev.banyan.server.mirror.registry.ImageRegistry;
 import dev.banyan.server.mirror.registry.StoredCredentials;
-import dev.banyan.tree.config.BitRate;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -89,7 +87,7 @@ public final class PreloadCommand implements Runnable {
     private static final int PERCENT_NOTED = 50;
 
     private final Console console;
-    private final Signals signals;
+    private final Signals signals = new JvmSignals();
 
     @Parameters(
             paramLabel = "URL|IMAGE",
@@ -104,22 +102,8 @@ public final class PreloadCommand implements Runnable {
     @Mixin
     private final TargetOptions targets = new TargetOptions();
 
-    @Option(names = "--digest", paramLabel = "sha256:HEX", description = "The expected digest of the file.")
-    private @Nullable String digest;
-
-    @Option(
-            names = {"-H", "--header"},
-            paramLabel = "'NAME: VALUE'",
-            description = "A request header for the origin, such as a token. Repeatable.")
-    private List<String> headers = List.of();
-
-    @Option(
-            names = "--limit",
-            paramLabel = "RATE",
-            converter = LimitConverter.class,
-            description = "Limit the rate at which each node uploads this file, in bits per second, such as"
-                    + " 64kbit or 40mbit.")
-    private @Nullable BitRate limit;
+    @Mixin
+    private final FetchArguments fetch = new FetchArguments();
 
     @Option(
             names = "--platform",
@@ -166,7 +150,6 @@ public final class PreloadCommand implements Runnable {
 
     public PreloadCommand(Console console) {
         this.console = console;
-        this.signals = new JvmSignals();
     }
 
     @Override
@@ -204,11 +187,7 @@ public final class PreloadCommand implements Runnable {
             names = shuffled.subList(0, Math.min(members, shuffled.size()));
         }
         try {
-            FetchOptions options = new FetchOptions(
-                    RequestHeaders.parse(headers),
-                    Optional.ofNullable(digest),
-                    false,
-                    limit == null ? 0 : limit.bitsPerSecond());
+            FetchOptions options = fetch.options(false);
             if (list.isGiven()) {
                 DownloadList entries = list.read(System.in, options, false);
                 preloadAll(nameOf(entries), "", entries, entry -> Optional.empty());

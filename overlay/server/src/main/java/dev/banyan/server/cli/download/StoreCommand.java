@@ -21,7 +21,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -216,21 +215,21 @@ public final class StoreCommand {
     void verify() {
         ContentCache store = store();
         int valid = 0;
-        List<Item> corrupt = new ArrayList<>();
+        int corrupt = 0;
         List<Item> items = items(store);
         for (Item item : items) {
             ContentCache.Check check = check(store, item);
             if (check == ContentCache.Check.RIGHT) {
                 valid++;
             } else if (check == ContentCache.Check.WRONG) {
-                corrupt.add(item);
+                corrupt++;
                 remove(store, item);
                 console.print("removed corrupt entry " + item.key());
             }
         }
-        int unknown = items.size() - valid - corrupt.size();
-        console.print(valid + " valid, " + corrupt.size() + " corrupt, " + unknown + " without a known digest");
-        if (!corrupt.isEmpty()) {
+        int unknown = items.size() - valid - corrupt;
+        console.print(valid + " valid, " + corrupt + " corrupt, " + unknown + " without a known digest");
+        if (corrupt > 0) {
             throw new CommandFailedException("the cache had corrupt entries; check the disk");
         }
     }

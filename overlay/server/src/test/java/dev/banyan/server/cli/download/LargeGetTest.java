@@ -84,7 +84,10 @@ class LargeGetTest {
                 config.toString()));
         return console.run(
                 new GetCommand(
-                        console.console(), OutputStream.nullOutputStream(), Map.of("HOME", directory.toString())),
+                        console.console(),
+                        System.in,
+                        OutputStream.nullOutputStream(),
+                        Map.of("HOME", directory.toString())),
                 all.toArray(String[]::new));
     }
 
