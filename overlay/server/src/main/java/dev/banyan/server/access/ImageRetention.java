@@ -1,5 +1,6 @@
 package dev.banyan.server.access;
 
+import dev.banyan.overlay.deploy.core.ImageCatalog;
 import dev.banyan.overlay.deploy.core.Retention;
 import java.util.List;
 import java.util.OptionalInt;
@@ -11,6 +12,9 @@ import java.util.OptionalInt;
  * @param pin patterns of the tags that do not expire
  */
 public record ImageRetention(int keep, List<String> pin) {
+    /** The highest {@link #keep}. */
+    public static final int KEEP_MAX = ImageCatalog.KEEP_MAX;
+
     /** Returns the rules for a push. */
     public Retention rules() {
         return new Retention(

@@ -2,7 +2,6 @@ package dev.banyan.server.cli.access;
 
 import dev.banyan.overlay.DeployOptions;
 import dev.banyan.overlay.Selector;
-import dev.banyan.overlay.deploy.core.ImageCatalog;
 import dev.banyan.server.access.Grant;
 import dev.banyan.server.access.ImageRetention;
 import dev.banyan.server.access.OidcTrust;
@@ -103,8 +102,8 @@ final class GrantOptions {
     private List<String> pins = new ArrayList<>();
 
     Permissions permissions() {
-        if (keep != null && (keep < 1 || keep > ImageCatalog.KEEP_MAX)) {
-            throw new IllegalArgumentException("--keep must be from 1 to " + ImageCatalog.KEEP_MAX + ", was " + keep);
+        if (keep != null && (keep < 1 || keep > ImageRetention.KEEP_MAX)) {
+            throw new IllegalArgumentException("--keep must be from 1 to " + ImageRetention.KEEP_MAX + ", was " + keep);
         }
         return new Permissions(
                 patterns("--names", names, NAME),
