@@ -11,7 +11,6 @@ import dev.banyan.overlay.deploy.core.Content;
 import dev.banyan.overlay.deploy.core.SupplyPlan;
 import dev.banyan.overlay.deploy.core.Tickets;
 import dev.banyan.overlay.release.core.VersionId;
-import dev.banyan.overlay.release.receive.ReceivedDirectories;
 import dev.banyan.overlay.release.scan.SentDirectory;
 import dev.banyan.overlay.release.store.StoredImages;
 import dev.banyan.overlay.state.QueryService;
@@ -71,10 +70,6 @@ final class ContentSupply {
         orders.answer(this::send);
     }
 
-    private static String key(String name, Content content) {
-        return ReceivedDirectories.supplyName(name, DeployedName.idOf(content));
-    }
-
     /** This member's own need for a version. */
     SupplyPlan.Need need(DeployMessages.Want want) {
         return demand.apply(want).need();
@@ -87,7 +82,7 @@ final class ContentSupply {
 
     /** A member has asked this node, as the root, for a version. Does not block. */
     void wanted(DeployMessages.Want want) {
-        String key = key(want.name(), want.content());
+        String key = want.supplyName();
         if (planning.size() < VERSIONS_MAX && planning.add(key)) {
             var unused = gather(want, 1)
                     .thenCompose(members -> order(want, members))
@@ -140,7 +135,7 @@ final class ContentSupply {
                     want.purpose() == DeployMessages.Purpose.LOOKUP || isRecorded(want.name(), want.content());
             return new SupplyPlan.Holding(
                     isOffered && versions != null && versions.holds(DeployedName.idOf(want.content())),
-                    sending.contains(key(want.name(), want.content())),
+                    sending.contains(want.supplyName()),
                     demand.apply(want));
         } catch (IOException e) {
             throw new OverlayException("cannot read the versions of " + want.name() + ": " + e.getMessage(), e);
@@ -150,7 +145,7 @@ final class ContentSupply {
     /** Returns the ID of the transfer; empty if there is none. */
     private String send(DeployMessages.Order order) {
         VersionId id = DeployedName.idOf(order.content());
-        String key = key(order.name(), order.content());
+        String key = DeployedName.supplyName(order.name(), order.content());
         List<String> recipients = context.host().members().stream()
                 .filter(member -> !member.equals(context.self())
                         && order.recipients().include(order.content().version(), member))

@@ -90,6 +90,11 @@ final class DeployMessages {
             return new Want(Purpose.LOOKUP, name, content, "");
         }
 
+        /** The name of the transfer that delivers the version. */
+        String supplyName() {
+            return DeployedName.supplyName(name, content);
+        }
+
         private String onWire() {
             return purpose == Purpose.IMAGE ? IMAGE : generation;
         }

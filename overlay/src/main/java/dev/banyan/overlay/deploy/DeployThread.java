@@ -6,6 +6,7 @@ import dev.banyan.overlay.threads.LibraryThreads;
 import dev.banyan.tree.config.Durations;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -26,6 +27,10 @@ final class DeployThread implements Executor {
     private final ThreadPoolExecutor executor;
 
     private final Map<Object, CompletableFuture<?>> waiting = new ConcurrentHashMap<>();
+
+    /** The keys of the tasks that {@link #coalesce} has scheduled. */
+    private final Set<Object> scheduled = ConcurrentHashMap.newKeySet();
+
     private volatile boolean stopped;
 
     DeployThread(String node) {
@@ -59,13 +64,26 @@ final class DeployThread implements Executor {
                 .execute(task);
     }
 
+    /** Runs a task after a delay, which may be zero, unless one with an equal key is still waiting. */
+    void coalesce(Object key, Duration delay, Runnable task) {
+        if (scheduled.add(key)) {
+            after(delay).execute(() -> {
+                scheduled.remove(key);
+                task.run();
+            });
+        }
+    }
+
+    private Executor after(Duration delay) {
+        return delay.isZero() ? this : task -> later(delay.toNanos(), task);
+    }
+
     /** Runs a task after a delay. The result fails if the thread is stopped first. */
     <T> CompletableFuture<T> call(Duration delay, Supplier<T> task) {
         CompletableFuture<T> result = new CompletableFuture<>();
         Object key = new Object();
         waiting.put(key, result);
-        var unused = result.completeAsync(task, delay.isZero() ? this : step -> later(delay.toNanos(), step))
-                .whenComplete((value, failure) -> waiting.remove(key));
+        var unused = result.completeAsync(task, after(delay)).whenComplete((value, failure) -> waiting.remove(key));
         if (stopped) {
             failWaiting();
         }

@@ -65,10 +65,15 @@ final class DeployedName {
         return new VersionId(content.manifest(), content.digest());
     }
 
+    /** The name of the transfer that delivers a version of a name. */
+    static String supplyName(String name, Content content) {
+        return ReceivedDirectories.supplyName(name, idOf(content));
+    }
+
     /** Whether everything that the header of a supply announces agrees with a version of a name. */
     static boolean announces(TransferHeader header, String name, Content content) {
         DirectoryHeader announced = TransferKind.Directory.of(header).directory();
-        return header.fileName().equals(ReceivedDirectories.supplyName(name, idOf(content)))
+        return header.fileName().equals(supplyName(name, content))
                 && announced.version().equals(content.manifest())
                 && announced.withOwners() == content.withOwners()
                 && header.fileBytes() == content.streamBytes();

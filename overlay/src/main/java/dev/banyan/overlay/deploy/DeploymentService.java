@@ -61,7 +61,7 @@ public final class DeploymentService {
         ContentSupply supply = new ContentSupply(context, wiring.queries(), this::demand);
         this.savings = new SavingsSurvey(host, wiring.queries());
         RootRequests root = new RootRequests(host, wiring.queries(), supply::wanted);
-        this.bases = new PatchBases(context, root, supply, wiring.makesPatches());
+        this.bases = new PatchBases(context, root, supply, wiring.transfers(), wiring.makesPatches());
         this.imageThread = new DeployThread(host.self().name() + "-image");
         DeployContext imageContext = context.on(imageThread);
         this.images = new ImageFollowers(imageContext, root, new TagChecks(context, wiring.queries()));
@@ -77,9 +77,7 @@ public final class DeploymentService {
                 savings,
                 bases,
                 images::copyOf);
-        wiring.transfers()
-                .acceptDeployed(header ->
-                        followers.accept(header).or(() -> images.accept(header)).or(() -> bases.accept(header)));
+        wiring.transfers().acceptDeployed(header -> followers.accept(header).or(() -> images.accept(header)));
     }
 
     private SupplyPlan.Demand demand(DeployMessages.Want want) {

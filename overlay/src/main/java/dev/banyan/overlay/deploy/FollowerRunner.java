@@ -1,5 +1,6 @@
 package dev.banyan.overlay.deploy;
 
+import dev.banyan.overlay.bulk.ContentSink;
 import dev.banyan.overlay.bulk.disk.SafeName;
 import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
@@ -25,12 +26,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -44,9 +41,6 @@ final class FollowerRunner implements Follower.Actions {
     /** The pause between inspections of a version whose images are arriving. */
     private static final Duration IMAGE_POLL = Duration.ofMillis(500);
 
-    /** The state that other threads read. */
-    private record Published(Standing standing, Map<Content, SupplyPlan.Demand> demands, List<Content> lacking) {}
-
     private final DeployContext context;
     private final RootRequests root;
     private final NeededImages images;
@@ -54,8 +48,7 @@ final class FollowerRunner implements Follower.Actions {
     private final DeployedName versions;
     private final Follower follower;
     private final MemberPrograms programs;
-    private final Set<String> receiving = ConcurrentHashMap.newKeySet();
-    private final DownloadLog downloads = new DownloadLog();
+    private final DownloadLog downloadLog = new DownloadLog();
     private final AtomicBoolean verifyRequested = new AtomicBoolean();
 
     /** Set if the name is deployed in another group that shares the receive directory. */
@@ -66,11 +59,10 @@ final class FollowerRunner implements Follower.Actions {
     /** Whether the last write of {@link #stored} has failed. */
     private boolean unwritten;
 
-    private boolean awaitsImages;
     private List<Content> deployed = List.of();
 
     private long wakeNanos = TreeProtocol.NEVER;
-    private volatile Published published;
+    private volatile Standing published;
 
     FollowerRunner(
             DeployContext context, RootRequests root, NeededImages images, DeployedName versions, Environments followed)
@@ -91,7 +83,7 @@ final class FollowerRunner implements Follower.Actions {
         this.follower = new Follower(now(), context.self(), context.settings().programs(name), state, this);
         this.programs = new MemberPrograms(
                 context, versions, images, () -> follower.stored().environment());
-        this.published = new Published(follower.standing(now()), Map.of(), List.of());
+        this.published = follower.standing(now());
     }
 
     private long now() {
@@ -129,7 +121,7 @@ final class FollowerRunner implements Follower.Actions {
 
     /** Whether the name is not deployed, and nothing remains to be done for it. */
     boolean isFinished() {
-        return deployed.isEmpty() && follower.isIdle() && receiving.isEmpty() && !unwritten;
+        return deployed.isEmpty() && follower.isIdle() && !follower.downloads().isReceiving() && !unwritten;
     }
 
     /** Checks the link and the presence of the versions. */
@@ -155,7 +147,7 @@ final class FollowerRunner implements Follower.Actions {
     /** Any thread. */
     Standing standing() {
         boolean isRequested = verifyRequested.get();
-        Standing last = published.standing();
+        Standing last = published;
         return new Standing(
                 last.environments(),
                 last.environment(),
@@ -165,40 +157,29 @@ final class FollowerRunner implements Follower.Actions {
 
     /** Any thread. */
     SupplyPlan.Demand demand(Content content) {
-        SupplyPlan.Demand demand = published.demands().getOrDefault(content, SupplyPlan.Demand.NONE);
-        return receiving.contains(content.digest())
-                ? new SupplyPlan.Demand(SupplyPlan.Need.RECEIVING, demand.failedHolders())
-                : demand;
+        return follower.downloads().demand(now(), content).orElse(SupplyPlan.Demand.NONE);
     }
 
     /** Accepts the transfer of a version that the member lacks, if everything that its header announces agrees with the record. Any thread. */
     Optional<VersionSupply.Arrival> accept(TransferHeader header) {
-        Content content = published.lacking().stream()
-                .filter(one -> DeployedName.announces(header, name, one))
-                .findFirst()
-                .orElse(null);
-        if (content == null || !receiving.add(content.digest())) {
-            return Optional.empty();
-        }
-        input(() -> follower.receiving(content));
-        return Optional.of(new VersionSupply.Arrival() {
-            @Override
-            public Optional<String> contentId() {
-                return Optional.of(content.digest());
-            }
-
-            @Override
-            public void ended(Optional<String> failure) {
-                context.thread().execute(() -> {
-                    downloads.ended(
-                            now(), "version " + VersionId.abbreviate(content.version()) + " of " + name, failure);
-                    follower.received(now(), content, header.source().name(), failure);
-                    reconcile();
-                    receiving.remove(content.digest());
-                    deleteIfRemoved();
+        return follower.downloads()
+                .accept(content -> DeployedName.announces(header, name, content))
+                .map(content -> {
+                    context.thread().execute(this::reconcile);
+                    return new VersionSupply.Arrival(
+                            Optional.of(content.digest()),
+                            ContentSink.NONE,
+                            failure -> context.thread()
+                                    .execute(() ->
+                                            received(content, header.source().name(), failure)));
                 });
-            }
-        });
+    }
+
+    private void received(Content content, String holder, Optional<String> failure) {
+        downloadLog.ended(now(), "version " + VersionId.abbreviate(content.version()) + " of " + name, failure);
+        follower.received(now(), content, holder, failure);
+        reconcile();
+        deleteIfRemoved();
     }
 
     private void input(Runnable input) {
@@ -212,14 +193,9 @@ final class FollowerRunner implements Follower.Actions {
         long nowNanos = now();
         long nextNanos = follower.reconcile(nowNanos);
         store();
-        Map<Content, SupplyPlan.Demand> demands = new HashMap<>();
-        follower.pinned()
-                .forEach(content -> demands.put(
-                        content.files(),
-                        follower.demand(nowNanos, content.files().version())));
         Standing standing = follower.standing(nowNanos);
-        logHealth(published.standing().report(), standing.report());
-        published = new Published(standing, demands, follower.lacking());
+        logHealth(published.report(), standing.report());
+        published = standing;
         if (nextNanos < wakeNanos) {
             wakeNanos = nextNanos;
             context.thread().later(nextNanos - nowNanos, () -> {
@@ -278,7 +254,7 @@ final class FollowerRunner implements Follower.Actions {
                 }
                 follower.inspected(number, result);
                 if (result.presence() == Inspection.Presence.AWAITS_IMAGE) {
-                    inspectLater();
+                    context.thread().coalesce(this, IMAGE_POLL, this::refresh);
                 }
             });
         };
@@ -299,16 +275,6 @@ final class FollowerRunner implements Follower.Actions {
                                 .filter(Generation::reverts)
                                 .isPresent())
                 .isPresent();
-    }
-
-    private void inspectLater() {
-        if (!awaitsImages) {
-            awaitsImages = true;
-            context.thread().later(IMAGE_POLL.toNanos(), () -> {
-                awaitsImages = false;
-                refresh();
-            });
-        }
     }
 
     private Inspection inspection(Content content, boolean verify, boolean isFallback) {

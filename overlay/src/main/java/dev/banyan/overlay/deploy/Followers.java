@@ -49,9 +49,6 @@ final class Followers {
     private volatile boolean started;
 
     /** Confined to the thread. */
-    private boolean refreshing;
-
-    /** Confined to the thread. */
     private final WarningBackoff warnings = new WarningBackoff();
 
     Followers(DeployContext context, RootRequests root, NeededImages images) {
@@ -128,14 +125,10 @@ final class Followers {
                         Durations.text(REFRESH));
             }
         }
-        if (!refreshing) {
-            refreshing = true;
-            context.thread().later(REFRESH.toNanos(), this::refresh);
-        }
+        context.thread().coalesce(this, REFRESH, this::refresh);
     }
 
     private void refresh() {
-        refreshing = false;
         List<DeploymentKey> keys = context.records().trustedKeys(context.host().group());
         Stream.concat(keys.stream().map(DeploymentKey::name), List.copyOf(runners.keySet()).stream())
                 .distinct()
@@ -240,10 +233,8 @@ final class Followers {
 
     Optional<VersionSupply.Arrival> accept(TransferHeader header) {
         return runners.values().stream()
-                .map(runner -> runner.accept(header))
-                .filter(Optional::isPresent)
-                .findFirst()
-                .orElse(Optional.empty());
+                .flatMap(runner -> runner.accept(header).stream())
+                .findFirst();
     }
 
     /** This member's state in the deployments that it follows, by name. */

@@ -1,12 +1,11 @@
 package dev.banyan.overlay.deploy;
 
-import dev.banyan.overlay.bulk.ContentSink;
 import dev.banyan.overlay.bulk.disk.FileOpener;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferKind;
 import dev.banyan.overlay.deploy.core.Content;
 import dev.banyan.overlay.deploy.core.DownloadQueue;
-import dev.banyan.overlay.deploy.core.ImageStaging;
+import dev.banyan.overlay.deploy.core.Downloads;
 import dev.banyan.overlay.deploy.core.PushedImage;
 import dev.banyan.overlay.deploy.core.SupplyPlan;
 import dev.banyan.overlay.platform.Links;
@@ -16,6 +15,7 @@ import dev.banyan.overlay.release.store.StoredVersion;
 import dev.banyan.overlay.warning.WarningBackoff;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -40,15 +40,14 @@ final class ImageFollower {
     private final RootRequests root;
     private final String name;
 
-    /** Shared by all repositories. Guarded by itself, which is locked after {@link #staging}. */
+    /** Shared by all repositories. Guarded by itself, which is locked after {@link #downloads}. */
     private final DownloadQueue queue;
 
     private final Runnable queueChanged;
 
-    /** Guarded by itself. */
-    private final ImageStaging staging = new ImageStaging();
+    private final Downloads downloads = new Downloads();
 
-    private final DownloadLog downloads = new DownloadLog();
+    private final DownloadLog downloadLog = new DownloadLog();
     private final Set<Content> suspects = ConcurrentHashMap.newKeySet();
     private final WarningBackoff storeWarnings = new WarningBackoff();
     /** One element for each pull that is fetching a large blob by digest. */
@@ -59,7 +58,6 @@ final class ImageFollower {
     private volatile Published published = new Published(Set.of(), Map.of(), Optional.empty());
     private List<PushedImage> known = List.of();
     private List<PushedImage> wanted = List.of();
-    private boolean isWaiting;
 
     /** The version whose layers have been sought for the queue. */
     private Optional<Content> identified = Optional.empty();
@@ -95,9 +93,7 @@ final class ImageFollower {
                                     earlier.push().millis() == image.push().millis()
                                             && earlier.content().equals(image.content()))) {
                 suspects.add(image.content());
-                synchronized (staging) {
-                    staging.retry(context.host().nowNanos(), image.content());
-                }
+                downloads.retry(context.host().nowNanos(), image.content()::equals);
             }
         }
         known = all;
@@ -142,8 +138,11 @@ final class ImageFollower {
         Optional<String> obstacle =
                 lacking.isEmpty() ? Optional.empty() : context.directory().flatMap(Links.system()::obstacle);
         isRefusing = obstacle.isPresent();
-        synchronized (staging) {
-            staging.lacks(context.host().nowNanos(), obstacle.isPresent() ? List.of() : lacking);
+        synchronized (downloads) {
+            downloads.want(
+                    context.host().nowNanos(),
+                    obstacle.isPresent() ? List.of() : lacking,
+                    content -> SupplyPlan.Need.LACKING);
             published = new Published(Set.copyOf(wanted), held, obstacle.isPresent() ? obstacle : failure);
         }
         request();
@@ -161,23 +160,17 @@ final class ImageFollower {
     /** Requests the next image that is due, if this repository has the turn. */
     void request() {
         Optional<Content> next;
-        synchronized (staging) {
-            if (staging.lacking().isEmpty()) {
+        synchronized (downloads) {
+            if (downloads.lacking().isEmpty()) {
                 leaveQueue();
                 return;
             }
             next = takeTurn() && pulls.isEmpty()
-                    ? staging.request(context.host().nowNanos())
+                    ? downloads.requestNext(context.host().nowNanos())
                     : Optional.empty();
         }
         next.ifPresent(content -> root.content(DeployMessages.Want.ofImage(name, content)));
-        if (!isWaiting) {
-            isWaiting = true;
-            context.thread().later(ImageStaging.REQUEST_NANOS, () -> {
-                isWaiting = false;
-                request();
-            });
-        }
+        context.thread().coalesce(this, Duration.ofNanos(Downloads.REQUEST_NANOS), this::request);
     }
 
     private boolean takeTurn() {
@@ -197,10 +190,7 @@ final class ImageFollower {
 
     /** Gives the queue the layers of the current download, once for each. They stay unknown if no member delivers the manifest. */
     void identify(Function<String, CompletionStage<Set<String>>> layers) {
-        Optional<Content> current;
-        synchronized (staging) {
-            current = staging.current();
-        }
+        Optional<Content> current = downloads.current();
         if (current.isEmpty() || current.equals(identified)) {
             return;
         }
@@ -218,7 +208,8 @@ final class ImageFollower {
 
     /** Small images reuse no layer, and need not wait for each other. */
     private boolean needsTurn() {
-        return staging.lacking().stream().anyMatch(content -> content.streamBytes() >= TransferHeader.REUSE_BYTES_MIN);
+        return downloads.lacking().stream()
+                .anyMatch(content -> content.streamBytes() >= TransferHeader.REUSE_BYTES_MIN);
     }
 
     private void leaveQueue() {
@@ -260,10 +251,10 @@ final class ImageFollower {
 
     /** As {@link MemberImages#isExpected}. Any thread. */
     boolean isExpected(PushedImage image) {
-        synchronized (staging) {
+        synchronized (downloads) {
             return !published.inspected().contains(image)
                     || arriving.containsKey(image.content())
-                    || (staging.isExpected(image.content()) && !isHeldBack());
+                    || (downloads.isImminent(image.content()) && !isHeldBack());
         }
     }
 
@@ -286,13 +277,15 @@ final class ImageFollower {
     /** Blocking; any thread. */
     ImageState state(PushedImage image) {
         boolean isComplete = isComplete(image.content());
-        synchronized (staging) {
+        synchronized (downloads) {
             if (!published.inspected().contains(image)) {
                 return ImageState.of(ImageState.Kind.FETCHING);
             }
             return published
                     .failure()
-                    .or(() -> staging.failure(image.content()))
+                    .or(() -> downloads.failure(image.content()))
+                    .or(() -> Optional.of("no member that responds has the image; push it again")
+                            .filter(cause -> downloads.isUnavailable(image.content())))
                     .map(cause -> new ImageState(ImageState.Kind.FAILED, cause))
                     .orElseGet(() -> isComplete
                             ? ImageState.of(ImageState.Kind.READY)
@@ -307,8 +300,9 @@ final class ImageFollower {
         if (isRefusing) {
             return Optional.of(SupplyPlan.Demand.NONE);
         }
-        synchronized (staging) {
-            return staging.demand(context.host().nowNanos(), content)
+        synchronized (downloads) {
+            return downloads
+                    .demand(context.host().nowNanos(), content)
                     .map(demand ->
                             demand.need() == SupplyPlan.Need.LACKING && isHeldBack() ? SupplyPlan.Demand.NONE : demand)
                     .or(() -> layout(content).map(held -> SupplyPlan.Demand.NONE));
@@ -317,11 +311,9 @@ final class ImageFollower {
 
     /** As {@link FollowerRunner#accept}. Any thread. */
     Optional<VersionSupply.Arrival> accept(TransferHeader header) {
-        synchronized (staging) {
-            return staging.lacking().stream()
-                    .filter(content -> DeployedName.announces(header, name, content))
-                    .findFirst()
-                    .filter(content -> pulls.isEmpty() && staging.accept(content))
+        synchronized (downloads) {
+            return downloads
+                    .accept(content -> pulls.isEmpty() && DeployedName.announces(header, name, content))
                     .map(content -> arrival(content, header));
         }
     }
@@ -334,24 +326,14 @@ final class ImageFollower {
         synchronized (queue) {
             queue.receiving(name);
         }
-        return new VersionSupply.Arrival() {
-            @Override
-            public Optional<String> contentId() {
-                return Optional.of(content.digest());
-            }
-
-            @Override
-            public ContentSink sink() {
-                return stream;
-            }
-
-            @Override
-            public void ended(Optional<String> failure) {
-                stream.end();
-                downloads.ended(context.host().nowNanos(), "an image of " + name, failure);
-                context.thread().execute(() -> received(content, holder, failure));
-            }
-        };
+        return new VersionSupply.Arrival(Optional.of(content.digest()), stream, failure -> {
+            stream.end();
+            downloadLog.ended(context.host().nowNanos(), "an image of " + name, failure);
+            context.thread().execute(() -> {
+                received(content, holder, failure);
+                arriving.remove(content, stream);
+            });
+        });
     }
 
     private void received(Content content, String holder, Optional<String> failure) {
@@ -360,12 +342,7 @@ final class ImageFollower {
             return;
         }
         leaveQueue();
-        // First, so that a version that has arrived is never reported as lacking.
+        downloads.received(context.host().nowNanos(), content, holder, failure);
         refresh();
-        synchronized (staging) {
-            arriving.remove(content);
-            staging.received(context.host().nowNanos(), content, holder, failure);
-        }
-        request();
     }
 }

@@ -21,7 +21,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -42,7 +41,6 @@ final class ImageFollowers implements MemberImages {
     private final Map<String, ImageFollower> followers = new ConcurrentHashMap<>();
 
     private final DownloadQueue queue = new DownloadQueue();
-    private final AtomicBoolean isChanged = new AtomicBoolean();
     private final Runnable listener = this::changed;
     private final Reservations.Source reserved = (directory, name) -> StoredImages.isName(name);
     private volatile boolean isStarted;
@@ -53,9 +51,6 @@ final class ImageFollowers implements MemberImages {
 
     /** While a record is missing, a tag could return to an earlier image. */
     private volatile boolean hasRecords;
-
-    /** Confined to the thread. */
-    private boolean isRefreshing;
 
     ImageFollowers(DeployContext context, RootRequests root, TagChecks checks) {
         this.checks = checks;
@@ -86,13 +81,12 @@ final class ImageFollowers implements MemberImages {
 
     /** The records or the labels have changed. */
     void changed() {
-        if (hasRecords && isChanged.compareAndSet(false, true)) {
-            context.thread().execute(this::update);
+        if (hasRecords) {
+            context.thread().coalesce(listener, Duration.ZERO, this::update);
         }
     }
 
     private void update() {
-        isChanged.set(false);
         ImageRecords.View view = context.images();
         if (context.directory().isEmpty()) {
             return;
@@ -108,14 +102,12 @@ final class ImageFollowers implements MemberImages {
                 follower.update(List.of(), List.of());
             }
         });
-        if (!isRefreshing && !view.pages().pages().isEmpty()) {
-            isRefreshing = true;
-            context.thread().later(REFRESH.toNanos(), this::refresh);
+        if (!view.pages().pages().isEmpty()) {
+            context.thread().coalesce(this, REFRESH, this::refresh);
         }
     }
 
     private void refresh() {
-        isRefreshing = false;
         watchRecords();
         update();
         followers.values().forEach(ImageFollower::refresh);

@@ -1,6 +1,7 @@
 package dev.banyan.overlay.deploy;
 
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.deploy.core.Content;
 import dev.banyan.overlay.deploy.core.SupplyPlan;
 import dev.banyan.overlay.group.Callbacks;
 import dev.banyan.overlay.release.VersionSupply;
@@ -9,11 +10,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,25 +24,22 @@ import org.slf4j.LoggerFactory;
 final class PatchBases {
     private static final Logger LOG = LoggerFactory.getLogger(PatchBases.class);
 
-    /** For the root to find a holder, and for its transfer to be announced. */
-    private static final Duration START_TIMEOUT = Duration.ofSeconds(10);
-
     /** A holder with a slow uplink must not delay a deployment for longer. */
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
-
-    /** At most one for each command in progress. */
-    private record Download(
-            DeployMessages.Want want, CompletableFuture<Boolean> started, CompletableFuture<Boolean> ended) {}
 
     private final DeployContext context;
     private final RootRequests root;
     private final ContentSupply supply;
+    private final VersionSupply transfers;
     private final boolean isEnabled;
 
-    /** By name. */
-    private final Map<String, Download> downloads = new ConcurrentHashMap<>();
-
-    PatchBases(DeployContext context, RootRequests root, ContentSupply supply, boolean isEnabled) {
+    PatchBases(
+            DeployContext context,
+            RootRequests root,
+            ContentSupply supply,
+            VersionSupply transfers,
+            boolean isEnabled) {
+        this.transfers = transfers;
         this.context = context;
         this.root = root;
         this.supply = supply;
@@ -85,51 +81,29 @@ final class PatchBases {
     }
 
     private CompletableFuture<Boolean> download(DeployMessages.Want base) {
-        Download download = new Download(base, new CompletableFuture<>(), new CompletableFuture<>());
-        Download earlier = downloads.putIfAbsent(base.name(), download);
-        if (earlier != null) {
-            return earlier.ended();
-        }
-        LOG.info(
-                "downloading version {} of {} as the base of a patch",
-                VersionId.abbreviate(base.content().version()),
-                base.name());
-        root.content(base);
-        return download.started()
-                .completeOnTimeout(false, START_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-                .thenCompose(isStarted -> download.ended()
-                        .completeOnTimeout(false, isStarted ? TIMEOUT.toMillis() : 0, TimeUnit.MILLISECONDS))
-                .whenComplete((result, failure) -> downloads.remove(base.name(), download));
+        Content content = base.content();
+        return transfers
+                .await(
+                        base.supplyName(),
+                        Optional.of(content.digest()),
+                        header -> DeployedName.announces(header, base.name(), content),
+                        () -> {
+                            LOG.info(
+                                    "downloading version {} of {} as the base of a patch",
+                                    VersionId.abbreviate(content.version()),
+                                    base.name());
+                            root.content(base);
+                            return CompletableFuture.completedStage(true);
+                        })
+                .thenApply(ended -> true)
+                .completeOnTimeout(false, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** Empty unless this node is downloading the version. */
     Optional<SupplyPlan.Demand> demand(DeployMessages.Want want) {
-        return Optional.ofNullable(downloads.get(want.name()))
-                .filter(download -> download.want()
-                        .content()
-                        .version()
-                        .equals(want.content().version()))
-                .map(download -> new SupplyPlan.Demand(
-                        download.started().isDone() ? SupplyPlan.Need.RECEIVING : SupplyPlan.Need.LACKING, List.of()));
-    }
-
-    /** As {@link FollowerRunner#accept}. */
-    Optional<VersionSupply.Arrival> accept(TransferHeader header) {
-        return downloads.values().stream()
-                .filter(download -> DeployedName.announces(
-                        header, download.want().name(), download.want().content()))
-                .findFirst()
-                .filter(download -> download.started().complete(true))
-                .map(download -> new VersionSupply.Arrival() {
-                    @Override
-                    public Optional<String> contentId() {
-                        return Optional.of(download.want().content().digest());
-                    }
-
-                    @Override
-                    public void ended(Optional<String> failure) {
-                        download.ended().complete(failure.isEmpty());
-                    }
-                });
+        return transfers
+                .hasStarted(want.supplyName())
+                .map(hasStarted -> new SupplyPlan.Demand(
+                        hasStarted ? SupplyPlan.Need.RECEIVING : SupplyPlan.Need.LACKING, List.of()));
     }
 }

@@ -8,6 +8,7 @@ import dev.banyan.overlay.deploy.core.Progress;
 import dev.banyan.overlay.deploy.core.Report;
 import dev.banyan.overlay.deploy.core.Standby;
 import dev.banyan.overlay.deploy.core.Survey;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -41,9 +42,6 @@ final class Rollouts {
     private final MemberSurveys surveys;
     private final Map<DeploymentKey, Run> runs = new ConcurrentHashMap<>();
     private final Map<DeploymentKey, Standby> standbys = new HashMap<>();
-
-    /** The names whose review is queued. */
-    private final Set<String> changed = ConcurrentHashMap.newKeySet();
 
     private final Consumer<String> listener = this::changed;
     private volatile boolean started;
@@ -190,13 +188,14 @@ final class Rollouts {
     }
 
     private void changed(String name) {
-        if (started && context.records().isDeployer() && changed.add(name)) {
-            context.thread().execute(() -> {
-                changed.remove(name);
-                context.trusted(name)
-                        .keySet()
-                        .forEach(environment -> standBy(new DeploymentKey(name, environment), false));
-            });
+        if (started && context.records().isDeployer()) {
+            context.thread()
+                    .coalesce(
+                            List.of(this, name),
+                            Duration.ZERO,
+                            () -> context.trusted(name)
+                                    .keySet()
+                                    .forEach(environment -> standBy(new DeploymentKey(name, environment), false)));
         }
     }
 

@@ -22,9 +22,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,28 +54,27 @@ public final class VersionSupply {
         }
     }
 
-    /** A supply that this member has asked for. */
-    private record Awaited(CompletableFuture<Boolean> started, CompletableFuture<Void> ended) {}
+    /** A supply that a caller of {@link #await} waits for. */
+    private record Awaited(
+            Optional<String> contentId,
+            Predicate<TransferHeader> isAnnounced,
+            CompletableFuture<Boolean> started,
+            CompletableFuture<Void> ended) {}
 
-    /** The arrival of a version that this member has requested. */
-    public interface Arrival {
-        /** The content ID that authorises the version; empty if its signature must. */
-        Optional<String> contentId();
-
-        /** Receives the stream of the version as it arrives. */
-        default ContentSink sink() {
-            return ContentSink.NONE;
-        }
-
-        /** The transfer has ended. Must not block. */
-        void ended(Optional<String> failure);
-    }
+    /**
+     * The arrival of a version that this member has requested.
+     *
+     * @param contentId authorises the version; empty if its signature must
+     * @param sink receives the stream of the version as it arrives
+     * @param ended receives the cause of a failure, or nothing after a success; must not block
+     */
+    public record Arrival(Optional<String> contentId, ContentSink sink, Consumer<Optional<String>> ended) {}
 
     private final Questions<Request, Boolean> questions;
     private final String self;
     private final ReceiveStorage storage;
     private final Supplier<? extends ReleaseSender> sender;
-    /** By file name; at most one for each rollback that this node takes part in. */
+    /** By file name; at most one for each rollback that this node takes part in, and each command in progress. */
     private final Map<String, Awaited> awaited = new ConcurrentHashMap<>();
 
     private volatile Function<TransferHeader, Optional<Arrival>> deployments = header -> Optional.empty();
@@ -142,26 +144,56 @@ public final class VersionSupply {
 
     /** Completes when the attempt is over, with or without success. */
     private CompletableFuture<Void> download(Request request, String holder) {
-        String fileName = ReceivedDirectories.supplyName(request.name(), request.version());
-        Awaited supply = new Awaited(new CompletableFuture<>(), new CompletableFuture<>());
+        return await(
+                ReceivedDirectories.supplyName(request.name(), request.version()),
+                Optional.empty(),
+                header -> true,
+                () -> {
+                    LOG.info(
+                            "downloading version {} of {} from {}",
+                            request.version().shortText(),
+                            request.name(),
+                            holder);
+                    return questions
+                            .ask(request, TIMEOUT, List.of(holder))
+                            .thenApply(answers -> answers.byMember().containsValue(true));
+                });
+    }
+
+    /**
+     * Requests a supply once, unless it is awaited already. Completes when its transfer has ended, or has not started in time. Never fails.
+     *
+     * @param contentId as in {@link Arrival}
+     * @param request completes with whether the transfer may come
+     */
+    public CompletableFuture<Void> await(
+            String fileName,
+            Optional<String> contentId,
+            Predicate<TransferHeader> isAnnounced,
+            Supplier<CompletionStage<Boolean>> request) {
+        Awaited supply = new Awaited(contentId, isAnnounced, new CompletableFuture<>(), new CompletableFuture<>());
         Awaited earlier = awaited.putIfAbsent(fileName, supply);
         if (earlier != null) {
-            return earlier.ended();
+            return earlier.ended().copy();
         }
-        LOG.info("downloading version {} of {} from {}", request.version().shortText(), request.name(), holder);
-        // Neither stage can fail: handle() turns a failed query into false.
-        var unusedQuery = CompletableFuture.completedFuture(List.of(holder))
-                .thenCompose(to -> questions.ask(request, TIMEOUT, to))
-                .handle((answers, failure) ->
-                        failure == null && answers.byMember().containsValue(true))
-                .thenAccept(isSent -> supply.started()
-                        .completeOnTimeout(false, isSent ? TIMEOUT.toMillis() : 0, TimeUnit.MILLISECONDS));
-        var unusedCleanup = supply.started().thenAccept(isStarted -> {
-            if (!isStarted) {
-                end(fileName, supply);
-            }
-        });
-        return supply.ended();
+        var unused = CompletableFuture.completedFuture(request)
+                .thenCompose(Supplier::get)
+                .exceptionally(failure -> false)
+                .thenCompose(isSent -> supply.started()
+                        .completeOnTimeout(false, isSent ? TIMEOUT.toMillis() : 0, TimeUnit.MILLISECONDS))
+                .thenAccept(isStarted -> {
+                    if (!isStarted) {
+                        end(fileName, supply);
+                    }
+                });
+        return supply.ended().copy();
+    }
+
+    /** Whether the transfer of a supply has started; empty unless it is {@linkplain #await awaited} with a content ID. */
+    public Optional<Boolean> hasStarted(String fileName) {
+        return Optional.ofNullable(awaited.get(fileName))
+                .filter(supply -> supply.contentId().isPresent())
+                .map(supply -> supply.started().isDone());
     }
 
     private void end(String fileName, Awaited supply) {
@@ -176,20 +208,12 @@ public final class VersionSupply {
 
     /** A supply for this member was announced. Returns empty if the member does not wait for it. */
     public Optional<Arrival> accept(TransferHeader header) {
-        Awaited supply = awaited.get(header.fileName());
-        if (supply == null || !supply.started().complete(true)) {
-            return deployments.apply(header);
-        }
-        return Optional.of(new Arrival() {
-            @Override
-            public Optional<String> contentId() {
-                return Optional.empty();
-            }
-
-            @Override
-            public void ended(Optional<String> failure) {
-                end(header.fileName(), supply);
-            }
-        });
+        return deployments
+                .apply(header)
+                .or(() -> Optional.ofNullable(awaited.get(header.fileName()))
+                        .filter(supply -> supply.isAnnounced().test(header)
+                                && supply.started().complete(true))
+                        .map(supply -> new Arrival(
+                                supply.contentId(), ContentSink.NONE, failure -> end(header.fileName(), supply))));
     }
 }

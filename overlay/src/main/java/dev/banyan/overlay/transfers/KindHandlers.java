@@ -199,7 +199,7 @@ final class KindHandlers implements TransferKind.Visitor<KindHandler> {
                 return TransferRunner.relay(start.parts(), start.core(), "this member has not requested that version");
             }
             start.completion().requires(arrival.get().contentId());
-            var unused = start.settled().thenAccept(arrival.get()::ended);
+            var unused = start.settled().thenAccept(arrival.get().ended());
             return super.receive(start, path);
         }
 

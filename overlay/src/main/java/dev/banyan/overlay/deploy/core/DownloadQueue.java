@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DownloadQueue {
     /** Long enough for a request and its repetition. */
-    static final long TURN_NANOS = Staging.REQUEST_NANOS + Staging.REQUEST_NANOS / 2;
+    static final long TURN_NANOS = Downloads.REQUEST_NANOS + Downloads.REQUEST_NANOS / 2;
 
     /** The repositories at the head of the queue that may have a turn. */
     static final int TURNS_MAX = 8;

@@ -222,12 +222,12 @@ public final class Follower {
         }
     }
 
-    /** A transfer of a version to this member has started. */
-    public void receiving(Content content) {
-        staging.receiving(content);
+    /** The versions that the member accepts from any holder, as of the last {@link #reconcile}. Any thread. */
+    public Downloads downloads() {
+        return staging.downloads;
     }
 
-    /** That transfer has ended. */
+    /** A transfer that its {@link #downloads} have accepted has ended. */
     public void received(long nowNanos, Content content, String holder, Optional<String> failure) {
         staging.received(nowNanos, content, holder, failure);
     }
@@ -310,7 +310,7 @@ public final class Follower {
     }
 
     private long stopFollowing(long nowNanos) {
-        staging.clear();
+        staging.clear(nowNanos);
         Intent removal = ledger().head()
                 .filter(head -> head.intent().removes() && !lineage.isAheadOf(ledger()))
                 .map(Generation::intent)
@@ -345,41 +345,6 @@ public final class Follower {
         return Stream.concat(own, Stream.ofNullable(goal).flatMap(Goal::needed))
                 .distinct()
                 .toList();
-    }
-
-    /** The versions that the member accepts from any holder. */
-    public List<Content> lacking() {
-        Goal to = goal;
-        return to == null
-                ? List.of()
-                : to.needed()
-                        .filter(content -> staging.lacks(to, content, switcher.installed()))
-                        .toList();
-    }
-
-    /** The member's need for the {@link Content#files} of a version. */
-    public SupplyPlan.Demand demand(long nowNanos, String version) {
-        Goal to = goal;
-        Content content = to == null
-                ? null
-                : to.needed()
-                        .filter(needed -> needed.files().version().equals(version))
-                        // If the running version has the same files, only the target replaces a modified copy.
-                        .reduce((running, target) -> target)
-                        .orElse(null);
-        Copy copy = content == null ? null : staging.get(content).orElse(null);
-        if (to == null || content == null || copy == null) {
-            return SupplyPlan.Demand.NONE;
-        }
-        SupplyPlan.Need need = SupplyPlan.Need.NONE;
-        if (copy.receiving) {
-            need = SupplyPlan.Need.RECEIVING;
-        } else if (copy.inspection == null) {
-            need = SupplyPlan.Need.UNDECIDED;
-        } else if (staging.lacks(to, content, switcher.installed()) && copy.mayDownload(nowNanos)) {
-            need = SupplyPlan.Need.LACKING;
-        }
-        return new SupplyPlan.Demand(need, copy.failedHolders());
     }
 
     /** The member's state, as of the last {@link #reconcile}. */

@@ -29,8 +29,7 @@ record FollowerReport(long nowNanos, Ledger ledger, Switcher switcher, Staging s
         if (last != null && last.outcome() == Installed.Outcome.FAILED) {
             return failed(last);
         }
-        Copy copy = staging.get(target).orElseThrow();
-        Inspection found = copy.inspection;
+        Inspection found = staging.inspection(target).orElse(null);
         if (found == null) {
             return report(last == null ? Report.State.FETCHING : Report.State.ACTIVATING, "");
         }
@@ -49,7 +48,7 @@ record FollowerReport(long nowNanos, Ledger ledger, Switcher switcher, Staging s
                     : report(Report.State.STAGED, "not activated, because the version has failed on " + blocker)
                             .with(Report.Flag.STALLED, goal.head().phase().isFinal());
         }
-        return downloading(copy);
+        return downloading(staging.downloads, target);
     }
 
     private Report stranded(Installed last) {
@@ -80,14 +79,16 @@ record FollowerReport(long nowNanos, Ledger ledger, Switcher switcher, Staging s
                 : report(Report.State.DRIFTED, "a link or a shared directory has been changed or deleted");
     }
 
-    private Report downloading(Copy copy) {
-        if (copy.hasFailed()) {
-            return report(Report.State.FAILED, "cannot download the version: " + copy.error());
+    private Report downloading(Downloads downloads, Content target) {
+        Optional<String> failure = downloads.failure(target);
+        if (failure.isPresent()) {
+            return report(Report.State.FAILED, "cannot download the version: " + failure.get());
         }
-        if (copy.receiving) {
+        if (downloads.isReceiving(target)) {
             return report(Report.State.FETCHING, "");
         }
-        boolean isStalled = copy.isStalled(nowNanos);
+        boolean isStalled =
+                downloads.read(target, download -> download.isStalled(nowNanos)).orElse(false);
         return report(
                         Report.State.WAITING,
                         isStalled

@@ -107,8 +107,8 @@ record Goal(
     }
 
     /** Whether a modified copy of the target is replaced. An abort must be fast, and a rollback gives up soon, because an intact copy may no longer exist. */
-    boolean replaces(Copy modified) {
-        return head.progress().repairs() || isRollout || !reverts || (verifies() && modified.isExpected());
+    boolean replaces(boolean isDownloadExpected) {
+        return head.progress().repairs() || isRollout || !reverts || (verifies() && isDownloadExpected);
     }
 
     /** Whether a stored copy of the target is read before it is used. An abort and an immediate rollback must be fast. */

@@ -5,12 +5,22 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
-/** Gets the versions that a member needs onto its disk, and tracks their condition. Part of {@link Follower}. */
+/** Tracks the condition of the versions that a member needs, and tells its {@link Downloads} which it lacks. Part of {@link Follower}. */
 final class Staging {
-    /** The interval at which a member asks for content. One request makes the root serve all members that lack it. */
-    static final long REQUEST_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final class Copy {
+        /** Null until the first inspection has ended. */
+        @Nullable
+        Inspection inspection;
+
+        /** The number of the inspection that is running; 0 if there is none. */
+        long inspecting;
+
+        boolean verifying;
+    }
+
+    final Downloads downloads = new Downloads();
 
     private final Follower.Actions actions;
     private final Map<Content, Copy> copies = new LinkedHashMap<>();
@@ -21,41 +31,51 @@ final class Staging {
         this.actions = actions;
     }
 
-    void clear() {
-        retain(List.of());
-    }
-
-    /** A download continues when its version is no longer needed, and a later generation may need that version again. */
-    private void retain(List<Content> needed) {
-        copies.entrySet().removeIf(copy -> !copy.getValue().receiving && !needed.contains(copy.getKey()));
+    void clear(long nowNanos) {
+        copies.clear();
+        downloads.want(nowNanos, List.of(), content -> SupplyPlan.Need.NONE);
     }
 
     /** Starts the inspections and requests that are due, and returns when the next request is. */
     long reconcile(long nowNanos, Goal goal, Optional<Installed> installed) {
         if (!token.equals(goal.token())) {
             token = goal.token();
-            copies.replaceAll((content, copy) -> copy.reset(nowNanos));
+            copies.clear();
+            downloads.retry(nowNanos, content -> true);
         }
         List<Content> needed = goal.needed().toList();
-        retain(needed);
+        copies.keySet().retainAll(needed);
         long wakeNanos = TreeProtocol.NEVER;
         for (Content content : needed) {
-            Copy copy = copies.computeIfAbsent(content, key -> new Copy(nowNanos));
-            if (copy.inspection == null && copy.inspecting == 0 && !copy.receiving) {
+            Copy copy = copies.computeIfAbsent(content, key -> new Copy());
+            if (downloads.isReceiving(content)) {
+                continue;
+            }
+            if (copy.inspection == null && copy.inspecting == 0) {
                 inspect(
                         content,
                         copy,
                         goal.verifies() && isTarget(goal, content) && !isConfirmed(goal, content, installed));
-            } else if (lacks(goal, content, installed) && !copy.receiving) {
-                if (nowNanos >= copy.nextRequestNanos) {
-                    copy.nextRequestNanos = nowNanos + REQUEST_NANOS;
-                    copy.requests++;
+            } else if (lacks(goal, content, installed)) {
+                if (downloads.request(nowNanos, content)) {
                     actions.request(content, goal.head().id());
                 }
-                wakeNanos = Math.min(wakeNanos, copy.nextRequestNanos);
+                wakeNanos = Math.min(
+                        wakeNanos,
+                        downloads
+                                .read(content, download -> download.nextRequestNanos)
+                                .orElseThrow());
             }
         }
+        downloads.want(nowNanos, needed, content -> need(goal, content, installed));
         return wakeNanos;
+    }
+
+    private SupplyPlan.Need need(Goal goal, Content content, Optional<Installed> installed) {
+        if (inspection(content).isEmpty()) {
+            return SupplyPlan.Need.UNDECIDED;
+        }
+        return lacks(goal, content, installed) ? SupplyPlan.Need.LACKING : SupplyPlan.Need.NONE;
     }
 
     private static boolean isTarget(Goal goal, Content content) {
@@ -77,7 +97,9 @@ final class Staging {
     /** Inspects the copies again. Their last known condition applies meanwhile. */
     void refresh(boolean verify) {
         copies.forEach((content, copy) -> {
-            if (copy.inspection != null && !copy.receiving && (copy.inspecting == 0 || (verify && !copy.verifying))) {
+            if (copy.inspection != null
+                    && !downloads.isReceiving(content)
+                    && (copy.inspecting == 0 || (verify && !copy.verifying))) {
                 inspect(content, copy, verify);
             }
         });
@@ -96,51 +118,38 @@ final class Staging {
     /** The name may point elsewhere now. */
     void switched() {
         copies.forEach((content, copy) -> {
-            if (!copy.receiving) {
+            if (!downloads.isReceiving(content)) {
                 copy.inspection = null;
                 inspect(content, copy, copy.verifying);
             }
         });
     }
 
-    void receiving(Content content) {
-        withFilesOf(content).forEach(version -> get(version).orElseThrow().receiving = true);
-    }
-
-    /** One download serves all versions that differ only in their hooks and images. */
-    private List<Content> withFilesOf(Content content) {
-        return copies.keySet().stream()
-                .filter(other -> other.files().equals(content.files()))
-                .toList();
-    }
-
     void received(long nowNanos, Content content, String holder, Optional<String> failure) {
-        for (Content version : withFilesOf(content)) {
-            Copy copy = get(version).orElseThrow();
-            copy.received(nowNanos, holder, failure);
-            if (failure.isEmpty()) {
+        downloads.received(nowNanos, content, holder, failure);
+        copies.forEach((version, copy) -> {
+            if (failure.isEmpty() && Downloads.key(version).equals(Downloads.key(content))) {
+                copy.inspection = null;
                 inspect(version, copy, false);
             }
-        }
-    }
-
-    Optional<Copy> get(Content content) {
-        return Optional.ofNullable(copies.get(content));
+        });
     }
 
     Optional<Inspection> inspection(Content content) {
-        return get(content).map(copy -> copy.inspection);
+        return Optional.ofNullable(copies.get(content)).map(copy -> copy.inspection);
     }
 
     /** Whether the member has to download the version. Drift of a running version is only reported, until a repair or a deployment. */
-    boolean lacks(Goal goal, Content content, Optional<Installed> installed) {
+    private boolean lacks(Goal goal, Content content, Optional<Installed> installed) {
         boolean isRunning =
                 isConfirmed(goal, content, installed) && installed.orElseThrow().outcome() == Installed.Outcome.HEALTHY;
         return !isRunning
                 && inspection(content)
                         .filter(found -> found.presence() == Inspection.Presence.MISSING
                                 || (found.presence() == Inspection.Presence.MODIFIED
-                                        && goal.replaces(get(content).orElseThrow())
+                                        && goal.replaces(downloads
+                                                .read(content, Download::isExpected)
+                                                .orElse(true))
                                         && isTarget(goal, content)
                                         && !isConfirmed(goal, content, installed)))
                         .isPresent();

@@ -200,7 +200,10 @@ final class DeploymentSimulation {
                     new SupplyPlan.Holding(
                             member.versions.contains(content.version()),
                             member.sending,
-                            member.follower.demand(member.now(), content.version())));
+                            member.follower
+                                    .downloads()
+                                    .demand(member.now(), content)
+                                    .orElse(SupplyPlan.Demand.NONE)));
         }
         Map<String, String> sites =
                 members.stream().collect(Collectors.toMap(member -> member.name, member -> member.site));
@@ -214,7 +217,11 @@ final class DeploymentSimulation {
 
     private void transfer(SimulatedMember source, SimulatedMember recipient, Content content) {
         int life = source.life();
-        recipient.follower.receiving(content);
+        Content accepted = recipient
+                .follower
+                .downloads()
+                .accept(wanted -> wanted.digest().equals(content.digest()))
+                .orElseThrow();
         recipient.later(3000, () -> {
             boolean arrived = source.life() == life && source.side == recipient.side;
             if (arrived) {
@@ -222,7 +229,7 @@ final class DeploymentSimulation {
             }
             recipient.follower.received(
                     recipient.now(),
-                    content,
+                    accepted,
                     source.name,
                     arrived ? Optional.empty() : Optional.of("the source is gone"));
         });

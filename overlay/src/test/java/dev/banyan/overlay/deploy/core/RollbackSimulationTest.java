@@ -30,7 +30,7 @@ class RollbackSimulationTest extends FleetScenario {
         await(() -> need(first, "good2") == SupplyPlan.Need.RECEIVING);
         start("good3", LIVE, Fleet.batches(1));
         fleet.world.pull(first, fleet.deployers);
-        assertThat(need(first, "good2")).isEqualTo(SupplyPlan.Need.NONE);
+        assertThat(first.follower.downloads().lacking()).doesNotContain(DeploymentSimulation.content("good2"));
         start("good2", LIVE, Fleet.batches(1));
         fleet.world.pull(first, fleet.deployers);
 
@@ -40,7 +40,11 @@ class RollbackSimulationTest extends FleetScenario {
     }
 
     private static SupplyPlan.Need need(SimulatedMember server, String version) {
-        return server.follower.demand(server.now(), version).need();
+        return server.follower
+                .downloads()
+                .demand(server.now(), DeploymentSimulation.content(version))
+                .orElse(SupplyPlan.Demand.NONE)
+                .need();
     }
 
     @Test

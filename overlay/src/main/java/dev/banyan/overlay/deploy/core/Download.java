@@ -1,0 +1,116 @@
+package dev.banyan.overlay.deploy.core;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/** A member's attempts to download the files of one version. Guarded by its {@link Downloads}. */
+final class Download {
+    /** Failed downloads after which the member reports a failure. It continues to try. */
+    private static final int ERRORS_MAX = 3;
+
+    /** Unanswered requests after which a rollback uses a modified copy, and a pull turns to another source. */
+    private static final int EXPECTED_REQUESTS_MAX = 3;
+
+    /** Unanswered requests after which the member reports that an image is unavailable. */
+    private static final int REQUESTS_MAX = 24;
+
+    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    /** The time without a sender after which a rollout gives up on the member. */
+    private static final long STALL_NANOS = TimeUnit.MINUTES.toNanos(2);
+
+    Content content;
+    SupplyPlan.Need need = SupplyPlan.Need.NONE;
+    boolean receiving;
+    long nextRequestNanos;
+    int requests;
+
+    private final List<String> failedHolders = new ArrayList<>();
+    private long waitingSinceNanos;
+    private long retryNanos;
+    private String error = "";
+
+    Download(long nowNanos, Content content) {
+        this.content = content;
+        reset(nowNanos);
+    }
+
+    void reset(long nowNanos) {
+        nextRequestNanos = nowNanos;
+        waitingSinceNanos = nowNanos;
+        retryNanos = nowNanos;
+        requests = 0;
+        failedHolders.clear();
+    }
+
+    /** Of several versions with these files, the one with the greatest need counts. */
+    void want(Content version, SupplyPlan.Need own) {
+        if (own.compareTo(need) >= 0) {
+            content = version;
+            need = own;
+        }
+    }
+
+    boolean request(long nowNanos) {
+        if (nowNanos < nextRequestNanos) {
+            return false;
+        }
+        requests++;
+        nextRequestNanos = nowNanos + Downloads.REQUEST_NANOS;
+        return true;
+    }
+
+    void start() {
+        receiving = true;
+        requests = 0;
+    }
+
+    void received(long nowNanos, String holder, Optional<String> failure) {
+        receiving = false;
+        waitingSinceNanos = nowNanos;
+        if (failure.isEmpty()) {
+            failedHolders.clear();
+            need = SupplyPlan.Need.UNDECIDED;
+            return;
+        }
+        error = failure.get();
+        if (hasFailed()) {
+            failedHolders.remove(0);
+        }
+        failedHolders.add(holder);
+        retryNanos = nowNanos + (hasFailed() ? RETRY_NANOS : 0);
+        nextRequestNanos = retryNanos;
+    }
+
+    SupplyPlan.Demand demand(long nowNanos) {
+        SupplyPlan.Need idle = need == SupplyPlan.Need.LACKING && nowNanos < retryNanos ? SupplyPlan.Need.NONE : need;
+        return new SupplyPlan.Demand(receiving ? SupplyPlan.Need.RECEIVING : idle, List.copyOf(failedHolders));
+    }
+
+    /** Whether a download is likely to succeed soon. */
+    boolean isExpected() {
+        return receiving || (requests <= EXPECTED_REQUESTS_MAX && !hasFailed());
+    }
+
+    boolean isImminent() {
+        return receiving || (isExpected() && failedHolders.isEmpty());
+    }
+
+    boolean isUnavailable() {
+        return requests > REQUESTS_MAX;
+    }
+
+    private boolean hasFailed() {
+        return failedHolders.size() >= ERRORS_MAX;
+    }
+
+    Optional<String> failure() {
+        return Optional.of(error).filter(cause -> hasFailed());
+    }
+
+    boolean isStalled(long nowNanos) {
+        return nowNanos - waitingSinceNanos >= STALL_NANOS;
+    }
+}

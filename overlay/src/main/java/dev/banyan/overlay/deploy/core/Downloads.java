@@ -1,0 +1,136 @@
+package dev.banyan.overlay.deploy.core;
+
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * The versions of one name that a member wants, and its attempts to download them. Deployments and pushed images both use
+ * it: they decide what is wanted, authorise a transfer, and activate the result. One download serves all versions that
+ * have the same files. A pure state machine; its methods synchronize on it, because any thread may report a transfer.
+ */
+public final class Downloads {
+    /** The interval at which a member asks for content. One request makes the root serve all members that lack it. */
+    public static final long REQUEST_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    /** By {@link #key}, the most urgent first. */
+    private Map<String, Download> downloads = new LinkedHashMap<>();
+
+    static String key(Content content) {
+        return content.files().version();
+    }
+
+    /** Sets the versions that the member needs, the most urgent first, each with the result of looking for it. */
+    public synchronized void want(long nowNanos, List<Content> versions, Function<Content, SupplyPlan.Need> needs) {
+        Map<String, Download> next = new LinkedHashMap<>();
+        downloads.values().forEach(download -> download.need = SupplyPlan.Need.NONE);
+        for (Content content : versions) {
+            next.computeIfAbsent(key(content), key -> downloads.getOrDefault(key, new Download(nowNanos, content)))
+                    .want(content, needs.apply(content));
+        }
+        // A transfer continues when its version is no longer needed, and a later generation may need that version
+        // again.
+        downloads.values().stream()
+                .filter(download -> download.receiving)
+                .forEach(download -> next.putIfAbsent(key(download.content), download));
+        downloads = next;
+    }
+
+    /** Forgets the requests and failures of some versions, but not a transfer in progress. */
+    public synchronized void retry(long nowNanos, Predicate<Content> which) {
+        downloads.values().stream()
+                .filter(download -> which.test(download.content))
+                .forEach(download -> download.reset(nowNanos));
+    }
+
+    private Stream<Download> lackingDownloads() {
+        return downloads.values().stream().filter(download -> download.need == SupplyPlan.Need.LACKING);
+    }
+
+    /** The versions that the member needs and does not have. */
+    public synchronized List<Content> lacking() {
+        return lackingDownloads().map(download -> download.content).toList();
+    }
+
+    /** Counts a request for a version, and returns true, if one is due. */
+    synchronized boolean request(long nowNanos, Content content) {
+        return downloads
+                .computeIfAbsent(key(content), key -> new Download(nowNanos, content))
+                .request(nowNanos);
+    }
+
+    /**
+     * The version to request now, if they are downloaded one at a time so that each arrives as a difference from the others.
+     * One that no member offers does not block the rest.
+     */
+    public synchronized Optional<Content> requestNext(long nowNanos) {
+        return lackingDownloads()
+                .filter(download -> nowNanos >= download.nextRequestNanos)
+                .min(Comparator.comparingInt(download -> download.requests))
+                .filter(download ->
+                        lackingDownloads().noneMatch(other -> other.receiving) && download.request(nowNanos))
+                .map(download -> download.content);
+    }
+
+    /** Accepts a transfer, and returns its version; empty unless that is lacking and not yet arriving. */
+    public synchronized Optional<Content> accept(Predicate<Content> isAnnounced) {
+        Optional<Download> accepted = lackingDownloads()
+                .filter(download -> !download.receiving && isAnnounced.test(download.content))
+                .findFirst();
+        accepted.ifPresent(Download::start);
+        return accepted.map(download -> download.content);
+    }
+
+    /** That transfer has ended. After a success, the need is undecided until the next {@link #want}. */
+    public synchronized void received(long nowNanos, Content content, String holder, Optional<String> failure) {
+        read(content, download -> download).ifPresent(download -> download.received(nowNanos, holder, failure));
+    }
+
+    /** Whether any transfer is in progress. */
+    public synchronized boolean isReceiving() {
+        return downloads.values().stream().anyMatch(download -> download.receiving);
+    }
+
+    boolean isReceiving(Content content) {
+        return read(content, download -> download.receiving).orElse(false);
+    }
+
+    /** The lacking version that is arriving, or else the most urgent one. */
+    public synchronized Optional<Content> current() {
+        return lackingDownloads()
+                .min(Comparator.comparing(download -> !download.receiving))
+                .map(download -> download.content);
+    }
+
+    /** Whether a version is arriving, or is the {@link #current} one and has not failed. */
+    public synchronized boolean isImminent(Content content) {
+        return current().equals(Optional.of(content))
+                && read(content, Download::isImminent).orElse(false);
+    }
+
+    /** Whether many requests for a version have had no response. The member continues to ask. */
+    public boolean isUnavailable(Content content) {
+        return read(content, Download::isUnavailable).orElse(false);
+    }
+
+    /** The cause of the last failure, if several downloads of a version have failed. */
+    public Optional<String> failure(Content content) {
+        return read(content, Download::failure).flatMap(cause -> cause);
+    }
+
+    /** Empty unless the version is wanted or arriving. */
+    public Optional<SupplyPlan.Demand> demand(long nowNanos, Content content) {
+        return read(content, download -> download.demand(nowNanos));
+    }
+
+    /** Empty unless the version is wanted or arriving. */
+    synchronized <T> Optional<T> read(Content content, Function<Download, T> property) {
+        return Optional.ofNullable(downloads.get(key(content))).map(property);
+    }
+}
