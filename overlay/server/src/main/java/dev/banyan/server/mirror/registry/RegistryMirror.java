@@ -3,20 +3,34 @@ package dev.banyan.server.mirror.registry;
 import dev.banyan.overlay.FetchedContent;
 import dev.banyan.overlay.fetch.FetchRequests;
 import dev.banyan.overlay.fetch.FetchResources;
+import dev.banyan.server.http.HttpExchange;
 import dev.banyan.server.http.HttpHandler;
+import dev.banyan.server.mirror.common.Loopback;
+import dev.banyan.server.mirror.common.MirrorUsers;
+import dev.banyan.server.mirror.common.Status;
 import dev.banyan.server.mirror.common.StoredResponses;
 import dev.banyan.server.mirror.config.MirrorSettings;
 import dev.banyan.server.mirror.config.Registry;
+import dev.banyan.server.mirror.oci.ErrorResponse;
+import dev.banyan.server.mirror.oci.RegistryPath;
+import dev.banyan.server.mirror.oci.RegistryQuery;
 import dev.banyan.server.mirror.pushed.PushedRegistry;
+import java.io.IOException;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** The state that all ports of the registry mirror share. Thread-safe. */
+/** Checks the requests on all ports of the registry mirror, and routes them by the OCI distribution specification. Thread-safe. */
 public final class RegistryMirror {
+    private static final Logger LOG = LoggerFactory.getLogger(RegistryMirror.class);
+
     private final MirrorSettings settings;
     private final Function<Registry, RegistryClient> newClient;
     private final Map<Registry, RegistryClient> clients = new ConcurrentHashMap<>();
@@ -52,7 +66,100 @@ public final class RegistryMirror {
 
     /** Returns the handler for one of the configured ports. */
     public HttpHandler handler(int port) {
-        return new MirrorHandler(
-                settings, port, registry -> clients.computeIfAbsent(registry, newClient), tags, pushed);
+        return exchange -> handle(exchange, port);
+    }
+
+    private void handle(HttpExchange exchange, int port) throws IOException {
+        try {
+            check(exchange, port);
+        } catch (RuntimeException e) {
+            LOG.error("the mirror failed to serve {}", exchange.uri().getRawPath(), e);
+            ErrorResponse.send(exchange, Status.BAD_GATEWAY, "the mirror failed; see the node's log");
+        }
+    }
+
+    private void check(HttpExchange exchange, int port) throws IOException {
+        // A dedicated port ignores the parameter.
+        RegistryQuery.namespace(exchange)
+                .filter(name -> !settings.ports().containsKey(port) && Registry.isName(name.toLowerCase(Locale.ROOT)))
+                .ifPresent(name -> exchange.responseHeaders().set("OCI-Namespace", name));
+        if (!exchange.method().equals("GET") && !exchange.isHead()) {
+            exchange.responseHeaders().set("Allow", "GET, HEAD");
+            ErrorResponse.send(
+                    exchange,
+                    Status.METHOD_NOT_ALLOWED,
+                    "the mirror is read-only; push to the registry or to a node's remote port, or use 'banyan image push'");
+        } else if (!Loopback.isHostOf(exchange)) {
+            ErrorResponse.send(exchange, Status.FORBIDDEN, "address the mirror as 127.0.0.1 or localhost");
+        } else if (Loopback.isFromNode(exchange)) {
+            ErrorResponse.send(
+                    exchange,
+                    Status.LOOP_DETECTED,
+                    "UNSUPPORTED",
+                    "request loop: a registry in banyan.mirror points to a mirror");
+        } else if (!pushed.serve(exchange, port)) {
+            mirror(exchange, port);
+        }
+    }
+
+    private void mirror(HttpExchange exchange, int port) throws IOException {
+        Optional<Registry> registry = registry(exchange, port);
+        if (registry.isEmpty()) {
+            ErrorResponse.send(
+                    exchange,
+                    Status.NOT_FOUND,
+                    "NAME_UNKNOWN",
+                    exchange.uri().getPath().startsWith("/v2")
+                            ? "this registry is not listed in banyan.mirror"
+                            : "this port serves container images below /v2/; pull them with a container runtime");
+        } else {
+            route(new Pull(exchange, clients.computeIfAbsent(registry.get(), newClient)));
+        }
+    }
+
+    /** The registry of this port, or the configured one that the client names. */
+    private Optional<Registry> registry(HttpExchange exchange, int port) {
+        return Optional.ofNullable(settings.ports().get(port))
+                .or(() -> RegistryQuery.namespace(exchange)
+                        .map(name -> settings.registries().get(name.toLowerCase(Locale.ROOT))));
+    }
+
+    private void route(Pull pull) throws IOException {
+        Optional<Resource> resource = resource(pull);
+        MirrorUsers users = new MirrorUsers(settings.users());
+        Optional<String> refusal = pull.client().hasClientCertificate()
+                ? users.refusal(pull.exchange(), "a registry for which the node has a client certificate is")
+                : Optional.empty();
+        if (refusal.isPresent()) {
+            ErrorResponse.send(pull.exchange(), Status.FORBIDDEN, refusal.get());
+        } else if (resource.isPresent()) {
+            boolean withoutOrigin = settings.withoutOrigin()
+                    && users.refusal(pull.exchange(), "cached images are").isEmpty();
+            new Failover(pull, resource.get(), withoutOrigin).serve();
+        } else {
+            ErrorResponse.send(
+                    pull.exchange(), Status.NOT_FOUND, "NAME_INVALID", "this path is not part of the pull API");
+        }
+    }
+
+    private Optional<Resource> resource(Pull pull) {
+        String target = pull.exchange().uri().getPath();
+        if (target.equals("/v2/") || target.equals("/v2")) {
+            pull.exchange()
+                    .responseHeaders()
+                    .set(Ping.REQUEST_COUNT, pull.client().requestCount().get());
+            return Optional.of(new Ping(pull));
+        }
+        pull.client().requestCount().incrementAndGet();
+        Optional<Resource> signatures = Signatures.parse(pull, target);
+        return signatures.isPresent() ? signatures : RegistryPath.parse(target).map(path -> resource(pull, path));
+    }
+
+    private Resource resource(Pull pull, RegistryPath path) {
+        if (path.kind().equals(RegistryPath.MANIFESTS)) {
+            return new Manifest(pull, path, tags);
+        }
+        boolean isShareable = path.kind().equals(RegistryPath.BLOBS) && path.hasDigest();
+        return isShareable ? new Blob(pull, path) : new Uncached(pull, path);
     }
 }

@@ -17,8 +17,12 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The last known digests of tags, kept for registry outages. Blocking; any thread. */
-final class Tags {
+/**
+ * The last known digests of tags, kept for registry outages. Blocking; any thread.
+ *
+ * @param areKept whether {@code serve-without-origin} is on
+ */
+record Tags(boolean areKept, Function<String, CompletionStage<FetchedContent>> kept, FetchResources origins) {
     private static final Logger LOG = LoggerFactory.getLogger(Tags.class);
 
     private static final ObjectMapper JSON = JsonMapper.builder().build();
@@ -31,17 +35,6 @@ final class Tags {
      * @param type its media type; empty if the registry sent none
      */
     record Resolution(String digest, String type) {}
-
-    private final boolean areKept;
-    private final Function<String, CompletionStage<FetchedContent>> kept;
-    private final FetchResources origins;
-
-    /** @param areKept whether {@code serve-without-origin} is on */
-    Tags(boolean areKept, Function<String, CompletionStage<FetchedContent>> kept, FetchResources origins) {
-        this.areKept = areKept;
-        this.kept = kept;
-        this.origins = origins;
-    }
 
     private static String key(Registry registry, RegistryPath tag) {
         return "tag " + registry.at(tag.toString());
