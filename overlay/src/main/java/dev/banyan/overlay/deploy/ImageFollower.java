@@ -40,7 +40,7 @@ final class ImageFollower {
     private final RootRequests root;
     private final String name;
 
-    /** Shared by all repositories. Guarded by itself, which is locked after {@link #downloads}. */
+    /** Shared by all repositories. Locked after {@link #downloads}. */
     private final DownloadQueue queue;
 
     private final Runnable queueChanged;
@@ -199,9 +199,7 @@ final class ImageFollower {
                 .filter(image -> image.content().equals(current.get()))
                 .limit(1)
                 .forEach(image -> layers.apply(image.digest()).thenAccept(digests -> {
-                    synchronized (queue) {
-                        queue.identify(context.host().nowNanos(), name, digests);
-                    }
+                    queue.identify(context.host().nowNanos(), name, digests);
                     queueChanged.run();
                 }));
     }
@@ -213,17 +211,9 @@ final class ImageFollower {
     }
 
     private void leaveQueue() {
-        synchronized (queue) {
-            identified = Optional.empty();
-            if (queue.leave(context.host().nowNanos(), name)) {
-                queueChanged.run();
-            }
-        }
-    }
-
-    private boolean hasTurn() {
-        synchronized (queue) {
-            return queue.hasTurn(name);
+        identified = Optional.empty();
+        if (queue.leave(context.host().nowNanos(), name)) {
+            queueChanged.run();
         }
     }
 
@@ -259,7 +249,7 @@ final class ImageFollower {
     }
 
     private boolean isHeldBack() {
-        return !pulls.isEmpty() || (needsTurn() && !hasTurn());
+        return !pulls.isEmpty() || (needsTurn() && !queue.hasTurn(name));
     }
 
     /** As {@link MemberImages#postpone}. Any thread. */
@@ -291,7 +281,9 @@ final class ImageFollower {
                             ? ImageState.of(ImageState.Kind.READY)
                             : new ImageState(
                                     ImageState.Kind.FETCHING,
-                                    needsTurn() && !hasTurn() ? "queued behind the download of another image" : ""));
+                                    needsTurn() && !queue.hasTurn(name)
+                                            ? "queued behind the download of another image"
+                                            : ""));
         }
     }
 
@@ -323,9 +315,7 @@ final class ImageFollower {
         ArrivingImage stream =
                 new ArrivingImage(TransferKind.Directory.of(header).directory().manifestBytes());
         arriving.put(content, stream);
-        synchronized (queue) {
-            queue.receiving(name);
-        }
+        queue.receiving(name);
         return new VersionSupply.Arrival(Optional.of(content.digest()), stream, failure -> {
             stream.end();
             downloadLog.ended(context.host().nowNanos(), "an image of " + name, failure);

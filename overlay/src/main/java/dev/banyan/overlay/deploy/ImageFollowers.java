@@ -132,10 +132,7 @@ final class ImageFollowers implements MemberImages {
 
     private void queueChanged() {
         context.thread().execute(() -> {
-            List<String> head;
-            synchronized (queue) {
-                head = queue.head();
-            }
+            List<String> head = queue.head();
             for (String name : head) {
                 Optional.ofNullable(followers.get(name)).ifPresent(follower -> {
                     follower.request();

@@ -214,13 +214,10 @@ final class PatchMaker {
         if (job.content.isPresent()) {
             return files.encode(base, job.content.get());
         }
-        SourceContent target = stored.entry(job.header.kind().cacheKey().orElseThrow())
+        try (SourceContent target = stored.entry(job.header.kind().cacheKey().orElseThrow())
                 .opener()
-                .open();
-        try {
+                .open()) {
             return files.encode(base, target);
-        } finally {
-            target.close();
         }
     }
 

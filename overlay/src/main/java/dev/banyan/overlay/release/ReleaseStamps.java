@@ -44,16 +44,12 @@ public final class ReleaseStamps {
 
     private long latest(String name) {
         observe(applied.applyAsLong(name));
-        synchronized (clock) {
-            return clock.latestMillis();
-        }
+        return clock.latestMillis();
     }
 
     /** A transfer with this reading was announced. Does not block. */
     public void observe(long millis) {
-        synchronized (clock) {
-            clock.observe(millis, System.currentTimeMillis());
-        }
+        clock.observe(millis, System.currentTimeMillis());
         stored.raiseLater(millis);
     }
 
@@ -100,10 +96,7 @@ public final class ReleaseStamps {
     }
 
     private long issue() {
-        long millis;
-        synchronized (clock) {
-            millis = clock.next(System.currentTimeMillis());
-        }
+        long millis = clock.next(System.currentTimeMillis());
         stored.raise(millis);
         return millis;
     }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which repositories a member downloads at once. Those that share a layer take turns, so that it arrives once, and so do those whose layers are
- * unknown. A repository whose download does not start loses its turn. A pure state machine; not thread-safe.
+ * unknown. A repository whose download does not start loses its turn. A pure state machine; its methods synchronize on it.
  */
 public final class DownloadQueue {
     /** Long enough for a request and its repetition. */
@@ -35,7 +35,7 @@ public final class DownloadQueue {
     private final Map<String, Entry> entries = new LinkedHashMap<>();
 
     /** Queues a repository unless it is queued, and returns whether it has a turn. */
-    public boolean take(long nowNanos, String name) {
+    public synchronized boolean take(long nowNanos, String name) {
         entries.computeIfAbsent(name, absent -> new Entry());
         for (String other : head()) {
             Entry entry = entries.get(other);
@@ -60,7 +60,7 @@ public final class DownloadQueue {
     }
 
     /** Sets the digests of the large blobs that a queued repository downloads. */
-    public void identify(long nowNanos, String name, Set<String> layers) {
+    public synchronized void identify(long nowNanos, String name, Set<String> layers) {
         Entry entry = entries.get(name);
         if (entry != null) {
             entry.layers = layers;
@@ -68,18 +68,18 @@ public final class DownloadQueue {
         }
     }
 
-    public boolean hasTurn(String name) {
+    public synchronized boolean hasTurn(String name) {
         Entry entry = entries.get(name);
         return entry != null && entry.hasTurn;
     }
 
     /** The repositories that have a turn or may get one. */
-    public List<String> head() {
+    public synchronized List<String> head() {
         return entries.keySet().stream().limit(TURNS_MAX).toList();
     }
 
     /** A download has started, so the repository keeps its turn until {@link #leave}. */
-    public void receiving(String name) {
+    public synchronized void receiving(String name) {
         Entry entry = entries.get(name);
         if (entry != null) {
             entry.isReceiving = entry.hasTurn;
@@ -87,7 +87,7 @@ public final class DownloadQueue {
     }
 
     /** The repository's download has ended, or it needs none. Returns whether it was queued. */
-    public boolean leave(long nowNanos, String name) {
+    public synchronized boolean leave(long nowNanos, String name) {
         boolean wasQueued = entries.remove(name) != null;
         grant(nowNanos);
         return wasQueued;

@@ -4,7 +4,7 @@ import java.time.Duration;
 
 /**
  * Hybrid logical clock that orders releases and rollbacks (Kulkarni et al. 2014). A reading is later than every reading that the node has
- * observed, so wall clocks only order commands whose senders could not learn of each other. Not thread-safe.
+ * observed, so wall clocks only order commands whose senders could not learn of each other. Thread-safe.
  */
 public final class ReleaseClock {
     /** Far beyond any misconfigured clock. A fixed limit would not do, because a reading at the limit could have no successor. */
@@ -18,19 +18,19 @@ public final class ReleaseClock {
     }
 
     /** Takes note of another node's reading, if it is plausible. */
-    public void observe(long millis, long wallMillis) {
+    public synchronized void observe(long millis, long wallMillis) {
         if (isPlausible(millis, wallMillis)) {
             latestMillis = Math.max(latestMillis, millis);
         }
     }
 
     /** The highest reading observed or issued; 0 if there is none. */
-    public long latestMillis() {
+    public synchronized long latestMillis() {
         return latestMillis;
     }
 
     /** Issues the reading for a new release or rollback. */
-    public long next(long wallMillis) {
+    public synchronized long next(long wallMillis) {
         latestMillis = Math.max(wallMillis, latestMillis + 1);
         return latestMillis;
     }
