@@ -11,6 +11,7 @@ import dev.banyan.overlay.deploy.core.ImageCatalog;
 import dev.banyan.overlay.deploy.core.PushedImage;
 import dev.banyan.overlay.deploy.core.Retention;
 import dev.banyan.overlay.deploy.core.Selectors;
+import dev.banyan.overlay.group.Callbacks;
 import dev.banyan.overlay.release.receive.ReceivedDirectories;
 import dev.banyan.overlay.release.store.StoredImages;
 import dev.banyan.overlay.security.CertificateNames;
@@ -24,6 +25,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -61,7 +63,7 @@ public final class ImageCommands {
      * @param selector empty for all members
      * @param keep empty for that of the last push
      * @param maxFailures the number of matching members that may refuse
-     * @param precondition runs atomically with the change, and throws to prevent it
+     * @param precondition runs beforehand and again atomically with the change, and throws to prevent it
      */
     public record Options(
             String selector,
@@ -124,9 +126,11 @@ public final class ImageCommands {
     public CompletableFuture<Result> push(List<Source> sources, Options options) {
         return upToDate(options.selector()).thenCompose(replies -> {
             requireTargets(replies, options);
-            // Storing and recording are one task, so that no follower sees the images in between and deletes them.
+            // Storing reads the whole image, so each push has its own thread for it.
             return obtainBases(sources, options.selector())
-                    .thenCompose(done -> context.thread().call(Duration.ZERO, () -> record(sources, options)));
+                    .thenApplyAsync(done -> store(sources, options, new HashMap<>()), Callbacks.POOL)
+                    .thenCompose(stored -> context.thread()
+                            .call(Duration.ZERO, () -> record(sources, options, store(sources, options, stored))));
         });
     }
 
@@ -214,11 +218,7 @@ public final class ImageCommands {
                 .collect(Collectors.joining(", "));
     }
 
-    private Result record(List<Source> sources, Options options) {
-        options.precondition().run();
-        Map<String, Content> stored = new HashMap<>();
-        Function<Source, Content> content =
-                source -> stored.computeIfAbsent(source.repository() + "@" + source.digest(), key -> store(source));
+    private Result record(List<Source> sources, Options options, Map<Source, Content> stored) {
         ImageCatalog catalog = catalog();
         String selector = options.selector();
         PushedImage.Push push = new PushedImage.Push(
@@ -232,7 +232,7 @@ public final class ImageCommands {
                         source.repository(),
                         source.tag(),
                         source.digest(),
-                        content.apply(source),
+                        Objects.requireNonNull(stored.get(source)),
                         options.pin()
                                 || options.retention().pins().test(source.tag())
                                 || catalog.isPinned(source.repository(), source.tag(), selector),
@@ -285,8 +285,25 @@ public final class ImageCommands {
         return Stream.concat(removed.stream(), auxiliary).distinct().toList();
     }
 
-    private Content store(Source image) {
-        String name = StoredImages.name(context.host().group(), image.repository());
+    /** Stores the images that the node lacks. Runs again with the recording, because a concurrent removal can delete an unrecorded version. */
+    private Map<Source, Content> store(List<Source> sources, Options options, Map<Source, Content> stored) {
+        options.precondition().run();
+        for (Source image : sources) {
+            String name = StoredImages.name(context.host().group(), image.repository());
+            try {
+                Content earlier = stored.get(image);
+                if (earlier == null || !context.versionsOf(name).orElseThrow().holds(DeployedName.idOf(earlier))) {
+                    stored.put(image, store(image, name));
+                }
+            } catch (IOException e) {
+                throw new OverlayException(
+                        "cannot store " + image.repository() + " on this node: " + e.getMessage(), e);
+            }
+        }
+        return stored;
+    }
+
+    private Content store(Source image, String name) throws IOException {
         try (DeploySource source = DeploySource.open(
                 image.layout(),
                 DirectoryOptions.defaults().withKeepVersions(0),
@@ -297,8 +314,6 @@ public final class ImageCommands {
                     context.directory().orElseThrow(),
                     name,
                     context.host().self());
-        } catch (IOException e) {
-            throw new OverlayException("cannot store " + image.repository() + " on this node: " + e.getMessage(), e);
         }
     }
 

@@ -6,16 +6,10 @@ import dev.banyan.overlay.deploy.core.AuxiliaryImages;
 import dev.banyan.overlay.deploy.core.PushedImage;
 import dev.banyan.overlay.deploy.core.Selectors;
 import dev.banyan.overlay.digest.Sha256;
+import dev.banyan.overlay.storage.ContentIndex;
 import dev.banyan.server.access.Caller;
 import dev.banyan.server.access.Verb;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.security.DigestInputStream;
-import java.security.MessageDigest;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -91,28 +85,18 @@ record VisibleContent(ImageCommands commands, StagingArea staging, Caller caller
     }
 
     /** Finds a blob that has its digest, also in the other repositories that share theirs. A waiting one was verified when it arrived; a stored one is read, and repaired if it is damaged. */
-    Optional<Path> intactBlob(String digest) throws IOException {
+    Optional<Path> intactBlob(String digest) {
         Optional<Path> staged = staging.find(owner(), digest)
                 .or(() -> staging.findShared(caller.grant().name(), this::sharesBlobsWith, digest));
         if (staged.isPresent()) {
             return staged;
         }
         for (Blob blob : storedBlobs(this::sharesBlobsWith, digest).toList()) {
-            if (hasDigest(blob.file(), digest)) {
+            if (ContentIndex.hasDigest(blob.file(), digest.substring(Sha256.PREFIX.length()))) {
                 return Optional.of(blob.file());
             }
             blob.repair().run();
         }
         return Optional.empty();
-    }
-
-    private static boolean hasDigest(Path file, String digest) throws IOException {
-        MessageDigest actual = Sha256.create();
-        try (InputStream in = new DigestInputStream(Files.newInputStream(file), actual)) {
-            in.transferTo(OutputStream.nullOutputStream());
-            return Sha256.text(actual.digest()).equals(digest);
-        } catch (NoSuchFileException e) {
-            return false;
-        }
     }
 }
