@@ -19,13 +19,10 @@ public record CacheEntries(FetchRequests requests) {
         if (!requests.store().has(key)) {
             return Optional.empty();
         }
-        CachedFile file = requests.store().open(key, () -> {});
-        try {
+        try (CachedFile file = requests.store().open(key, () -> {})) {
             byte[] start = new byte[(int) Math.min(bytesMax, file.sizeBytes())];
             file.read(0, start.length, Unpooled.wrappedBuffer(start).clear());
             return Optional.of(start);
-        } finally {
-            file.close();
         }
     }
 

@@ -1,16 +1,18 @@
 package dev.banyan.overlay.fetch;
 
-import dev.banyan.overlay.FetchedContent;
+import dev.banyan.overlay.FetchedContent.From;
 import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.disk.VerifiedFile;
 import dev.banyan.overlay.fetch.cache.CachedFile;
 import dev.banyan.overlay.fetch.cache.ContentCache;
 import dev.banyan.overlay.fetch.cache.StoredBlob;
 import dev.banyan.overlay.fetch.core.Fallback;
+import dev.banyan.overlay.lazy.Lazy;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.util.Optional;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,22 +21,27 @@ import org.jspecify.annotations.Nullable;
  * @param verifiedBytes see {@link #available}
  * @param lost runs when the content turns out to be damaged or missing
  */
-record CachedCopy(Opener opener, long bytes, LongSupplier verifiedBytes, Runnable lost) implements SharedCopy {
+record CachedCopy(Opener opener, long bytes, LongSupplier verifiedBytes, Supplier<From> source, Runnable lost)
+        implements SharedCopy {
     @FunctionalInterface
     interface Opener {
         CachedFile open() throws StoreException;
     }
 
     CachedCopy(ContentCache store, String key, long bytes, Runnable lost) {
-        this(() -> store.open(key, () -> {}), bytes, () -> bytes, lost);
+        this(() -> store.open(key, () -> {}), bytes, () -> bytes, () -> From.STORE, lost);
+    }
+
+    /** Returns this copy with the source of a bundle. That is taken on first use, because read-ahead never reads its result. */
+    CachedCopy attributedTo(Supplier<From> takeSource) {
+        return new CachedCopy(opener, bytes, verifiedBytes, new Lazy<>(takeSource), lost);
     }
 
     /** The blob, unless opening it shows that it is damaged or gone. Blocking. */
     static Optional<CachedCopy> of(StoredBlob blob, Runnable lost) {
-        try {
-            CachedFile file = blob.open(lost);
-            file.close();
-            return Optional.of(new CachedCopy(() -> blob.open(() -> {}), file.sizeBytes(), blob::hashedBytes, lost));
+        try (CachedFile file = blob.open(lost)) {
+            return Optional.of(new CachedCopy(
+                    () -> blob.open(() -> {}), file.sizeBytes(), blob::hashedBytes, () -> From.STORE, lost));
         } catch (StoreException e) {
             return Optional.empty();
         }
@@ -45,9 +52,7 @@ record CachedCopy(Opener opener, long bytes, LongSupplier verifiedBytes, Runnabl
         if (store.find(key).isEmpty()) {
             return Optional.empty();
         }
-        try {
-            CachedFile file = store.open(key, lost);
-            file.close();
+        try (CachedFile file = store.open(key, lost)) {
             return Optional.of(new CachedCopy(store, key, file.sizeBytes(), lost));
         } catch (StoreException e) {
             // The store has evicted it, and logged why.
@@ -61,8 +66,8 @@ record CachedCopy(Opener opener, long bytes, LongSupplier verifiedBytes, Runnabl
     }
 
     @Override
-    public FetchedContent.From from() {
-        return FetchedContent.From.STORE;
+    public From from() {
+        return source.get();
     }
 
     @Override

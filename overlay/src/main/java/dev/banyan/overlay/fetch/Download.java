@@ -4,14 +4,14 @@ import dev.banyan.overlay.bulk.DownloadWriter;
 import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.fetch.core.DownloadFailure;
-import dev.banyan.overlay.fetch.origin.OriginContent;
 import dev.banyan.overlay.fetch.origin.OriginException;
-import dev.banyan.overlay.fetch.origin.Retries;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,32 +23,31 @@ final class Download {
     /** Heartbeats stop this long after the last byte, so that another member can take over. */
     private static final Duration SILENCE_MAX = Duration.ofMillis(500);
 
-    /** Called on any thread, and not after {@link #abandon}. */
-    interface Listener {
-        /** The download is working, and has reached this offset. */
-        void alive(long offset);
-
-        void failed(DownloadFailure failure, IOException cause);
-    }
-
     private final TransferHeader header;
     private final FetchResources resources;
     private final OriginDownload download;
-    private final Listener listener;
+    private final LongConsumer alive;
+    private final BiConsumer<DownloadFailure, IOException> failed;
 
     private volatile boolean abandoned;
     private volatile boolean over;
 
+    /**
+     * The callbacks run on any thread, and not after {@link #abandon}.
+     *
+     * @param alive receives the offset while the download is working
+     */
     Download(
             TransferHeader header,
-            OriginContent content,
+            OriginDownload download,
             FetchResources resources,
-            Retries retries,
-            Listener listener) {
+            LongConsumer alive,
+            BiConsumer<DownloadFailure, IOException> failed) {
         this.header = header;
         this.resources = resources;
-        this.download = resources.download(content, retries);
-        this.listener = listener;
+        this.download = download;
+        this.alive = alive;
+        this.failed = failed;
     }
 
     /** Of the transfer that carries the content. */
@@ -95,7 +94,7 @@ final class Download {
     private void fail(DownloadWriter copy, DownloadFailure failure, IOException cause) {
         if (!abandoned) {
             // First, because the transfer ends with its copy.
-            listener.failed(failure, cause);
+            failed.accept(failure, cause);
             copy.fail(String.valueOf(cause.getMessage()));
         }
     }
@@ -105,7 +104,7 @@ final class Download {
             return;
         }
         if (download.isAlive(SILENCE_MAX)) {
-            listener.alive(download.position());
+            alive.accept(download.position());
         }
         // A heartbeat never blocks, so it runs on the timer's thread.
         CompletableFuture.delayedExecutor(HEARTBEAT.toMillis(), TimeUnit.MILLISECONDS, Runnable::run)

@@ -15,6 +15,7 @@ import dev.banyan.overlay.fetch.origin.Origin;
 import dev.banyan.overlay.fetch.origin.OriginContent;
 import dev.banyan.overlay.fetch.origin.core.HttpUrl;
 import dev.banyan.overlay.group.GroupContext;
+import dev.banyan.overlay.transfers.TransferWiring;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.URI;
@@ -48,17 +49,23 @@ public final class FetchRequests {
     }
 
     private final Fetches fetches;
+    private final TransferWiring wiring;
     private final GroupContext group;
     private final FetchResources resources;
     private final CacheLookups lookups;
     private final OutputFiles outputs;
 
     FetchRequests(
-            Fetches fetches, GroupContext group, FetchResources resources, CacheLookups lookups, OutputFiles outputs) {
+            Fetches fetches,
+            TransferWiring wiring,
+            FetchResources resources,
+            CacheLookups lookups,
+            OutputFiles outputs) {
         this.outputs = outputs;
         this.lookups = lookups;
         this.fetches = fetches;
-        this.group = group;
+        this.wiring = wiring;
+        this.group = wiring.group();
         this.resources = resources;
     }
 
@@ -86,10 +93,9 @@ public final class FetchRequests {
             Origin.Opened checked = resources.origin().check(Origin.request(uri, options));
             Optional<String> unsized = checked.content().representation().unsizedKey();
             if (unsized.isPresent() && output.isPresent() && !options.onlyFromGroup()) {
-                checked.body().ifPresent(Origin::close);
-                return fetchUnsized(unsized.get(), checked.content());
+                return fetchUnsized(unsized.get(), checked.discardBody());
             }
-            return resources.content(checked, !options.onlyFromGroup(), sharing(checked.content(), options, output));
+            return result(checked, options, output);
         });
     }
 
@@ -98,10 +104,10 @@ public final class FetchRequests {
         return submit(() -> {
             Origin.Opened checked = resources.origin().check(Origin.request(uri, options));
             if (!checked.content().representation().length().equals(OptionalLong.of(bytes))) {
-                checked.body().ifPresent(Origin::close);
+                checked.discardBody();
                 throw new NotSharedException("it does not have the expected " + bytes + " bytes");
             }
-            return resources.content(checked, true, sharing(checked.content(), options, Optional.empty()));
+            return result(checked, options, Optional.empty());
         });
     }
 
@@ -114,14 +120,18 @@ public final class FetchRequests {
         if (unsized.isPresent()) {
             return submit(() -> fetchUnsized(unsized.get(), content));
         }
-        return submit(() -> resources.content(
-                new Origin.Opened(content, Optional.empty()),
-                true,
-                sharing(content, FetchOptions.defaults(), Optional.empty())));
+        return submit(
+                () -> result(new Origin.Opened(content, Optional.empty()), FetchOptions.defaults(), Optional.empty()));
+    }
+
+    private FetchResult result(Origin.Opened checked, FetchOptions options, Optional<Path> output) throws IOException {
+        resources.awaitMigration();
+        return FetchResult.of(
+                resources.wiring(), checked, !options.onlyFromGroup(), sharing(checked.content(), options, output));
     }
 
     private FetchResult.Sharing sharing(OriginContent content, FetchOptions options, Optional<Path> output) {
-        return new FetchResult.SegmentedSharing() {
+        return new FetchResult.Sharing() {
             @Override
             public SharedCopy join() throws SharedCopy.Failure {
                 return share(content, options, null);
@@ -160,19 +170,20 @@ public final class FetchRequests {
         try {
             SharedCopy copy = cachedOr(key, lookup -> onLoop(answer -> fetches.inquire(lookup, download, answer)));
             if (copy.bytes() == 0) {
+                Runnable expire = () -> {
+                    if (UnsizedDownload.hasFailed(store(), key)) {
+                        evict(key);
+                    }
+                };
                 group.later(() -> group.later(
                         UnsizedDownload.FAILURE_KEPT,
-                        () -> resources.downloads().offer(() -> {
-                            if (UnsizedDownload.hasFailed(store(), key)) {
-                                evict(key);
-                            }
-                        })));
+                        () -> resources.downloads().offer(expire)));
                 throw new NotSharedException(problem);
             }
             if (copy instanceof IncomingCopy incoming) {
                 incoming.awaitCommit();
             }
-            FetchResult result = resources.contentOfGroup(key, () -> inquire(key));
+            FetchResult result = FetchResult.ofGroup(resources.wiring(), key, () -> inquire(key));
             if (result.bytes() != copy.bytes()) {
                 // The empty entry of a failed download has replaced it.
                 throw new NotSharedException(problem);
@@ -188,12 +199,11 @@ public final class FetchRequests {
 
     /** Content that this node or another member has cached, without contacting its origin. Fails if none has. */
     public CompletionStage<FetchedContent> cached(String key) {
-        return submit(() -> resources.contentOfGroup(
-                OriginFetch.requireKey(key),
-                () -> cachedOr(key, lookup -> {
-                    Optional<SharedCopy> stored = storedElsewhere(key, false);
-                    return stored.isPresent() ? stored : onLoop(answer -> fetches.inquire(lookup, null, answer));
-                })));
+        FetchResult.Sharing sharing = () -> cachedOr(key, lookup -> {
+            Optional<SharedCopy> stored = storedElsewhere(key, false);
+            return stored.isPresent() ? stored : onLoop(answer -> fetches.inquire(lookup, null, answer));
+        });
+        return submit(() -> FetchResult.ofGroup(resources.wiring(), OriginFetch.requireKey(key), sharing));
     }
 
     /** Completes when the cache has an intact copy of the content. A missing or damaged one is replaced from the group, never from the origin. */
@@ -357,7 +367,7 @@ public final class FetchRequests {
             try (CacheLookups.Lookup lookup = lookups.begin(key)) {
                 Optional<CachedCopy> cached = CachedCopy.find(store(), key, () -> fetches.evicted(key));
                 if (cached.isPresent()) {
-                    return new AttributedCopy(cached.get(), () -> bundles().takeSource(key));
+                    return cached.get().attributedTo(() -> bundles().takeSource(key));
                 }
                 if (attempt > 0) {
                     // It should have been in the cache, so the file has been removed.
@@ -385,9 +395,9 @@ public final class FetchRequests {
         }
     }
 
-    /** See {@link Fetches#deliveriesOf}. */
+    /** See {@link dev.banyan.overlay.transfers.TransferHistory#deliveriesOf}. */
     OptionalInt deliveriesOf(String key) {
-        return fetches.deliveriesOf(key);
+        return wiring.history().deliveriesOf(wiring.self(), key);
     }
 
     /** Returns whether a transfer is writing the entry, or its readers have not finished. */

@@ -1,6 +1,5 @@
 package dev.banyan.overlay.fetch;
 
-import dev.banyan.overlay.FetchedContent;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.fetch.cache.CacheMigration;
 import dev.banyan.overlay.fetch.cache.ContentCache;
@@ -11,6 +10,7 @@ import dev.banyan.overlay.fetch.origin.OriginSettings;
 import dev.banyan.overlay.fetch.origin.Retries;
 import dev.banyan.overlay.fetch.origin.TlsFiles;
 import dev.banyan.overlay.fetch.origin.core.HttpUrl;
+import dev.banyan.overlay.lazy.Lazy;
 import dev.banyan.overlay.storage.DiskBudget;
 import dev.banyan.overlay.storage.StorageArea;
 import java.io.IOException;
@@ -19,7 +19,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /** A node's HTTP client, cache and download threads. The client is created on first use. Any thread. */
 public final class FetchResources implements AutoCloseable {
@@ -38,7 +37,7 @@ public final class FetchResources implements AutoCloseable {
     private final StoredBlobs blobs;
     private final CompletableFuture<Void> migration;
     private final FetchWiring wiring;
-    private @Nullable Origin origin;
+    private final Lazy<Origin> origin = new Lazy<>(this::createOrigin);
     private volatile TlsFiles.Source registryTls = server -> TlsFiles.NONE;
     private volatile Predicate<HttpUrl> isOfRegistry = url -> false;
 
@@ -73,17 +72,16 @@ public final class FetchResources implements AutoCloseable {
     }
 
     /** The HTTP client. */
-    public synchronized Origin origin() {
-        Origin known = origin;
-        if (known == null) {
-            try {
-                known = Origin.of(settings.withTls(server -> registryTls.of(server)));
-            } catch (NoClassDefFoundError e) {
-                throw new OverlayException(missingForDownloads(), e);
-            }
-            origin = known;
+    public Origin origin() {
+        return origin.get();
+    }
+
+    private Origin createOrigin() {
+        try {
+            return Origin.of(settings.withTls(server -> registryTls.of(server)));
+        } catch (NoClassDefFoundError e) {
+            throw new OverlayException(missingForDownloads(), e);
         }
-        return known;
     }
 
     private static String missingForDownloads() {
@@ -136,22 +134,13 @@ public final class FetchResources implements AutoCloseable {
         return store;
     }
 
-    /**
-     * The content that {@link Origin#check} found. Blocking.
-     *
-     * @param mayDownload whether the client allows a download from the origin
-     * @param sharing called only for shareable content
-     * @throws IOException if it cannot be had; a {@link NotSharedException} if the client can download it itself
-     */
-    public FetchedContent content(Origin.Opened checked, boolean mayDownload, FetchResult.Sharing sharing)
-            throws IOException {
+    /** Waits until the cache's keys have been upgraded. */
+    void awaitMigration() {
         migration.join();
-        return FetchResult.of(wiring, checked, mayDownload, sharing);
     }
 
-    /** The content of a key, without contacting its origin. Blocking. */
-    public FetchResult contentOfGroup(String key, FetchResult.Sharing sharing) throws IOException {
-        return FetchResult.ofGroup(wiring, key, sharing);
+    FetchWiring wiring() {
+        return wiring;
     }
 
     /** Reads a copy for the node itself, so that its bytes do not count as served. */
@@ -160,18 +149,11 @@ public final class FetchResources implements AutoCloseable {
         return FetchResult.ofGroup(own, key, () -> copy).stream(0);
     }
 
-    /** A download of content that a digest or validator identifies. Does not block. */
-    public OriginDownload download(OriginContent content, Retries retries) {
-        return new OriginDownload(wiring, content, retries);
-    }
-
     /** Ends all downloads. */
     @Override
-    public synchronized void close() {
+    public void close() {
         blocking.close();
         downloads.close();
-        if (origin != null) {
-            origin.close();
-        }
+        origin.ifStarted().ifPresent(Origin::close);
     }
 }

@@ -44,18 +44,17 @@ public final class FetchResult implements FetchedContent {
 
     /** Finds the content in the cache, or requests it from the group. Blocking. */
     @FunctionalInterface
-    public interface Sharing {
+    interface Sharing {
         SharedCopy join() throws SharedCopy.Failure;
-    }
 
-    /** Sharing that can fall back to segments if the cache has no room for the whole content. */
-    interface SegmentedSharing extends Sharing {
         /**
-         * Returns empty if segments would not help. Blocking.
+         * The fallback if the cache has no room for the whole content; empty if segments would not help.
          *
          * @throws IOException with the reason if they are ruled out
          */
-        Optional<Segments> segments() throws IOException;
+        default Optional<Segments> segments() throws IOException {
+            return Optional.empty();
+        }
     }
 
     @FunctionalInterface
@@ -200,9 +199,9 @@ public final class FetchResult implements FetchedContent {
             throw failure;
         }
         String reason = String.valueOf(failure.getMessage());
-        if (failure.getCause() instanceof NotSharedException && sharing instanceof SegmentedSharing divisible) {
+        if (failure.getCause() instanceof NotSharedException) {
             try {
-                segments = divisible.segments().orElse(null);
+                segments = sharing.segments().orElse(null);
             } catch (IOException e) {
                 reason += ", and it cannot be shared in segments: " + e.getMessage();
             }

@@ -44,7 +44,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -85,7 +84,7 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
         this.core = new FetchCore(wiring.self());
         this.queries = new CacheQueries(wiring);
         this.bundles = new Bundles(this, wiring, resources);
-        this.requests = new FetchRequests(this, group, resources, lookups, outputs);
+        this.requests = new FetchRequests(this, wiring, resources, lookups, outputs);
         this.preloads = new Preloads(this, wiring, announcer, resources);
         resources.store().ifPresent(cache -> cache.space().add(this));
     }
@@ -190,11 +189,6 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
         return pending != null && pending.copy.isInUse();
     }
 
-    /** See {@link dev.banyan.overlay.transfers.TransferHistory#deliveriesOf}. Any thread. */
-    OptionalInt deliveriesOf(String key) {
-        return wiring.history().deliveriesOf(wiring.self(), key);
-    }
-
     /** Complete content has left the cache. Any thread. */
     @Override
     public void evicted(String key) {
@@ -249,14 +243,13 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
             return;
         }
         CacheLookups.Lookup lookup = lookups.begin(key);
-        try {
-            resources.downloads().execute(() -> {
-                boolean found = (store().has(key) && !UnsizedDownload.hasFailed(store(), key))
-                        || outputs.find(key).isPresent()
-                        || resources.blobs().find(key, isAuthorized).isPresent();
-                group.later(() -> lookedUp(lookup, isAuthorized, found));
-            });
-        } catch (RejectedExecutionException e) {
+        Runnable search = () -> {
+            boolean found = (store().has(key) && !UnsizedDownload.hasFailed(store(), key))
+                    || outputs.find(key).isPresent()
+                    || resources.blobs().find(key, isAuthorized).isPresent();
+            group.later(() -> lookedUp(lookup, isAuthorized, found));
+        };
+        if (!resources.downloads().offer(search)) {
             group.later(() -> lookedUp(lookup, isAuthorized, false));
         }
     }
@@ -393,19 +386,15 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
 
     /** Offers patches on a download thread, and then runs {@code announce} on any thread. Does not block. */
     void afterOffer(TransferHeader header, long limitBitsPerSecond, Runnable announce) {
-        if (!header.isWorthReusing() || Bundle.isKey(FetchCore.keyOf(header))) {
-            announce.run();
-            return;
-        }
-        try {
-            resources.downloads().execute(() -> {
-                try {
-                    patches.sharing(header, basesOf(header), limitBitsPerSecond);
-                } finally {
-                    announce.run();
-                }
-            });
-        } catch (RejectedExecutionException e) {
+        Runnable offer = () -> {
+            try {
+                patches.sharing(header, basesOf(header), limitBitsPerSecond);
+            } finally {
+                announce.run();
+            }
+        };
+        boolean isPatchable = header.isWorthReusing() && !Bundle.isKey(FetchCore.keyOf(header));
+        if (!isPatchable || !resources.downloads().offer(offer)) {
             announce.run();
         }
     }
@@ -450,6 +439,10 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
                 .map(Download::header)
                 .filter(header -> header.id().equals(id))
                 .findFirst();
+    }
+
+    private void downloadFailed(TransferHeader header, DownloadFailure failure, IOException cause) {
+        apply(core.downloadFailed(wiring.nowNanos(), header, failure, String.valueOf(cause.getMessage())), cause);
     }
 
     private ContentCache store() {
@@ -510,20 +503,6 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
         }
     }
 
-    private record DownloadListener(Fetches fetches, TransferHeader header) implements Download.Listener {
-        @Override
-        public void alive(long offset) {
-            fetches.later(() -> fetches.core.downloadAlive(header, offset));
-        }
-
-        @Override
-        public void failed(DownloadFailure failure, IOException cause) {
-            String reason = String.valueOf(cause.getMessage());
-            fetches.group.later(() -> fetches.apply(
-                    fetches.core.downloadFailed(fetches.wiring.nowNanos(), header, failure, reason), cause));
-        }
-    }
-
     private final class EffectRunner implements FetchEffect.Visitor {
         final Deque<TransferCoordinator.Call> calls = new ArrayDeque<>();
         private final @Nullable IOException cause;
@@ -549,7 +528,11 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
                     new OriginFetch(effect.key(), effect.grant(), preload != null));
             pending.copy.comesFrom(From.ORIGIN);
             pending.download = new Download(
-                    header, content, resources, pending.copy.retries(), new DownloadListener(Fetches.this, header));
+                    header,
+                    new OriginDownload(resources.wiring(), content, pending.copy.retries()),
+                    resources,
+                    offset -> later(() -> core.downloadAlive(header, offset)),
+                    (failure, why) -> group.later(() -> downloadFailed(header, failure, why)));
             afterOffer(
                     header,
                     preload == null ? pending.limit : preload.limit(),

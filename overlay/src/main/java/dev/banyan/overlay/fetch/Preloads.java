@@ -86,16 +86,12 @@ public final class Preloads {
      */
     public CompletionStage<Transfer> preload(URI uri, FetchOptions options, RecipientSet recipients, long limit) {
         PendingFetch.Preload preload = new PendingFetch.Preload(recipients, limit, new CompletableFuture<>());
-        var unused = fetches.requests()
-                .submit(() -> (options.onlyFromGroup() && options.digest().isPresent())
-                        ? prepare(
-                                options.digest().get(),
-                                options.digest().get(),
-                                () -> fetches.requests()
-                                        .inquire(options.digest().get()),
-                                preload)
-                        : prepare(check(uri, options), options, preload))
-                .exceptionally(failure -> preload.begun().completeExceptionally(failure));
+        Optional<String> known = options.digest().filter(digest -> options.onlyFromGroup());
+        FetchRequests.Task<Boolean> task = known.isPresent()
+                ? () -> prepare(
+                        known.get(), known.get(), () -> fetches.requests().inquire(known.get()), preload)
+                : () -> prepare(check(uri, options), options, preload);
+        var unused = fetches.requests().submit(task).exceptionally(preload.begun()::completeExceptionally);
         return preload.begun();
     }
 
@@ -149,9 +145,7 @@ public final class Preloads {
         Retries retries = Retries.upTo(RETRY_AFTER_MAX);
         while (true) {
             try {
-                Origin.Opened checked = resources.origin().check(Origin.request(uri, options));
-                checked.body().ifPresent(Origin::close);
-                return checked.content();
+                return resources.origin().check(Origin.request(uri, options)).discardBody();
             } catch (OriginException e) {
                 Retries.pause(retries.after(e, 0, System.nanoTime()).orElseThrow(() -> e));
             }

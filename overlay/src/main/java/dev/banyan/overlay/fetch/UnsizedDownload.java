@@ -14,6 +14,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.channels.ClosedChannelException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.DigestInputStream;
 import java.time.Duration;
 import java.util.Optional;
@@ -63,7 +65,7 @@ final class UnsizedDownload {
             }
             LOG.warn("cannot share {}: {}", content.request(), e.getMessage());
             store.label(key, content.request().name());
-            store.add(key, out -> {});
+            store.add(key, file -> {});
         } finally {
             if (!requests.isInUse(key)) {
                 store.space().release(key);
@@ -71,11 +73,12 @@ final class UnsizedDownload {
         }
     }
 
-    private void copy(OutputStream out) throws IOException {
+    private void copy(Path file) throws IOException {
         Origin.Opened response = resources.origin().get(content.request());
         connection = response.body();
         Optional<String> digest = content.request().digest();
-        try (DigestInputStream body = new DigestInputStream(response.body().orElseThrow(), Sha256.create())) {
+        try (DigestInputStream body = new DigestInputStream(response.body().orElseThrow(), Sha256.create());
+                OutputStream out = Files.newOutputStream(file)) {
             Representation found = response.content().representation();
             if (!found.isSameAs(content.representation())
                     || found.cacheKey().or(found::unsizedKey).isEmpty()) {

@@ -13,7 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** An open cache entry. Every read is verified, and the entry is evicted when one fails. Blocking; several threads. */
-public final class CachedFile implements SourceContent {
+public final class CachedFile implements SourceContent, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(CachedFile.class);
 
     private final Path path;

@@ -14,7 +14,6 @@ import dev.banyan.overlay.storage.Claim;
 import dev.banyan.overlay.storage.DiskBudget;
 import java.io.EOFException;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryIteratorException;
@@ -331,10 +330,10 @@ public final class ContentCache {
         }
     }
 
-    /** Writes the content of a new entry. */
+    /** Writes the content of a new entry into a temporary file, which exists and is empty. */
     @FunctionalInterface
     public interface Producer {
-        void writeTo(OutputStream out) throws IOException;
+        void writeTo(Path file) throws IOException;
     }
 
     /** Stores an entry of any length. Unlike {@link #put}, it does not block readers of other entries, and must not replace an entry. */
@@ -342,9 +341,7 @@ public final class ContentCache {
         prepare();
         Path part = temporaryFor(path(key));
         try {
-            try (OutputStream out = Files.newOutputStream(part)) {
-                content.writeTo(out);
-            }
+            content.writeTo(part);
             CacheMigration.addDigests(part, key);
             Replacement.system().move(part, path(key));
         } finally {
@@ -383,16 +380,8 @@ public final class ContentCache {
                 return false;
             }
             label(key, name);
-            Path part = temporaryFor(path(key));
-            try {
-                Files.delete(part);
-                linkOrCopy(file, part);
-                CacheMigration.addDigests(part, key);
-                Replacement.system().move(part, path(key));
-                return true;
-            } finally {
-                Files.deleteIfExists(part);
-            }
+            add(key, part -> linkOrCopy(file, part));
+            return true;
         } catch (IOException e) {
             LOG.debug("cannot use {} for {}", file, key, e);
             return false;
@@ -400,6 +389,7 @@ public final class ContentCache {
     }
 
     private void linkOrCopy(Path file, Path to) throws IOException {
+        Files.delete(to);
         try {
             Links.createHard(to, file);
         } catch (IOException e) {
@@ -448,15 +438,12 @@ public final class ContentCache {
                 CacheMigration.requireDigest(item.path(), item.key());
                 return Check.RIGHT;
             }
-            CachedFile file = open(item.path(), () -> {});
-            try {
+            try (CachedFile file = open(item.path(), () -> {})) {
                 // Unlike an ordinary read, this one does not accept a checksum in place of the SHA-256.
                 VerifiedFile content = file.verified();
                 new VerifiedFile(content, content.sizeBytes(), content.chunkBytes(), content::digest)
                         .forEachChunk(chunk -> {});
                 return Check.RIGHT;
-            } finally {
-                file.close();
             }
         } catch (StoreException | NoSuchFileException | EOFException e) {
             return Check.WRONG;
