@@ -154,6 +154,7 @@ public final class FetchResources implements AutoCloseable {
     public void close() {
         blocking.close();
         downloads.close();
-        origin.ifStarted().ifPresent(Origin::close);
+        // Not a method reference, which would link the client even where its library is missing.
+        origin.ifStarted().ifPresent(client -> client.close());
     }
 }
