@@ -76,9 +76,9 @@ final class IncomingCopy implements ContentSink, SharedCopy {
 
     @Override
     public void complete(VerifiedFile source, boolean digestChecked) throws StoreException {
-        String identity = (key.startsWith(CacheKeys.UNSIZED) && bytes > 0) || key.startsWith(CacheKeys.PUSHED)
+        String identity = key.startsWith(CacheKeys.UNSIZED) && bytes > 0
                 ? key.substring(key.indexOf(' ') + 1)
-                : key;
+                : CacheKeys.withoutImage(key);
         if (!digestChecked && identity.startsWith(Digests.KEY)) {
             requireDigest(source, identity);
         }

@@ -46,6 +46,8 @@ public final class CacheSpace implements StorageArea {
     /** How long the room that a listing found is relied on. Commands and other nodes may change the directory. */
     private static final Duration LISTING_VALID = Duration.ofSeconds(5);
 
+    private static final int PUSHED_KEYS_MAX = 4096;
+
     /** A group's downloads. Neither method blocks. */
     public interface User {
         /** Whether a file is being written or read. */
@@ -61,6 +63,9 @@ public final class CacheSpace implements StorageArea {
     private final long bytesMax;
     /** Lengths of incoming content, by entry name. */
     private final Map<String, Long> reservations = new ConcurrentHashMap<>();
+
+    /** The keys of recently cached blobs of pushed images, by digest, so that the download of the image can link them. */
+    private final Map<String, String> pushedKeys = new ConcurrentHashMap<>();
 
     /** The room that the last listing left, minus what was reserved since. Guarded by this. */
     private long spareBytes;
@@ -118,6 +123,10 @@ public final class CacheSpace implements StorageArea {
         if (!accepts(bytes)) {
             return Optional.of(
                     "its " + bytes + " bytes exceed the cache limit of " + bytesMax + " bytes (banyan.origin.limit)");
+        }
+        if (key.startsWith(CacheKeys.PUSHED)) {
+            pushedKeys.keySet().removeIf(any -> pushedKeys.size() >= PUSHED_KEYS_MAX);
+            pushedKeys.put(CacheKeys.withoutImage(key), key);
         }
         Optional<String> refusal =
                 reserveWithinLimit(ContentCache.nameOf(store.path(key)), bytes).or(() -> claim(key, name, bytes));
@@ -258,7 +267,9 @@ public final class CacheSpace implements StorageArea {
 
     @Override
     public List<Path> withDigest(String hex) {
-        return List.of(store.path(Digests.KEY + hex), store.path(CacheKeys.PUSHED + Digests.KEY + hex));
+        return List.of(
+                store.path(Digests.KEY + hex),
+                store.path(pushedKeys.getOrDefault(Digests.KEY + hex, Digests.KEY + hex)));
     }
 
     @Override

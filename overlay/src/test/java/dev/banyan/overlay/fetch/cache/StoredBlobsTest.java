@@ -68,8 +68,31 @@ class StoredBlobsTest {
     void neitherAPushedImageNorADeploymentObtainsAReadOnlyFile() throws IOException {
         Files.write(file(), SMALL);
 
-        assertThat(blobs.find(CacheKeys.PUSHED + KEY, true)).isEmpty();
+        assertThat(blobs.find(CacheKeys.PUSHED + KEY + " " + KEY, true)).isEmpty();
         assertThat(budget.index().withDigest(Sha256.hex(SMALL), SMALL.length)).isEmpty();
+    }
+
+    @Test
+    void aPushedBlobIsFoundOnlyForAnImageThatWasStoredWithIt() throws IOException {
+        Path layout = Files.createDirectory(directory.resolve("layout"));
+        Files.write(layout.resolve(Sha256.hex(SMALL)), SMALL);
+        Files.writeString(layout.resolve(Sha256.hex("own")), "own");
+        budget.add(new StorageArea() {
+            @Override
+            public List<StoredItem> items() {
+                return List.of();
+            }
+
+            @Override
+            public List<Path> withDigest(String hex) {
+                return List.of(layout.resolve(hex));
+            }
+        });
+
+        assertThat(blobs.find("pushed sha256:" + Sha256.hex("own") + " " + KEY, false))
+                .isPresent();
+        assertThat(blobs.find("pushed sha256:" + Sha256.hex("other") + " " + KEY, false))
+                .isEmpty();
     }
 
     @Test

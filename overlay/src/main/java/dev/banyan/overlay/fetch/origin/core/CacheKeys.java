@@ -16,12 +16,20 @@ public final class CacheKeys {
     /** The prefix of the keys of content whose origin does not state its length. */
     public static final String UNSIZED = "unsized ";
 
-    /** The prefix of the digest of a pushed blob. No client can request such a key, so a digest alone does not open a pushed image. */
+    /**
+     * The prefix of the digests of a pushed image and of one of its blobs. No client can request such a key, so a digest alone does not open a
+     * pushed image. The key names the image because a manifest can list blobs that its author does not have, such as foreign layers.
+     */
     public static final String PUSHED = "pushed ";
 
     private static final Pattern SEGMENT = Pattern.compile(" segment \\d+\\+\\d+$");
 
     private CacheKeys() {}
+
+    /** Returns the digest of the blob in a {@link #PUSHED} key, and any other key as it is. */
+    public static String withoutImage(String key) {
+        return key.startsWith(PUSHED) ? key.substring(key.lastIndexOf(' ') + 1) : key;
+    }
 
     /** Returns the key of a byte range of the content with this key. */
     public static String ofSegment(String whole, long offset, int bytes) {
