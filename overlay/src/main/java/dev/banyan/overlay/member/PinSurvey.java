@@ -41,7 +41,7 @@ public final class PinSurvey {
     private static final int LISTING_BYTES = 12_000;
     private static final int SUMMARY_BYTES = 80;
 
-    /** Of sets whose pages are arriving. The oldest is dropped, and then refused. */
+    /** Of sets whose pages are arriving. The oldest is dropped, and then refused, also if together they exceed the entries of a node. */
     private static final int ARRIVING_MAX = 16;
 
     /** Consecutive entries of a set of {@code count}. */
@@ -167,7 +167,8 @@ public final class PinSurvey {
         entries.putAll(page.part().entries());
         if (entries.size() < page.count()) {
             arriving.put(page.id(), entries);
-            if (arriving.size() > ARRIVING_MAX) {
+            while (arriving.size() > ARRIVING_MAX
+                    || arriving.values().stream().mapToInt(Map::size).sum() > Pins.ENTRIES_MAX) {
                 arriving.remove(arriving.keySet().iterator().next());
             }
             return new Reply("", 0);

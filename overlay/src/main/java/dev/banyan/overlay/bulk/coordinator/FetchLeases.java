@@ -101,7 +101,7 @@ final class FetchLeases {
         boolean mayFetch;
         /** Whether this is a preload: this node's download also goes to members that have not requested it. */
         boolean preloads;
-        /** When this node last showed that it obtains the content without chunks from its source, as with a patch. */
+        /** When this node last showed that it obtains the content without chunks from its source, as with a patch or a probe. */
         long aliveNanos = NEVER_YET;
         /** The earliest time to join another member's transfer. */
         long joinNanos = NEVER_YET;
@@ -621,6 +621,8 @@ final class FetchLeases {
                     && want != null
                     && nowNanos - want.aliveNanos >= QUIET.toNanos()
                     && handovers.considers(offer, nowNanos)) {
+                // Any member can send offers, and each probe is a request with the client's credentials.
+                want.aliveNanos = nowNanos;
                 effects.accept(new CoordinatorEffect.FetchOrigin(
                         offer.key(), offer.grant(), Optional.empty(), offer.probeBytes()));
             }

@@ -26,6 +26,11 @@ public final class Pins {
     /** Of all pins of a node together. */
     public static final int ENTRIES_MAX = 100_000;
 
+    /** These bound the memory that other members can occupy with pins, whose entries may all be the same. */
+    private static final int PINS_MAX = 10_000;
+
+    private static final int REFERENCES_MAX = 2 * ENTRIES_MAX;
+
     /** The rest of the cache remains for other downloads. */
     private static final int PERCENT_MAX = 90;
 
@@ -154,8 +159,14 @@ public final class Pins {
                     + (fitsAlone ? "free space with 'banyan pin list' and 'banyan pin remove', or " : "")
                     + "raise banyan.origin.limit");
         }
-        if (next.entries().size() > ENTRIES_MAX) {
-            throw new IOException("more than " + ENTRIES_MAX + " files would be pinned; see 'banyan pin remove'");
+        if (next.entries().size() > ENTRIES_MAX
+                || next.byName().size() > PINS_MAX
+                || next.byName().values().stream()
+                                .mapToInt(pin -> pin.entries().size())
+                                .sum()
+                        > REFERENCES_MAX) {
+            throw new IOException("a member holds at most " + PINS_MAX + " pins with " + ENTRIES_MAX
+                    + " distinct files and " + REFERENCES_MAX + " in all; see 'banyan pin remove'");
         }
         Permissions.createPrivateDirectories(directory);
         if (dryRun) {

@@ -92,6 +92,13 @@ class HandoversTest extends OneDirectory {
     }
 
     @Test
+    void aRepeatedOfferStartsNoSecondProbe() {
+        receive();
+        from(PARENT, OFFER).from(PARENT, OFFER);
+        assertThat(effects(FetchOrigin.class)).isEmpty();
+    }
+
+    @Test
     void anOfferLapsesIfTheLeaseChangesHandsDuringTheProbe() {
         receive();
         from(PARENT, OFFER).from(PARENT, announce(downloadBy(PARENT, 2), false));

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -89,6 +90,18 @@ class PinsTest {
         assertThatThrownBy(() -> pin("app", "", "b", "c"))
                 .hasMessageContainingAll("needs 600 bytes beside 600 bytes", "900 bytes", "banyan pin remove");
         assertThat(cache.pins().holderOf(cache.path("a"))).contains("app");
+    }
+
+    @Test
+    void theSameEntriesCannotBePinnedUnderEverMoreNames() throws IOException {
+        Map<String, Long> entries = IntStream.range(0, 70_000)
+                .boxed()
+                .collect(Collectors.toMap(number -> StoredName.of(number.toString()), number -> 0L));
+        cache.pins().pin(new Pins.Pin("a", "", entries), false, false);
+        cache.pins().pin(new Pins.Pin("b", "", entries), false, false);
+
+        assertThatThrownBy(() -> cache.pins().pin(new Pins.Pin("c", "", entries), false, false))
+                .hasMessageContaining("200000 in all");
     }
 
     @Test
