@@ -8,6 +8,7 @@ import dev.banyan.overlay.deploy.core.DownloadQueue;
 import dev.banyan.overlay.deploy.core.Downloads;
 import dev.banyan.overlay.deploy.core.PushedImage;
 import dev.banyan.overlay.deploy.core.SupplyPlan;
+import dev.banyan.overlay.group.Callbacks;
 import dev.banyan.overlay.platform.Links;
 import dev.banyan.overlay.release.VersionSupply;
 import dev.banyan.overlay.release.store.Integrity;
@@ -48,7 +49,10 @@ final class ImageFollower {
     private final Downloads downloads = new Downloads();
 
     private final DownloadLog downloadLog = new DownloadLog();
+    private final Set<Content> verifying = ConcurrentHashMap.newKeySet();
+    /** Versions whose damage could not be recorded. */
     private final Set<Content> suspects = ConcurrentHashMap.newKeySet();
+
     private final WarningBackoff storeWarnings = new WarningBackoff();
     /** One element for each pull that is fetching a large blob by digest. */
     private final Set<Object> pulls = ConcurrentHashMap.newKeySet();
@@ -92,7 +96,10 @@ final class ImageFollower {
                             .noneMatch(earlier ->
                                     earlier.push().millis() == image.push().millis()
                                             && earlier.content().equals(image.content()))) {
-                suspects.add(image.content());
+                // The author has verified its copy during the push.
+                if (!image.push().author().equalsIgnoreCase(context.self())) {
+                    verify(image.content());
+                }
                 downloads.retry(context.host().nowNanos(), image.content()::equals);
             }
         }
@@ -229,8 +236,27 @@ final class ImageFollower {
 
     /** Has the member read a version, and download it again if it is modified. Any thread. */
     void verify(Content content) {
-        if (suspects.add(content)) {
-            context.thread().execute(this::refresh);
+        if (verifying.add(content)) {
+            // Not on the images' thread, which all pushes need.
+            Callbacks.POOL.execute(() -> {
+                try {
+                    new ImageVersions(context, context.directory().orElseThrow(), name).verify(content);
+                } catch (IOException e) {
+                    suspects.add(content);
+                } finally {
+                    context.thread().execute(() -> verified(content));
+                }
+            });
+        }
+    }
+
+    private void verified(Content content) {
+        try {
+            if (!known.isEmpty() || !wanted.isEmpty()) {
+                refresh();
+            }
+        } finally {
+            verifying.remove(content);
         }
     }
 
@@ -266,7 +292,7 @@ final class ImageFollower {
 
     /** Blocking; any thread. */
     ImageState state(PushedImage image) {
-        boolean isComplete = isComplete(image.content());
+        boolean isComplete = !verifying.contains(image.content()) && isComplete(image.content());
         synchronized (downloads) {
             if (!published.inspected().contains(image)) {
                 return ImageState.of(ImageState.Kind.FETCHING);
