@@ -16,6 +16,7 @@ import dev.banyan.overlay.bulk.transfer.TransferKind;
 import dev.banyan.overlay.deploy.core.Content;
 import dev.banyan.overlay.deploy.core.Inspection;
 import dev.banyan.overlay.digest.FieldWriter;
+import dev.banyan.overlay.digest.Sha256;
 import dev.banyan.overlay.group.Callbacks;
 import dev.banyan.overlay.platform.AtomicFile;
 import dev.banyan.overlay.platform.RawNames;
@@ -29,6 +30,8 @@ import dev.banyan.overlay.release.scan.SentDirectory;
 import dev.banyan.overlay.release.store.ContentId;
 import dev.banyan.overlay.release.store.SharedPaths;
 import dev.banyan.overlay.release.store.StoredImages;
+import dev.banyan.overlay.release.store.StoredVersion;
+import dev.banyan.overlay.release.store.Versions;
 import dev.banyan.overlay.storage.Claim;
 import dev.banyan.tree.protocol.NodeId;
 import io.netty.buffer.ByteBuf;
@@ -230,7 +233,13 @@ final class DeploySource implements Closeable {
      */
     Content store(ReceivedDirectories directories, Path receiveDirectory, String name, NodeId self) throws IOException {
         DeployedName deployed = new DeployedName(directories, receiveDirectory, name);
-        if (deployed.holds(new VersionId(scanned.header().version(), ""))) {
+        VersionId id = new VersionId(scanned.header().version(), "");
+        if (deployed.holds(id)) {
+            Optional<StoredVersion> held =
+                    directories.versions(receiveDirectory, name).take(id);
+            if (StoredImages.isName(name) && held.isPresent() && isCopy(held.get())) {
+                return content(held.get().metadata().content());
+            }
             Content content = identify();
             deployed.expectUse(content);
             if (deployed.inspect(content, true, false).presence() == Inspection.Presence.INTACT) {
@@ -241,8 +250,7 @@ final class DeploySource implements Closeable {
         TransferHeader header = new TransferHeader(
                 new TransferId(self.name(), self.incarnation(), 0),
                 self,
-                ReceivedDirectories.supplyName(
-                        name, new VersionId(scanned.header().version(), "")),
+                ReceivedDirectories.supplyName(name, id),
                 bytes,
                 FileMetadata.UNKNOWN,
                 TransferHeader.chunkBytesFor(bytes, CHUNK_BYTES),
@@ -251,6 +259,25 @@ final class DeploySource implements Closeable {
                 new TransferKind.Supply(scanned.header()));
         AtomicFile.at(receiveDirectory).createDirectories();
         return content(copy(directories, receiveDirectory.toAbsolutePath().normalize(), header));
+    }
+
+    /** Whether a version is an intact copy of this layout. The blobs that are hard links to the layout's are not read. */
+    private boolean isCopy(StoredVersion version) {
+        try {
+            for (ManifestReader entries = scanned.entries(); entries.hasNext(); ) {
+                ManifestEntry entry = entries.next();
+                if (entry.kind() == ManifestEntry.Kind.FILE
+                        && Files.mismatch(original.orElseThrow().resolve(entry.path()), version.original(entry)) >= 0) {
+                    return false;
+                }
+            }
+            byte[] manifest = Files.readAllBytes(Versions.manifestIn(version.directory()));
+            return version.modification().isEmpty()
+                    && Sha256.of(manifest)
+                            .equals(Sha256.PREFIX + scanned.header().version());
+        } catch (IOException e) {
+            return false;
+        }
     }
 
     /** Returns the content ID. The temporary names are those of partial copies, so that they are cleaned up after a crash; the lock protects them until then. */

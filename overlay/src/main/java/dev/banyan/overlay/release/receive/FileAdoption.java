@@ -160,12 +160,23 @@ record FileAdoption(TransferHeader header, Versions versions, ContentIndex store
     }
 
     private Optional<Path> blob(ManifestEntry entry) {
+        Optional<Path> verified = verifiedLayout.map(layout -> layout.resolve(entry.path()));
         return StoredImages.digestOf(entry)
                 .filter(digest -> entry.mode() == BLOB_MODE && entry.sizeBytes() > 0)
                 .flatMap(digest -> stored.withDigest(digest, entry.sizeBytes()).stream()
-                        .filter(file -> ContentIndex.hasDigest(file, digest))
+                        .filter(file -> verified.map(own -> isCopy(own, file))
+                                .orElseGet(() -> ContentIndex.hasDigest(file, digest)))
                         .findFirst()
-                        .or(() -> verifiedLayout.map(layout -> layout.resolve(entry.path()))));
+                        .or(() -> verified));
+    }
+
+    /** Reads nothing if both are links to one file, as the layers that a client has not uploaded again are. */
+    private static boolean isCopy(Path verified, Path file) {
+        try {
+            return Files.mismatch(verified, file) < 0;
+        } catch (IOException e) {
+            return false;
+        }
     }
 
     private static Optional<Path> likeliest(ManifestEntry entry, List<Path> candidates) {
