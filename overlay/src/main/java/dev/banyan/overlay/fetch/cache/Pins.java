@@ -221,6 +221,13 @@ public final class Pins {
                 .findFirst();
     }
 
+    /** Returns whether a set of this version pins a file of the cache. Does not block. */
+    public boolean holds(Path file, String version) {
+        String entry = ContentCache.nameOf(file);
+        return state.byName().values().stream()
+                .anyMatch(pin -> pin.version().equals(version) && pin.entries().containsKey(entry));
+    }
+
     /** Does not block. */
     boolean holds(Path file) {
         return state.entries().containsKey(ContentCache.nameOf(file));

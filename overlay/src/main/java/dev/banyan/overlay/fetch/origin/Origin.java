@@ -259,8 +259,11 @@ public final class Origin implements AutoCloseable {
         return new OriginContent(request, found, Optional.empty(), answer.targetOf(request));
     }
 
-    /** Identifies the file of a trusted hub by its digest, so that all revisions and {@code hf://} share one copy. */
-    private OriginContent linked(OriginContent plain, OriginAnswer answer) {
+    /**
+     * Identifies the file of a trusted hub by its digest, so that all revisions and {@code hf://} share one copy. The uploader states that
+     * digest, so it does not prove that the client may read content that has it.
+     */
+    public OriginContent linked(OriginContent plain, OriginAnswer answer) {
         OriginRequest request = plain.request();
         OriginRequest linked = HubFiles.linked(request, answer.responses()).orElse(null);
         if (linked == null || !SharingRules.isPlain(request, answer.head()) || !hasTrustedDigest.test(plain)) {
@@ -286,7 +289,7 @@ public final class Origin implements AutoCloseable {
                 return checked;
             }
         }
-        return linked(content(request, found, answer), answer);
+        return content(request, found, answer);
     }
 
     /**

@@ -205,12 +205,31 @@ final class MirroredRequest {
         if (isHubFile) {
             answer.close();
             copy.ifPresent(known -> known.observe(answer));
-            OriginContent offered = origin.offered(request, answer);
+            OriginContent offered = offered(answer);
             isHubFile = offered.cacheKey().isPresent();
             if (isHubFile && offered.bytes() > 0) {
                 serveShared(answer, offered, offered.cacheKey().orElseThrow());
             }
         }
+    }
+
+    /**
+     * Anyone can create a repository that states the digest of private content. A stated digest therefore opens the cache only to permitted
+     * users, or if a preload of the same commit has pinned it.
+     */
+    private OriginContent offered(OriginAnswer answer) throws IOException {
+        OriginContent plain = origin.offered(request, answer);
+        OriginContent linked = origin.linked(plain, answer);
+        String digest = linked.request().digest().orElse(null);
+        if (digest == null) {
+            return plain;
+        }
+        String commit = HubFiles.commitOf(linked.request().url()).orElseThrow();
+        boolean isPinned = mirror.resources()
+                .store()
+                .filter(cache -> cache.pins().holds(cache.path(digest), commit))
+                .isPresent();
+        return isPinned || mirror.users().refusal(exchange, "cached files are").isEmpty() ? linked : plain;
     }
 
     private void onResponse(OriginAnswer answer) throws IOException {
@@ -242,7 +261,7 @@ final class MirroredRequest {
             relay(probe, probe.body());
         } else if (probe.status() == Status.OK || probe.status() == Status.PARTIAL_CONTENT) {
             copy.ifPresent(known -> known.observe(probe));
-            onOffer(probe, origin.offered(request, probe));
+            onOffer(probe, offered(probe));
         }
     }
 

@@ -1,9 +1,14 @@
 package dev.banyan.server.cli.download;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.banyan.overlay.FreePorts;
+import dev.banyan.overlay.bulk.disk.StoredName;
+import dev.banyan.overlay.digest.Sha256;
 import dev.banyan.overlay.node.config.NodeConfig;
+import dev.banyan.overlay.platform.RootAccess;
+import dev.banyan.server.CommandProcess;
 import dev.banyan.server.cli.ExitCode;
 import dev.banyan.server.cli.TestConsole;
 import dev.banyan.server.daemon.StandaloneNode;
@@ -135,6 +140,36 @@ class HubMirrorTest {
             getByUrl(stranger);
             assertThat(directory.resolve("file")).content().startsWith("!");
         }
+    }
+
+    /** Downloads as a user who is not in {@code banyan.mirror.users}. */
+    private String loadAsNobody(String path) throws IOException {
+        List<String> command = new ArrayList<>(
+                List.of("setpriv --reuid=65534 --regid=65534 --clear-groups curl -qs --noproxy * -m 60 -H".split(" ")));
+        command.addAll(List.of("Authorization: Bearer " + MockHub.TOKEN, "http://127.0.0.1:" + port + path));
+        try (CommandProcess curl = CommandProcess.start(new ProcessBuilder(command))) {
+            return curl.out();
+        }
+    }
+
+    @Test
+    void aStatedDigestOpensTheCacheToOtherUsersOnlyForAPinnedCommit() throws Exception {
+        assumeTrue(RootAccess.isRoot()
+                && Files.isExecutable(Path.of("/usr/bin/setpriv"))
+                && Files.isExecutable(Path.of("/usr/bin/curl")));
+        String weights = FILES.get("weights.bin");
+        Files.writeString(
+                Files.createDirectories(directory.resolve("cache/pins")).resolve(Sha256.hex("model")),
+                "format 1\nmodel\n%s\n%s 100000\n".formatted(commit, StoredName.of("sha256:" + Sha256.hex(weights))));
+        startNode(true, "banyan.origin.directory=\"" + directory.resolve("cache") + '"');
+        load(commit, "weights.bin");
+        String forged = hub.commit(FILES);
+        hub.corrupt.add("weights.bin");
+
+        assertThat(loadAsNobody("/org/other/resolve/" + forged + "/weights.bin"))
+                .startsWith("!");
+        assertThat(loadAsNobody("/org/model/resolve/" + commit + "/weights.bin"))
+                .startsWith("0123");
     }
 
     @Test

@@ -21,8 +21,13 @@ public final class HubFiles {
 
     /** Returns whether the URL names a file of a commit, which never changes. */
     public static boolean isAtCommit(HttpUrl url) {
+        return commitOf(url).isPresent();
+    }
+
+    /** Returns the commit that the URL of a file names. */
+    public static Optional<String> commitOf(HttpUrl url) {
         Matcher path = PATH.matcher(url.path());
-        return path.matches() && GIT_NAME.matcher(path.group(2)).matches();
+        return path.matches() ? Optional.of(path.group(2)).filter(GIT_NAME.asMatchPredicate()) : Optional.empty();
     }
 
     /** Returns whether the requested server has responded as a hub, which authorizes HEAD like GET. */
