@@ -2,18 +2,17 @@ package dev.banyan.server.image;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.banyan.server.mirror.oci.ManifestTypes;
+import dev.banyan.server.mirror.oci.RegistryPath;
 import java.io.IOException;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Verifies a manifest or index and everything that it refers to. One thread. */
 final class ManifestReader {
-    static final Pattern DIGEST = Pattern.compile("sha256:[0-9a-f]{64}");
 
     private static final int DEPTH_MAX = 8;
 
@@ -130,7 +129,7 @@ final class ManifestReader {
 
     ArchiveFiles.Stored blob(JsonNode descriptor) throws IOException {
         String digest = descriptor.path("digest").asText();
-        if (!DIGEST.matcher(digest).matches()) {
+        if (!RegistryPath.isDigest(digest)) {
             throw new IOException("a manifest has a digest that is not SHA-256");
         }
         ArchiveFiles.Stored blob = blobs.find(digest)

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.banyan.overlay.digest.Sha256;
 import dev.banyan.overlay.storage.Claim;
 import dev.banyan.server.mirror.oci.ManifestTypes;
+import dev.banyan.server.mirror.oci.RegistryPath;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
@@ -50,7 +51,7 @@ public final class UploadedImage {
         });
         try {
             UploadedImage image = new UploadedImage(reader.read(stored), stored.json());
-            if (!image.subject().stream().allMatch(ManifestReader.DIGEST.asMatchPredicate())) {
+            if (!image.subject().stream().allMatch(RegistryPath::isDigest)) {
                 throw new IOException("the digest of its subject is not SHA-256");
             }
             return image;

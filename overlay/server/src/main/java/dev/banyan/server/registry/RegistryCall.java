@@ -7,7 +7,6 @@ import dev.banyan.server.mirror.oci.RegistryPath;
 import dev.banyan.server.registry.RegistryException.Code;
 import java.io.IOException;
 import java.util.Optional;
-import java.util.regex.Pattern;
 
 /**
  * One request for a repository that the caller may use.
@@ -16,7 +15,6 @@ import java.util.regex.Pattern;
  * @param reference the last segment of the path: a tag, a digest or the ID of an upload; may be empty
  */
 record RegistryCall(Exchange exchange, RequestBody body, VisibleContent content, String name, String reference) {
-    private static final Pattern DIGEST = Pattern.compile("sha256:[0-9a-f]{64}");
 
     /** Tags cannot contain a colon. */
     boolean isByDigest() {
@@ -28,7 +26,7 @@ record RegistryCall(Exchange exchange, RequestBody body, VisibleContent content,
     }
 
     static String requireDigest(String text) {
-        if (!DIGEST.matcher(text).matches()) {
+        if (!RegistryPath.isDigest(text)) {
             throw new RegistryException(
                     Status.BAD_REQUEST,
                     Code.DIGEST_INVALID,

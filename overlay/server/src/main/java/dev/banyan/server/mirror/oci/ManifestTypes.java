@@ -3,6 +3,7 @@ package dev.banyan.server.mirror.oci;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The media types of manifests and indexes. */
 public final class ManifestTypes {
@@ -20,12 +21,27 @@ public final class ManifestTypes {
     private static final List<String> INDEXES =
             List.of(OCI_INDEX, "application/vnd.docker.distribution.manifest.list.v2+json");
 
+    /** The {@code Accept} header of a client that supports all of them. */
+    public static final String ACCEPT = String.join(", ", INDEXES) + ", " + String.join(", ", MANIFESTS);
+
     private ManifestTypes() {}
+
+    /** Whether a descriptor states the type of an index. */
+    public static boolean isIndex(JsonNode descriptor) {
+        return INDEXES.contains(descriptor.path("mediaType").asText());
+    }
+
+    /** The descriptors of the configuration and the layers; none for an index. */
+    public static Stream<JsonNode> blobsOf(JsonNode manifest) {
+        return Stream.concat(
+                Stream.ofNullable(manifest.get("config")),
+                manifest.path("layers").valueStream());
+    }
 
     /** Whether a descriptor states a type that is neither a manifest nor an index. In an index, that must not cause an error. */
     public static boolean isOther(JsonNode descriptor) {
-        String type = descriptor.path("mediaType").asText(OCI_MANIFEST);
-        return !MANIFESTS.contains(type) && !INDEXES.contains(type);
+        String type = descriptor.path("mediaType").asText("");
+        return !type.isEmpty() && !MANIFESTS.contains(type) && !INDEXES.contains(type);
     }
 
     /** The type of a document, which OCI does not require it to state; empty if it is neither a manifest nor an index. */

@@ -1,5 +1,6 @@
 package dev.banyan.server.mirror.oci;
 
+import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -26,7 +27,7 @@ public record RegistryPath(String name, String kind, String reference) {
                 + "/(?<kind>manifests|blobs|tags|referrers)/(?<ref>\\w[\\w.:+=-]*)");
     }
 
-    private static final Pattern SHA_256 = Pattern.compile("(?i)sha256:[0-9a-f]{64}");
+    private static final Pattern SHA_256 = Pattern.compile("sha256:[0-9a-f]{64}");
     private static final int NAME_CHARS_MAX = 255;
     /** The pattern recurses for each part of a name. */
     private static final int PATH_CHARS_MAX = 1024;
@@ -43,7 +44,12 @@ public record RegistryPath(String name, String kind, String reference) {
 
     /** Whether the reference is a SHA-256 digest. */
     public boolean hasDigest() {
-        return SHA_256.matcher(reference).matches();
+        return isDigest(reference.toLowerCase(Locale.ROOT));
+    }
+
+    /** Whether a text is a SHA-256 digest in its canonical form, which has no capitals. */
+    public static boolean isDigest(String text) {
+        return SHA_256.matcher(text).matches();
     }
 
     /** The path at the registry. */

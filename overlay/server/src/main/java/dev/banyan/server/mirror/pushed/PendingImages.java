@@ -9,10 +9,10 @@ import dev.banyan.overlay.deploy.MemberImages;
 import dev.banyan.overlay.digest.Sha256;
 import dev.banyan.overlay.fetch.origin.core.CacheKeys;
 import dev.banyan.server.mirror.oci.ManifestTypes;
+import dev.banyan.server.mirror.oci.RegistryPath;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.HashSet;
@@ -156,18 +156,16 @@ public final class PendingImages {
             throw new IOException("the manifest " + digest + " does not match its digest");
         }
         JsonNode manifest = JSON.readTree(body);
-        List<JsonNode> descriptors = new ArrayList<>(List.of(manifest.path("config")));
-        manifest.path("layers").forEach(descriptors::add);
-        manifest.path("manifests").forEach(descriptors::add);
+        boolean isIndex = manifest.has("manifests");
         listed.put(
                 digest,
-                descriptors.stream()
-                        .filter(one -> one.path("digest").asText().matches("sha256:[0-9a-f]{64}"))
+                (isIndex ? manifest.path("manifests").valueStream() : ManifestTypes.blobsOf(manifest))
+                        .filter(one -> RegistryPath.isDigest(one.path("digest").asText()))
                         .map(one -> new Part(
                                 digest,
                                 one.path("digest").asText(),
                                 Math.max(0, one.path("size").asLong()),
-                                one.path("mediaType").asText().matches(".*\\.(manifest|index)\\..*json")))
+                                isIndex && !ManifestTypes.isOther(one)))
                         .toList());
         return body;
     }

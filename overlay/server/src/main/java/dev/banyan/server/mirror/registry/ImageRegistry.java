@@ -31,12 +31,6 @@ import java.util.stream.Collectors;
 /** Lists the manifests and blobs of an image, as a client that pulls it would. Blocking; used by one thread. */
 public final class ImageRegistry {
     private static final ObjectMapper JSON = JsonMapper.builder().build();
-    private static final String MANIFEST_TYPES = String.join(
-            ", ",
-            "application/vnd.oci.image.index.v1+json",
-            "application/vnd.docker.distribution.manifest.list.v2+json",
-            "application/vnd.oci.image.manifest.v1+json",
-            "application/vnd.docker.distribution.manifest.v2+json");
 
     /** Of the indexes below an image's index. */
     private static final int NESTED_MAX = 64;
@@ -89,7 +83,7 @@ public final class ImageRegistry {
         Registry registry = settings.registry(image.registry()).orElseGet(() -> Registry.parse(image.registry()));
         Map<String, String> all = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         all.putAll(headers);
-        all.put("Accept", MANIFEST_TYPES);
+        all.put("Accept", ManifestTypes.ACCEPT);
         return new ImageRegistry(
                 image,
                 registry,
@@ -117,7 +111,7 @@ public final class ImageRegistry {
             addBlobs(root, files);
         }
         for (JsonNode entry : chosen) {
-            if (isManifest(entry)) {
+            if (!ManifestTypes.isOther(entry)) {
                 addBlobs(add(path(RegistryPath.MANIFESTS, entry.path("digest").asText()), files), files);
             } else {
                 addBlob(entry, files);
@@ -141,7 +135,7 @@ public final class ImageRegistry {
     private List<JsonNode> entriesOf(Document index, Map<RegistryPath, Optional<Long>> files) throws OriginException {
         List<JsonNode> entries = new ArrayList<>();
         for (JsonNode entry : index.json().path("manifests")) {
-            if (!isManifest(entry) || !entry.path("mediaType").asText().matches(".*\\.(index|list)\\..*")) {
+            if (!ManifestTypes.isIndex(entry)) {
                 entries.add(entry);
                 continue;
             }
@@ -157,11 +151,6 @@ public final class ImageRegistry {
         return entries;
     }
 
-    private static boolean isManifest(JsonNode descriptor) {
-        String type = descriptor.path("mediaType").asText();
-        return type.isEmpty() || List.of(MANIFEST_TYPES.split(", ")).contains(type);
-    }
-
     /** Returns all entries that fit best, because clients choose among them by other criteria, such as compression or a Windows build. */
     private List<JsonNode> choose(List<JsonNode> entries, Platform platform) {
         TreeMap<Integer, List<JsonNode>> byDistance = new TreeMap<>();
@@ -170,7 +159,7 @@ public final class ImageRegistry {
             OptionalInt distance = entry.hasNonNull("platform")
                     ? platform.distanceTo(Platform.of(entry.get("platform")))
                     : OptionalInt.of(Integer.MAX_VALUE);
-            if (distance.isPresent() && isManifest(entry)) {
+            if (distance.isPresent() && !ManifestTypes.isOther(entry)) {
                 byDistance
                         .computeIfAbsent(distance.getAsInt(), any -> new ArrayList<>())
                         .add(entry);
@@ -202,8 +191,7 @@ public final class ImageRegistry {
         if (!manifest.json().path("config").has("digest")) {
             throw new OverlayException(image + " has an unsupported manifest; OCI and Docker schema 2 are supported");
         }
-        addBlob(manifest.json().get("config"), files);
-        manifest.json().path("layers").forEach(layer -> addBlob(layer, files));
+        ManifestTypes.blobsOf(manifest.json()).forEach(blob -> addBlob(blob, files));
     }
 
     private void addBlob(JsonNode descriptor, Map<RegistryPath, Optional<Long>> files) {

@@ -15,7 +15,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** A manifest. One request both authorizes the client and resolves the tag to a digest; the group delivers the bytes. */
 record Manifest(Pull pull, RegistryPath path, Tags tags) implements Resource {
@@ -80,9 +79,7 @@ record Manifest(Pull pull, RegistryPath path, Tags tags) implements Resource {
         } catch (IOException e) {
             throw new GroupException(e);
         }
-        return Stream.concat(
-                        Stream.ofNullable(manifest.get("config")),
-                        manifest.path("layers").valueStream())
+        return ManifestTypes.blobsOf(manifest)
                 .map(blob -> new RegistryPath(
                         path.name(), RegistryPath.BLOBS, blob.path("digest").asText()))
                 .allMatch(blob -> blob.hasDigest()
@@ -156,6 +153,6 @@ record Manifest(Pull pull, RegistryPath path, Tags tags) implements Resource {
         if (declared.matches("[\\w.+-]+/[\\w.+-]+")) {
             return declared;
         }
-        return "application/vnd.oci.image." + (manifest.has("manifests") ? "index" : "manifest") + ".v1+json";
+        return manifest.has("manifests") ? ManifestTypes.OCI_INDEX : ManifestTypes.OCI_MANIFEST;
     }
 }

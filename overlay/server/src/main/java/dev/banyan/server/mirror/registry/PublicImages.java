@@ -33,7 +33,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,7 +43,6 @@ import org.slf4j.LoggerFactory;
  * the repository, because a client stops at its first refusal. Blocking; any thread.
  */
 final class PublicImages {
-    private static final Pattern DIGEST = Pattern.compile("sha256:[0-9a-f]{64}");
 
     private static final Logger LOG = LoggerFactory.getLogger(PublicImages.class);
 
@@ -208,9 +206,7 @@ final class PublicImages {
 
     private Optional<Grant> granted(OriginRequest request, OriginAnswer answer) {
         Optional<String> confirmed = answer.header(Relay.DIGEST);
-        Optional<String> digest = request.digest()
-                .or(() -> confirmed)
-                .filter(text -> DIGEST.matcher(text).matches());
+        Optional<String> digest = request.digest().or(() -> confirmed).filter(RegistryPath::isDigest);
         if (digest.isEmpty()
                 || !CheckedDownloads.isGranted(answer)
                 || answer.responses().stream().anyMatch(this::mayNeedCertificate)) {
