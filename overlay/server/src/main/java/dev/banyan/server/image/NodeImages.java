@@ -31,13 +31,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Executes the admin API's requests about pushed images. Thread-safe. */
 public final class NodeImages implements ImageBackend {
 
-    private static final Logger LOG = LoggerFactory.getLogger(NodeImages.class);
     private static final int MESSAGE_CHARS_MAX = 1000;
 
     private final ImageCommands commands;
@@ -56,9 +53,9 @@ public final class NodeImages implements ImageBackend {
         this.unreachable = unreachable;
         this.commands = commands;
         this.uploads = stateDirectory.resolve("image-uploads");
-        delete(uploads);
+        RecursiveDelete.deleteOrWarn(uploads);
         // Also if the remote port has been disabled since.
-        delete(stateDirectory.resolve(DeploymentService.REGISTRY_UPLOADS));
+        RecursiveDelete.deleteOrWarn(stateDirectory.resolve(DeploymentService.REGISTRY_UPLOADS));
     }
 
     @Override
@@ -81,15 +78,7 @@ public final class NodeImages implements ImageBackend {
             String cause = String.valueOf(e.getMessage()).replaceAll("\\p{Cc}", " ");
             throw new OverlayException(cause.substring(0, Math.min(cause.length(), MESSAGE_CHARS_MAX)), e);
         } finally {
-            delete(directory);
-        }
-    }
-
-    private static void delete(Path directory) {
-        try {
-            RecursiveDelete.delete(directory);
-        } catch (IOException e) {
-            LOG.warn("cannot delete {}: {}; delete it manually", directory, e.toString());
+            RecursiveDelete.deleteOrWarn(directory);
         }
     }
 
@@ -148,13 +137,18 @@ public final class NodeImages implements ImageBackend {
         return commands.states(images, byDigest).thenCompose(states -> report(images, states));
     }
 
-    private CompletionStage<PushReport> report(List<PushedImage> images, Map<String, ImageState> states) {
-        List<PushReport.Member> members = states.entrySet().stream()
+    /** Describes the states of members, which are given by name. */
+    public static List<PushReport.Member> members(Map<String, ImageState> states) {
+        return states.entrySet().stream()
                 .map(one -> new PushReport.Member(
                         one.getKey(),
                         one.getValue().kind().name(),
                         one.getValue().detail()))
                 .toList();
+    }
+
+    private CompletionStage<PushReport> report(List<PushedImage> images, Map<String, ImageState> states) {
+        List<PushReport.Member> members = members(states);
         PushReport plain = new PushReport(
                 lines(images),
                 List.of(),

@@ -38,8 +38,7 @@ record BlobRequests(StagingArea staging) {
     }
 
     private static RegistryException unknown(RegistryCall call) {
-        return new RegistryException(
-                Status.NOT_FOUND, Code.BLOB_UNKNOWN, call.name() + " has no blob " + call.reference());
+        return Code.BLOB_UNKNOWN.because(call.name() + " has no blob " + call.reference());
     }
 
     /** Mounts a blob, takes a whole one, or starts an upload. A mount searches all repositories that share their blobs, whichever it names. */
@@ -47,10 +46,7 @@ record BlobRequests(StagingArea staging) {
         String algorithm =
                 RegistryQuery.value(call.exchange(), "digest-algorithm").orElse("sha256");
         if (!algorithm.equals("sha256")) {
-            throw new RegistryException(
-                    Status.BAD_REQUEST,
-                    Code.DIGEST_INVALID,
-                    "'" + algorithm + "' is not a supported digest algorithm; use sha256");
+            throw Code.DIGEST_INVALID.because("'" + algorithm + "' is not a supported digest algorithm; use sha256");
         }
         Optional<String> mounted = RegistryQuery.value(call.exchange(), "mount")
                 .filter(digest -> !digest.isEmpty())
@@ -131,9 +127,7 @@ record BlobRequests(StagingArea staging) {
         Matcher range = CONTENT_RANGE.matcher(header);
         long bytes = range.matches() ? Long.parseLong(range.group(2)) - Long.parseLong(range.group(1)) + 1 : 0;
         if (bytes <= 0 || length.orElse(bytes) != bytes) {
-            throw new RegistryException(
-                    Status.RANGE_NOT_SATISFIABLE,
-                    Code.BLOB_UPLOAD_INVALID,
+            throw Code.BLOB_UPLOAD_INVALID.because(
                     "the Content-Range '" + header + "' does not name the first and the last byte of the chunk");
         }
         return OptionalLong.of(Long.parseLong(range.group(1)));

@@ -3,7 +3,6 @@ package dev.banyan.server.registry;
 import dev.banyan.overlay.digest.Sha256;
 import dev.banyan.overlay.storage.Claim;
 import dev.banyan.overlay.storage.DiskBudget;
-import dev.banyan.server.mirror.common.Status;
 import dev.banyan.server.registry.RegistryException.Code;
 import dev.banyan.server.upload.UploadLimits;
 import java.io.IOException;
@@ -88,9 +87,7 @@ final class BlobUpload {
     private synchronized void startWriting(OptionalLong offset) {
         requireIdle();
         if (offset.orElse(bytes) != bytes) {
-            throw new RegistryException(
-                    Status.RANGE_NOT_SATISFIABLE,
-                    Code.BLOB_UPLOAD_INVALID,
+            throw Code.BLOB_UPLOAD_INVALID.because(
                     "the chunk starts at " + offset.orElseThrow() + ", but the upload continues at " + bytes);
         }
         isWriting = true;
@@ -109,9 +106,7 @@ final class BlobUpload {
 
     private void requireWithin(UploadLimits limits, long moreBytes) {
         if (moreBytes > limits.bytesMax() - bytes) {
-            throw new RegistryException(
-                    Status.CONTENT_TOO_LARGE,
-                    Code.SIZE_INVALID,
+            throw Code.SIZE_INVALID.because(
                     "the node accepts blobs of up to " + limits.bytesMax() + " bytes (" + UploadLimits.SETTING + ")");
         }
     }
@@ -119,9 +114,7 @@ final class BlobUpload {
     private void requireIdle() {
         requireOpen();
         if (isWriting) {
-            throw new RegistryException(
-                    Status.RANGE_NOT_SATISFIABLE,
-                    Code.BLOB_UPLOAD_INVALID,
+            throw Code.BLOB_UPLOAD_INVALID.because(
                     "another request is writing to this upload; send the chunks one at a time");
         }
     }
@@ -133,8 +126,7 @@ final class BlobUpload {
     }
 
     static RegistryException unknown() {
-        return new RegistryException(
-                Status.NOT_FOUND, Code.BLOB_UPLOAD_UNKNOWN, "the upload is unknown or has ended; start it again");
+        return Code.BLOB_UPLOAD_UNKNOWN.because("the upload is unknown or has ended; start it again");
     }
 
     /** Ends the upload, and returns the digest of its file. */

@@ -6,6 +6,7 @@ import dev.banyan.overlay.deploy.core.PushedImage;
 import dev.banyan.overlay.storage.NoSpaceException;
 import dev.banyan.overlay.text.NameList;
 import dev.banyan.server.admin.json.PushReport;
+import dev.banyan.server.image.NodeImages;
 import dev.banyan.server.image.PushProgress;
 import dev.banyan.server.mirror.common.Status;
 import dev.banyan.server.registry.RegistryException.Code;
@@ -19,19 +20,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /** Waits until pushes and removals are in effect on the members. Blocking; thread-safe. */
-final class Delivery {
+record Delivery(ImageCommands commands) {
     /** How long a request waits for one step. The members continue afterwards. */
     static final Duration TIMEOUT = Duration.ofMinutes(15);
 
     private static final Duration POLL_MIN = Duration.ofMillis(20);
     private static final Duration POLL_MAX = Duration.ofMillis(500);
     private static final int NAMES_MAX = 5;
-
-    private final ImageCommands commands;
-
-    Delivery(ImageCommands commands) {
-        this.commands = commands;
-    }
 
     /** Returns when a pull from this node or from any running target gives the manifest. As in any registry, a later push may have moved its tag meanwhile. */
     void confirm(List<PushedImage> added) throws NoSpaceException, InterruptedException {
@@ -49,12 +44,8 @@ final class Delivery {
         long startNanos = System.nanoTime();
         long pauseMillis = POLL_MIN.toMillis();
         while (true) {
-            List<PushReport.Member> members = await(commands.states(current(added), true)).entrySet().stream()
-                    .filter(one -> outdated.contains(one.getKey()))
-                    .map(one -> new PushReport.Member(
-                            one.getKey(),
-                            one.getValue().kind().name(),
-                            one.getValue().detail()))
+            List<PushReport.Member> members = NodeImages.members(await(commands.states(current(added), true))).stream()
+                    .filter(member -> outdated.contains(member.name()))
                     .toList();
             progress.update(System.nanoTime(), members);
             if (progress.hasEnded() || System.nanoTime() - startNanos > TIMEOUT.toNanos()) {

@@ -25,11 +25,8 @@ record ImageRequests(ImageCommands commands) {
                 .filter(image -> commands.copyOf(image).layout().isPresent())
                 .toList();
         if (held.isEmpty() && !named.isEmpty()) {
-            throw new RegistryException(
-                    Status.NOT_FOUND,
-                    Code.MANIFEST_UNKNOWN,
-                    "this node has no copy of the image; pull it from a member, or from "
-                            + named.get(0).push().author() + ", which has pushed it");
+            throw Code.MANIFEST_UNKNOWN.because("this node has no copy of the image; pull it from a member, or from "
+                    + named.get(0).push().author() + ", which has pushed it");
         }
         if (!serve(call, RegistryPath.MANIFESTS, held)) {
             throw unknown(call);
@@ -50,8 +47,7 @@ record ImageRequests(ImageCommands commands) {
 
     void tags(RegistryCall call) throws IOException {
         if (!serve(call, RegistryPath.TAGS, call.content().images())) {
-            throw new RegistryException(
-                    Status.NOT_FOUND, Code.NAME_UNKNOWN, "nothing has been pushed to " + call.name());
+            throw Code.NAME_UNKNOWN.because("nothing has been pushed to " + call.name());
         }
     }
 
@@ -77,11 +73,8 @@ record ImageRequests(ImageCommands commands) {
             throw unknown(call);
         }
         if (!named.stream().allMatch(image -> content.caller().covers(image.selector()))) {
-            throw new RegistryException(
-                    Status.FORBIDDEN,
-                    Code.DENIED,
-                    "the image was also pushed to members outside the grant, which is limited to "
-                            + content.selector());
+            throw Code.DENIED.because("the image was also pushed to members outside the grant, which is limited to "
+                    + content.selector());
         }
         Delivery.await(commands.remove(
                 content.repository(), call.reference(), content.selector(), true, call::requireExpectedManifest));
@@ -89,7 +82,6 @@ record ImageRequests(ImageCommands commands) {
     }
 
     private static RegistryException unknown(RegistryCall call) {
-        return new RegistryException(
-                Status.NOT_FOUND, Code.MANIFEST_UNKNOWN, call.name() + " has no manifest " + call.reference());
+        return Code.MANIFEST_UNKNOWN.because(call.name() + " has no manifest " + call.reference());
     }
 }

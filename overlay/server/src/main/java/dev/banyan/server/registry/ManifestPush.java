@@ -1,5 +1,6 @@
 package dev.banyan.server.registry;
 
+import dev.banyan.overlay.bulk.disk.RecursiveDelete;
 import dev.banyan.overlay.deploy.ImageCommands;
 import dev.banyan.overlay.deploy.core.AuxiliaryImages;
 import dev.banyan.overlay.deploy.core.PushedImage;
@@ -10,7 +11,6 @@ import dev.banyan.overlay.text.NameList;
 import dev.banyan.server.access.ImageRetention;
 import dev.banyan.server.image.MissingBlobException;
 import dev.banyan.server.image.UploadedImage;
-import dev.banyan.server.mirror.common.Status;
 import dev.banyan.server.mirror.oci.ManifestTypes;
 import dev.banyan.server.mirror.oci.RegistryPath;
 import dev.banyan.server.mirror.pushed.PushedName;
@@ -33,7 +33,8 @@ record ManifestPush(ImageCommands commands, StagingArea staging, Delivery delive
         if (call.isByDigest()) {
             RegistryCall.requireDigest(call.reference());
         } else if (!PushedName.isTag(call.reference())) {
-            throw invalid("'" + call.reference() + "' is not a valid tag; use up to 128 letters, digits and _.-");
+            throw Code.MANIFEST_INVALID.because(
+                    "'" + call.reference() + "' is not a valid tag; use up to 128 letters, digits and _.-");
         }
         Path directory = Files.createDirectory(staging.newPath());
         UploadedImage image;
@@ -45,7 +46,7 @@ record ManifestPush(ImageCommands commands, StagingArea staging, Delivery delive
             room.require(0);
             result = Delivery.await(commands.push(sources(call, image, layout), options(call)));
         } finally {
-            StagingArea.delete(directory);
+            RecursiveDelete.deleteOrWarn(directory);
         }
         staging.release(call.content().owner(), image.digests());
         if (!result.expired().isEmpty()) {
@@ -89,10 +90,7 @@ record ManifestPush(ImageCommands commands, StagingArea staging, Delivery delive
 
     private static void requireWithinLimit(long bytes) {
         if (bytes > ManifestTypes.BYTES_MAX) {
-            throw new RegistryException(
-                    Status.CONTENT_TOO_LARGE,
-                    Code.SIZE_INVALID,
-                    "a manifest can have up to " + ManifestTypes.BYTES_MAX + " bytes");
+            throw Code.SIZE_INVALID.because("a manifest can have up to " + ManifestTypes.BYTES_MAX + " bytes");
         }
     }
 
@@ -101,22 +99,21 @@ record ManifestPush(ImageCommands commands, StagingArea staging, Delivery delive
         try {
             image = UploadedImage.verify(manifest, call.content()::intactBlob);
         } catch (MissingBlobException e) {
-            throw new RegistryException(Status.BAD_REQUEST, Code.MANIFEST_BLOB_UNKNOWN, String.valueOf(e.getMessage()));
+            throw Code.MANIFEST_BLOB_UNKNOWN.because(String.valueOf(e.getMessage()));
         } catch (FileSystemException e) {
             // A fault of the node, and its message names a path.
             throw e;
         } catch (IOException e) {
-            throw invalid("the manifest is invalid: " + e.getMessage());
+            throw Code.MANIFEST_INVALID.because("the manifest is invalid: " + e.getMessage());
         }
         if (call.isByDigest() && !call.reference().equals(image.digest())) {
-            throw new RegistryException(
-                    Status.BAD_REQUEST,
-                    Code.DIGEST_INVALID,
+            throw Code.DIGEST_INVALID.because(
                     "the manifest has the digest " + image.digest() + ", not " + call.reference());
         }
         String declared = call.exchange().header("Content-Type").orElse("").replaceFirst("\\s*;.*", "");
         if (declared.startsWith("application/vnd.") && !declared.equals(image.mediaType())) {
-            throw invalid("the manifest is of type " + image.mediaType() + ", but its Content-Type is " + declared);
+            throw Code.MANIFEST_INVALID.because(
+                    "the manifest is of type " + image.mediaType() + ", but its Content-Type is " + declared);
         }
         return image;
     }
@@ -137,9 +134,5 @@ record ManifestPush(ImageCommands commands, StagingArea staging, Delivery delive
                         image.digest(),
                         layout))
                 .toList();
-    }
-
-    private static RegistryException invalid(String message) {
-        return new RegistryException(Status.BAD_REQUEST, Code.MANIFEST_INVALID, message);
     }
 }

@@ -19,7 +19,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.Function;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpMethod;
 import org.apache.pekko.http.javadsl.model.HttpMethods;
@@ -95,13 +94,12 @@ public final class PushRegistry implements AutoCloseable {
     }
 
     private RemoteRoute route(HttpMethod method, String end, Verb verb, Handler handler) {
-        Function<RemoteRequest, String> reference =
-                request -> end.contains(REFERENCE) ? request.variable(REFERENCE) : "";
+
         return RemoteRoute.of(
                         method,
                         "/v2/{name...}/" + end,
                         Rule.named(verb, PushRegistry::repository),
-                        request -> start(request, reference.apply(request), handler))
+                        request -> start(request, end.contains(REFERENCE) ? request.variable(REFERENCE) : "", handler))
                 .withAnyParameters()
                 .streamed();
     }
@@ -149,9 +147,7 @@ public final class PushRegistry implements AutoCloseable {
         Exchange exchange = call.exchange();
         try {
             if (RegistryPath.parse("/v2/" + call.name() + "/tags/list").isEmpty()) {
-                throw new RegistryException(
-                        Status.BAD_REQUEST,
-                        Code.NAME_INVALID,
+                throw Code.NAME_INVALID.because(
                         "'" + call.name() + "' is not a valid repository name; use one such as team/app");
             }
             handler.handle(call);

@@ -27,9 +27,7 @@ record RegistryCall(Exchange exchange, RequestBody body, VisibleContent content,
 
     static String requireDigest(String text) {
         if (!RegistryPath.isDigest(text)) {
-            throw new RegistryException(
-                    Status.BAD_REQUEST,
-                    Code.DIGEST_INVALID,
+            throw Code.DIGEST_INVALID.because(
                     "'" + text + "' is not a supported digest; use sha256: and 64 hexadecimal digits");
         }
         return text;
@@ -52,7 +50,7 @@ record RegistryCall(Exchange exchange, RequestBody body, VisibleContent content,
     /** The refusal to delete a part of an image. */
     RegistryException undeletable(String allowedMethods, String message) {
         exchange.responseHeaders().set("Allow", allowedMethods);
-        return new RegistryException(Status.METHOD_NOT_ALLOWED, Code.UNSUPPORTED, message);
+        return Code.UNSUPPORTED.because(message);
     }
 
     /** Responds that a blob or manifest exists now. */

@@ -23,8 +23,6 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The unfinished uploads, and the blobs that wait for their manifest. Each belongs to one grant, and none survives a restart. Blocking; thread-safe. */
 final class StagingArea {
@@ -39,8 +37,6 @@ final class StagingArea {
 
     /** The waiting blobs of one grant. More than the largest manifest can list. */
     static final int BLOBS_MAX = 50_000;
-
-    private static final Logger LOG = LoggerFactory.getLogger(StagingArea.class);
 
     record Owner(String grant, String repository) {}
 
@@ -66,7 +62,7 @@ final class StagingArea {
         this.limits = limits;
         this.budget = budget;
         this.nanoClock = nanoClock;
-        delete(directory);
+        RecursiveDelete.deleteOrWarn(directory);
     }
 
     /** Returns an unused path for a temporary file or directory, which the caller deletes. */
@@ -106,9 +102,7 @@ final class StagingArea {
     }
 
     private static RegistryException tooMany(Owner owner, String what) {
-        return new RegistryException(
-                Status.TOO_MANY_REQUESTS,
-                Code.TOOMANYREQUESTS,
+        return Code.TOOMANYREQUESTS.because(
                 "the grant " + owner.grant() + " has " + what + ", which is the limit; retry later");
     }
 
@@ -139,9 +133,7 @@ final class StagingArea {
         String actual = upload.complete();
         if (!actual.equals(digest)) {
             cancel(upload);
-            throw new RegistryException(
-                    Status.BAD_REQUEST,
-                    Code.DIGEST_INVALID,
+            throw Code.DIGEST_INVALID.because(
                     "the " + upload.bytes() + " uploaded bytes have the digest " + actual + ", not " + digest);
         }
         uploads.remove(upload.id());
@@ -165,7 +157,7 @@ final class StagingArea {
         Blob earlier = blobs.get(key);
         keep(key, earlier == null ? file : earlier.file(), false);
         if (earlier != null) {
-            delete(file);
+            RecursiveDelete.deleteOrWarn(file);
         }
     }
 
@@ -180,7 +172,7 @@ final class StagingArea {
         upload.end();
         if (uploads.remove(upload.id()) != null) {
             budget.release(upload.file());
-            delete(upload.file());
+            RecursiveDelete.deleteOrWarn(upload.file());
         }
     }
 
@@ -208,7 +200,7 @@ final class StagingArea {
     /** Deletes a waiting blob, and returns whether there was one. */
     synchronized boolean remove(Owner owner, String digest) {
         Optional<Blob> removed = Optional.ofNullable(blobs.remove(new Key(owner, digest)));
-        removed.ifPresent(blob -> delete(blob.file()));
+        removed.ifPresent(blob -> RecursiveDelete.deleteOrWarn(blob.file()));
         return removed.isPresent();
     }
 
@@ -235,14 +227,6 @@ final class StagingArea {
     synchronized void clear() {
         List.copyOf(uploads.values()).forEach(this::cancel);
         blobs.clear();
-        delete(directory);
-    }
-
-    static void delete(Path path) {
-        try {
-            RecursiveDelete.delete(path);
-        } catch (IOException e) {
-            LOG.warn("cannot delete {}: {}; delete it manually", path, e.toString());
-        }
+        RecursiveDelete.deleteOrWarn(directory);
     }
 }

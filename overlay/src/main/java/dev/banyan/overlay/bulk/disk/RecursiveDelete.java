@@ -11,9 +11,12 @@ import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Deletes directory trees without following symbolic links. The methods block, and any thread may call them. */
 public final class RecursiveDelete {
+    private static final Logger LOG = LoggerFactory.getLogger(RecursiveDelete.class);
     private static final int OWNER_ONLY = 0700;
 
     private RecursiveDelete() {}
@@ -74,5 +77,14 @@ public final class RecursiveDelete {
         }
         FileModes.set(directory, OWNER_ONLY);
         return true;
+    }
+
+    /** Like {@link #delete}, for temporary files: a failure is only logged. */
+    public static void deleteOrWarn(Path directory) {
+        try {
+            delete(directory);
+        } catch (IOException e) {
+            LOG.warn("cannot delete {}: {}; delete it manually", directory, e.toString());
+        }
     }
 }
