@@ -61,7 +61,7 @@ final class PendingBlob extends InputStream {
         }
         postponement = isLarge ? member.postpone(repository) : postponement;
         try {
-            return images.fetch(part.digest()).stream(position);
+            return images.fetch(part.image(), part.digest()).stream(position);
         } catch (IOException | IllegalArgumentException e) {
             postponement.close();
             throw new IOException(e.getMessage(), e);

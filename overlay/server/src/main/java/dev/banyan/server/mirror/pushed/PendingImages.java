@@ -128,7 +128,7 @@ public final class PendingImages {
                     if (fetches++ >= fetchesMax) {
                         throw new IOException("too many images are on their way to this member");
                     }
-                    manifest(part.digest());
+                    manifest(part.image(), part.digest());
                 } catch (IOException e) {
                     // Each further attempt could wait for a timeout.
                     fetches = fetchesMax;
@@ -146,10 +146,10 @@ public final class PendingImages {
     }
 
     /** Fetches and verifies a manifest. */
-    byte[] manifest(String digest) throws IOException {
+    byte[] manifest(String image, String digest) throws IOException {
         Optional<InputStream> arrived = member.arriving(digest, 0, false);
         byte[] body;
-        try (InputStream in = arrived.isPresent() ? arrived.get() : fetch(digest).stream(0)) {
+        try (InputStream in = arrived.isPresent() ? arrived.get() : fetch(image, digest).stream(0)) {
             body = in.readNBytes(ManifestTypes.BYTES_MAX);
         }
         if (!Sha256.of(body).equals(digest)) {
@@ -170,10 +170,12 @@ public final class PendingImages {
         return body;
     }
 
-    /** Returns a blob or manifest from the cache, or from a member that has stored it. */
-    FetchedContent fetch(String digest) throws IOException {
+    /** Returns a blob or manifest from the cache, or from a member that has stored it as a part of this image. */
+    FetchedContent fetch(String image, String digest) throws IOException {
         try {
-            return group.apply(CacheKeys.PUSHED + digest).toCompletableFuture().join();
+            return group.apply(CacheKeys.PUSHED + image + " " + digest)
+                    .toCompletableFuture()
+                    .join();
         } catch (CompletionException | OverlayException e) {
             throw new IOException("no member has delivered " + digest, e);
         }

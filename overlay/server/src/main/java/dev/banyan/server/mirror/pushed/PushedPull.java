@@ -107,9 +107,9 @@ public record PushedPull(Exchange exchange, RegistryPath path, List<ServedImage>
                 return false;
             }
             if (path.kind().equals(RegistryPath.MANIFESTS)) {
-                return part.isManifest() && manifest(digest, source.images().manifest(digest));
+                return part.isManifest() && manifest(digest, source.images().manifest(part.image(), digest));
             }
-            long bytes = part.isManifest() ? source.images().manifest(digest).length : part.bytes();
+            long bytes = part.isManifest() ? source.images().manifest(part.image(), digest).length : part.bytes();
             if (exchange.isHead()) {
                 return serveBlob(InputStream.nullInputStream(), bytes, false, () -> {});
             }

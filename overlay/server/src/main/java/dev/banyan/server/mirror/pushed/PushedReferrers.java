@@ -140,7 +140,7 @@ record PushedReferrers(
     /** Empty if the manifest is absent or damaged; a damaged one is replaced. */
     private Optional<byte[]> read(ServedImage image, String digest) throws IOException {
         if (image.layout().isEmpty() && group.isPresent()) {
-            return Optional.of(group.get().images().manifest(digest));
+            return Optional.of(group.get().images().manifest(image.digest(), digest));
         }
         Optional<Path> file = image.blob(digest);
         if (file.isEmpty() || Files.size(file.get()) > ManifestTypes.BYTES_MAX) {
