@@ -36,7 +36,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Verifies OIDC ID tokens against the {@link OidcTrust} of a grant. Thread-safe; no method blocks. */
-final class IdTokens {
+record IdTokens(IssuerKeys keys, InstantSource clock) {
     /** Only public-key algorithms: with HMAC, the issuer's public key would serve as the secret. */
     private static final Set<JWSAlgorithm> ALGORITHMS = Set.of(
             JWSAlgorithm.RS256,
@@ -62,14 +62,6 @@ final class IdTokens {
 
     /** A new token must be accepted although the node's clock is behind the issuer's. */
     private static final Duration CLOCK_TOLERANCE = Duration.ofMinutes(1);
-
-    private final IssuerKeys keys;
-    private final InstantSource clock;
-
-    IdTokens(IssuerKeys keys, InstantSource clock) {
-        this.keys = keys;
-        this.clock = clock;
-    }
 
     /** Returns the claims of a token that the grant accepts. Fails as {@link Authenticator#openSession} does. */
     CompletionStage<JWTClaimsSet> verify(Grant grant, String jwt) {

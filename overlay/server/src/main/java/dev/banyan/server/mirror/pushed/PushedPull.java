@@ -6,6 +6,7 @@ import dev.banyan.overlay.deploy.core.AuxiliaryImages;
 import dev.banyan.overlay.digest.Sha256;
 import dev.banyan.server.http.Exchange;
 import dev.banyan.server.mirror.common.ByteRange;
+import dev.banyan.server.mirror.common.Relay;
 import dev.banyan.server.mirror.common.Status;
 import dev.banyan.server.mirror.oci.ErrorResponse;
 import dev.banyan.server.mirror.oci.ManifestTypes;
@@ -35,7 +36,6 @@ public record PushedPull(Exchange exchange, RegistryPath path, List<ServedImage>
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final Comparator<String> TAG_ORDER =
             String.CASE_INSENSITIVE_ORDER.thenComparing(Comparator.naturalOrder());
-    private static final int BUFFER_BYTES = 256 * 1024;
 
     /** The access of a target to the images of a repository that are on their way. */
     public record Group(PendingImages images, String repository) {}
@@ -205,7 +205,7 @@ public record PushedPull(Exchange exchange, RegistryPath path, List<ServedImage>
     private boolean copy(InputStream in, ByteRange range, Optional<String> expected) throws IOException {
         MessageDigest digest = Sha256.create();
         InputStream source = expected.isPresent() ? new DigestInputStream(in, digest) : in;
-        byte[] buffer = new byte[(int) Math.min(BUFFER_BYTES, range.to())];
+        byte[] buffer = new byte[(int) Math.min(Relay.BUFFER_BYTES, range.to())];
         long position = expected.isPresent() ? 0 : in.skip(range.from());
         while (position < range.to()) {
             long until = position < range.from() ? range.from() : range.to();
