@@ -303,7 +303,8 @@ final class ImageFollower {
                     .or(() -> Optional.of("no member that responds has the image; push it again")
                             .filter(cause -> downloads.isUnavailable(image.content())))
                     .map(cause -> new ImageState(ImageState.Kind.FAILED, cause))
-                    .orElseGet(() -> isComplete
+                    // The update that has inspected the image may have started a verification meanwhile.
+                    .orElseGet(() -> isComplete && !verifying.contains(image.content())
                             ? ImageState.of(ImageState.Kind.READY)
                             : new ImageState(
                                     ImageState.Kind.FETCHING,
