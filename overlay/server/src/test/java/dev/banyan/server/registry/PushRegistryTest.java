@@ -9,8 +9,13 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.banyan.overlay.FreePorts;
+import dev.banyan.overlay.bulk.disk.FileOpener;
+import dev.banyan.overlay.deploy.ImageCommands;
+import dev.banyan.overlay.deploy.core.Retention;
 import dev.banyan.overlay.digest.Sha256;
+import dev.banyan.overlay.member.GroupMember;
 import dev.banyan.overlay.release.store.StoredImages;
+import dev.banyan.overlay.release.store.Versions;
 import dev.banyan.server.cli.identity.TokenCluster;
 import dev.banyan.server.image.TestArchive;
 import dev.banyan.server.mirror.oci.ManifestTypes;
@@ -23,6 +28,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -248,13 +254,7 @@ class PushRegistryTest {
         String name = "shop/damaged";
         byte[] manifest = ci.image(name, "intact");
         ci.put(name, "1", manifest).is(201);
-        Files.write(
-                nodes.directory("issuer")
-                        .resolve("received")
-                        .resolve(StoredImages.name("main", name))
-                        .resolve(StoredImages.BLOBS)
-                        .resolve(Sha256.hex("intact")),
-                json("broken"));
+        Files.write(stored(name).resolve(StoredImages.BLOBS).resolve(Sha256.hex("intact")), json("broken"));
 
         RegistryClient later = grant("later", "shop*", "role=web", "push");
         later.put(name, "2", manifest).fails(400, "MANIFEST_BLOB_UNKNOWN");
@@ -263,6 +263,53 @@ class PushRegistryTest {
         later.put(name, "2", later.image(name, "intact")).is(201);
         assertThat(later.get(name + "/blobs/" + Sha256.of(json("intact"))).body())
                 .isEqualTo(json("intact"));
+    }
+
+    private static Path stored(String repository) {
+        return nodes.directory("issuer").resolve("received").resolve(StoredImages.name("main", repository));
+    }
+
+    @Test
+    void aRepeatedPushKeepsAnIntactCopyAndReplacesADamagedOne() throws IOException {
+        String name = "shop/repeated";
+        byte[] layer = random(7, 1_500_000);
+        byte[] manifest = ci.image(name, "amd64", layer);
+        ci.put(name, "1", manifest).is(201);
+        ci.put(name, "2", manifest).is(201);
+        assertThat(new Versions(stored(name), FileOpener.SYSTEM).all()).hasSize(1);
+
+        await().until(() -> Files.exists(stored(name)));
+        Path file = stored(name).resolve("blobs").resolve(Sha256.of(layer).replace(':', '/'));
+        Files.write(file, random(8, layer.length));
+        RegistryClient again = grant("again", "shop*", "role=web", "push");
+        again.send("PUT", again.startUpload(name) + "?digest=" + Sha256.of(layer), layer)
+                .is(201);
+        again.put(name, "3", manifest).is(201);
+        await().untilAsserted(() -> assertThat(file).hasBinaryContent(layer));
+    }
+
+    @Test
+    void aPushDoesNotWaitWhileAnotherIsInItsStoringStep() {
+        CompletableFuture<Void> started = new CompletableFuture<>();
+        CompletableFuture<Void> released = new CompletableFuture<>();
+        // The step begins with the precondition.
+        ImageCommands.Options stalling =
+                new ImageCommands.Options("role=web", OptionalInt.empty(), false, 0, Retention.RECORDED, () -> {
+                    started.complete(null);
+                    released.join();
+                    throw new IllegalStateException("abandoned");
+                });
+        CompletableFuture<?> slow = ((GroupMember) nodes.group("issuer"))
+                .deploymentService()
+                .imageCommands()
+                .push(List.of(), stalling);
+        try {
+            await().until(started::isDone);
+            ci.put("shop/quick", "1", ci.image("shop/quick", "quick")).is(201);
+            assertThat(slow).isNotDone();
+        } finally {
+            released.complete(null);
+        }
     }
 
     /** All that a client can observe of some requests about a manifest and a layer, without their digests and the IDs of uploads. */

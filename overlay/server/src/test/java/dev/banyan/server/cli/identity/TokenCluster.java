@@ -144,6 +144,11 @@ public final class TokenCluster implements AutoCloseable {
         running.put(name, StandaloneNode.start(settings(name, overrides)));
     }
 
+    /** The group of a standalone node. */
+    public Group group(String name) {
+        return ((StandaloneNode) running.get(name)).group();
+    }
+
     /** Starts an embedded node. */
     public OverlayNode embed(String name, String... overrides) {
         OverlayNode node = (OverlayNode) Overlay.start(settings(name, overrides));
