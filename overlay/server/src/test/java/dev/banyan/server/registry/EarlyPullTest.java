@@ -9,6 +9,7 @@ import dev.banyan.overlay.FreePorts;
 import dev.banyan.overlay.digest.Sha256;
 import dev.banyan.overlay.release.store.StoredImages;
 import dev.banyan.server.cli.identity.TokenCluster;
+import dev.banyan.server.image.TestArchive;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.http.HttpRequest;
@@ -184,6 +185,35 @@ class EarlyPullTest {
                 nodes.directory("web").resolve("state"), 3, (file, status) -> status.size() == layer.length)) {
             assertThat(Files.isSameFile(cached.findFirst().orElseThrow(), copy)).isTrue();
         }
+    }
+
+    @Test
+    void aManifestGivesNoAccessToABlobThatWasNotPushedWithIt() throws IOException {
+        Files.writeString(stored("foreign"), "a file");
+        byte[] secret = random(6, 100);
+        all.put("secret", "1", all.image("secret", "amd64", secret)).is(201);
+        String layer = RegistryClient.descriptor("application/vnd.oci.image.layer.nondistributable.v1.tar", secret);
+        RegistryClient narrow = RegistryClient.ofToken(nodes.at(
+                        "issuer",
+                        "access",
+                        "create",
+                        "narrow",
+                        "--names",
+                        "foreign",
+                        "--where",
+                        "role=web",
+                        "--can",
+                        "push",
+                        "-q")
+                .succeeds()
+                .out()
+                .strip());
+        String manifest = "{'schemaVersion':2,'config':%s,'layers':[%s]}"
+                .formatted(narrow.blob("foreign", "text/plain", random(7, 10)), layer);
+        narrow.put("foreign", "1", TestArchive.json(manifest)).is(201);
+
+        web.get("foreign/manifests/1").is(200);
+        web.get("foreign/blobs/" + Sha256.of(secret)).is(503);
     }
 
     @Test
