@@ -48,14 +48,17 @@ record NodeDisks(OverlayNode node, GroupMember group) implements StorageBackend 
         return CompletableFuture.supplyAsync(() -> node.storage().budget().prune(kinds, dryRun), Callbacks.POOL);
     }
 
-    /** If files were skipped, the earlier set is kept too, because it may have them. */
+    /** If files were skipped, the earlier set is kept too, because it may have them. That mixture has no version, so the next preload replaces it. */
     @Override
     public CompletionStage<PinReport.Added> pin(Pins.Pin pin, List<Preloads.Item> files, List<String> to) {
         return group.fetches()
                 .preloads()
                 .identify(files)
                 .thenCompose(found -> group.pins()
-                        .pin(new Pins.Pin(pin.name(), pin.version(), found.lengths()), found.skipped() > 0, to)
+                        .pin(
+                                new Pins.Pin(pin.name(), found.skipped() > 0 ? "" : pin.version(), found.lengths()),
+                                found.skipped() > 0,
+                                to)
                         .thenApply(answers -> new PinReport.Added(
                                 answers.byMember(), found.skipped(), answers.without(), answers.silent())));
     }

@@ -79,6 +79,7 @@ import picocli.CommandLine.Spec;
         })
 public final class PreloadCommand implements Runnable {
     private static final String ALL = "all";
+    private static final String INCOMING = " (incoming)";
     private static final Pattern NUMBER = Pattern.compile("[1-9][0-9]{0,8}");
 
     private static final int LIST_HASH_CHARS = 12;
@@ -245,7 +246,12 @@ public final class PreloadCommand implements Runnable {
             try (Progress bar = console.progress("sending", 1)) {
                 new ListRunner(console, entries, bar).run(list.parallel(), (entry, progress) -> {
                     URI uri = entry.url().toUri();
-                    SendReport begun = start(client, uri, netrc.addLogin(uri, entry.options()));
+                    SendReport begun;
+                    try {
+                        begun = start(client, uri, netrc.addLogin(uri, entry.options()));
+                    } catch (CommandFailedException e) {
+                        throw list.isGiven() ? e : HubClient.explained(e);
+                    }
                     monitor().follow(client, begun, progress);
                 });
             }
@@ -269,9 +275,38 @@ public final class PreloadCommand implements Runnable {
             return;
         }
         String name = Objects.requireNonNullElse(pinName, defaultName);
+        Function<String, PinRequest> named =
+                as -> new PinRequest(as, Optional.of(version), files, RecipientFields.of(names));
+        if (waiting.detaches() || !pinBeside(name, named.apply(name + INCOMING))) {
+            pinAndSend(named.apply(name), transfers);
+            return;
+        }
+        try {
+            transfers.run();
+            pinAndSend(named.apply(name), () -> {});
+        } finally {
+            node.client().storage().unpin(name + INCOMING, names);
+        }
+    }
+
+    /** Pins a set beside the one that it will replace, so that a failed preload costs nothing. Returns false if there is none, or no room for both. */
+    private boolean pinBeside(String name, PinRequest incoming) {
         StorageClient storage = node.client().storage();
-        Optional<PinReport.Added> pin =
-                storage.pin(new PinRequest(name, Optional.of(version), files, RecipientFields.of(names)));
+        try {
+            return storage.pins(name).members().values().stream()
+                            .flatMap(listing -> listing.pins().stream())
+                            .anyMatch(pin -> pin.name().equals(name))
+                    && storage.pin(incoming).isPresent();
+        } catch (CommandFailedException e) {
+            // The replacement reports any other cause.
+            return false;
+        }
+    }
+
+    private void pinAndSend(PinRequest request, Runnable transfers) {
+        String name = request.name();
+        StorageClient storage = node.client().storage();
+        Optional<PinReport.Added> pin = storage.pin(request);
         pin.ifPresentOrElse(
                 added -> describe(name, added),
                 () -> console.note("banyan: not pinned: the node runs an earlier release; upgrade or restart it"));
@@ -281,7 +316,8 @@ public final class PreloadCommand implements Runnable {
         }
         List<String> lacking = new ArrayList<>(pin.get().unreported());
         if (!waiting.detaches()
-                && files.stream().anyMatch(file -> file.download().digest().isEmpty())) {
+                && request.files().stream()
+                        .anyMatch(file -> file.download().digest().isEmpty())) {
             // A file that has changed at its origin since it was pinned has arrived under another key.
             storage.pins(name).members().forEach((member, listing) -> {
                 if (pin.get().members().containsKey(member)

@@ -235,6 +235,26 @@ class PinTest {
     }
 
     @Test
+    void theEarlierImageStaysPinnedUntilItsSuccessorHasArrived() {
+        image("e", "daily");
+        run(ExitCode.OK, "preload", registry + "/app:daily");
+        String earlier = run(ExitCode.OK, "pin", "list", "--json").out();
+        image("f", "daily");
+        server.answer(
+                "/v2/app/blobs/sha256:" + Sha256.hex("f".repeat(LAYER_BYTES)),
+                exchange -> exchange.sendResponseHeaders(403, -1));
+
+        run(ExitCode.FAILED, "preload", registry + "/app:daily");
+        assertThat(run(ExitCode.OK, "pin", "list", "--json").out()).isEqualTo(earlier);
+
+        image("gh", "daily");
+        run(ExitCode.OK, "preload", registry + "/app:daily", "--to", "c");
+        assertThat(run(ExitCode.OK, "pin", "list").out())
+                .containsPattern("daily +4 +600\\S* kB +c\n")
+                .doesNotContain("incoming");
+    }
+
+    @Test
     void aFileThatChangesAfterItWasPinnedFailsTheCommand() {
         AtomicInteger checks = new AtomicInteger();
         server.answer("/moving", exchange -> {
