@@ -235,9 +235,10 @@ final class DeploySource implements Closeable {
         DeployedName deployed = new DeployedName(directories, receiveDirectory, name);
         VersionId id = new VersionId(scanned.header().version(), "");
         if (deployed.holds(id)) {
-            Optional<StoredVersion> held =
-                    directories.versions(receiveDirectory, name).take(id);
-            if (StoredImages.isName(name) && held.isPresent() && isCopy(held.get())) {
+            Optional<StoredVersion> held = StoredImages.isName(name)
+                    ? directories.versions(receiveDirectory, name).take(id)
+                    : Optional.empty();
+            if (held.isPresent() && isCopy(held.get())) {
                 return content(held.get().metadata().content());
             }
             Content content = identify();
