@@ -1,6 +1,5 @@
 package dev.banyan.overlay.deploy;
 
-import dev.banyan.overlay.deploy.core.Retention;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -15,6 +14,7 @@ import dev.banyan.overlay.deploy.core.ImageCatalog;
 import dev.banyan.overlay.deploy.core.Ledger;
 import dev.banyan.overlay.deploy.core.PushedImage;
 import dev.banyan.overlay.deploy.core.Report;
+import dev.banyan.overlay.deploy.core.Retention;
 import dev.banyan.overlay.deploy.core.Strategy;
 import dev.banyan.overlay.deploy.core.Survey;
 import dev.banyan.overlay.digest.Sha256;
@@ -103,7 +103,8 @@ class ApplicationChoiceTest {
         PushedImage unrelated = image(4, "other", "");
         ImageCatalog catalog = new ImageCatalog(List.of(needed, between, image(3, "main", ""), unrelated));
 
-        assertThat(catalog.expiredBy(List.of(image(5, "next", "")), List.of(Application.Image.of(needed)), Retention.RECORDED))
+        assertThat(catalog.expiredBy(
+                        List.of(image(5, "next", "")), List.of(Application.Image.of(needed)), Retention.RECORDED))
                 .containsExactlyInAnyOrder(between, unrelated);
     }
 

@@ -1,24 +1,24 @@
 package dev.banyan.overlay.deploy;
 
-import dev.banyan.overlay.deploy.core.Retention;
-import dev.banyan.overlay.deploy.core.AuxiliaryImages;
-import java.util.OptionalInt;
-import java.util.Random;
-import java.util.HashMap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.banyan.overlay.deploy.core.AuxiliaryImages;
 import dev.banyan.overlay.deploy.core.Content;
 import dev.banyan.overlay.deploy.core.ImageCatalog;
 import dev.banyan.overlay.deploy.core.PushedImage;
+import dev.banyan.overlay.deploy.core.Retention;
 import dev.banyan.overlay.digest.Sha256;
 import dev.banyan.overlay.records.core.RecordId;
 import dev.banyan.overlay.release.store.StoredImages;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
+import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.IntFunction;

@@ -75,9 +75,11 @@ class AuxiliaryExpiryTest {
                     new PushedImage(side.push(), "shop", tag, side.digest(), side.content(), false, 2));
         }
         ImageCatalog before = new ImageCatalog(images);
-        assertThat(before.expiredBy(List.of(push("2", "two")), List.of(), Retention.RECORDED)).isEmpty();
+        assertThat(before.expiredBy(List.of(push("2", "two")), List.of(), Retention.RECORDED))
+                .isEmpty();
         before = new ImageCatalog(images);
-        assertThat(before.expiredBy(List.of(push("3", "three")), List.of(), Retention.RECORDED)).containsExactly(first);
+        assertThat(before.expiredBy(List.of(push("3", "three")), List.of(), Retention.RECORDED))
+                .containsExactly(first);
     }
 
     @Test
