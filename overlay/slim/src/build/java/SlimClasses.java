@@ -37,7 +37,7 @@ public final class SlimClasses {
     private static final Pattern OMITTED = Pattern.compile(String.join(
             "|",
             "banyan/shaded/org/.*",
-            "dev/banyan/overlay/fetch/origin/ApacheTransport.*",
+            "dev/banyan/overlay/fetch/origin/(ApacheTransport|RedirectChain|RangeRequests|ParallelBody).*",
             "banyan/shaded/com/fasterxml/jackson/module/scala/.*",
             "META-INF/MANIFEST.MF",
             "META-INF/maven/(?!com.fasterxml.*properties).*",
@@ -190,7 +190,7 @@ public final class SlimClasses {
 
     /** Keeps what the codecs read by reflection: annotations, nesting, and the generic types of fields, constructors and accessors of bound classes. */
     private static final class Stripper extends ClassVisitor {
-        private static final int PRIVATE_STATIC = Opcodes.ACC_PRIVATE | Opcodes.ACC_STATIC;
+        private static final int PRIVATE_OR_STATIC = Opcodes.ACC_PRIVATE | Opcodes.ACC_STATIC;
 
         private final boolean bound;
         private String self = "";
@@ -212,9 +212,11 @@ public final class SlimClasses {
         /** The compiler has copied the values of constants to their uses. */
         @Override
         public FieldVisitor visitField(int access, String name, String descriptor, String signature, Object constant) {
-            boolean unread =
-                    constant != null && (access & PRIVATE_STATIC) == PRIVATE_STATIC && !name.equals("serialVersionUID");
-            return unread ? null : super.visitField(access, name, descriptor, bound ? signature : null, constant);
+            boolean isStatic = (access & Opcodes.ACC_STATIC) != 0;
+            if (isStatic && constant != null && !name.equals("serialVersionUID")) {
+                return null;
+            }
+            return super.visitField(access, name, descriptor, bound && !isStatic ? signature : null, constant);
         }
 
         @Override
@@ -228,7 +230,8 @@ public final class SlimClasses {
         @Override
         public MethodVisitor visitMethod(
                 int access, String name, String descriptor, String signature, String[] exceptions) {
-            boolean reflected = bound && (name.equals("<init>") || descriptor.startsWith("()"));
+            boolean isAccessor = descriptor.startsWith("()") && (access & PRIVATE_OR_STATIC) == 0;
+            boolean reflected = bound && (name.equals("<init>") || isAccessor);
             return new MethodVisitor(
                     api, super.visitMethod(access, name, descriptor, reflected ? signature : null, null)) {
                 @Override
