@@ -31,7 +31,8 @@ class DurableWritesTest {
                         // Within a tree that is synced before its commit.
                         "IncomingDirectory",
                         // The output of a command.
-                        "ContentTarget");
+                        "ContentTarget",
+                        "HubDirectory");
     }
 
     @Test
@@ -61,6 +62,7 @@ class DurableWritesTest {
                         "AtomicFile",
                         // Temporary files of the cache.
                         "ContentCache",
+                        "UnsizedDownload",
                         // Temporary files of a push.
                         "ArchiveFiles",
                         "VerifiedImage",

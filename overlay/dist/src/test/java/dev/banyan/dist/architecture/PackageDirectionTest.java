@@ -136,7 +136,7 @@ class PackageDirectionTest {
                 Part.of("overlay.route", "tree.protocol"),
                 Part.of("overlay.admission", "tree.config"),
                 Part.of("overlay.link.emulation", "tree.config", "tree.latency", "tree.table"),
-                Part.of("overlay.link.frame", "tree.protocol"),
+                Part.of("overlay.link.frame", "overlay.buffer", "tree.protocol"),
                 Part.of("overlay.link.handshake", "overlay.link.frame", "tree.protocol"),
                 Part.of("overlay.link.pacing", "tree.protocol"),
                 Part.of(
@@ -400,6 +400,7 @@ class PackageDirectionTest {
                 Part.of(
                         "overlay.fetch",
                         "overlay",
+                        "overlay.link",
                         "overlay.bulk",
                         "overlay.bulk.coordinator",
                         "overlay.bulk.disk",
@@ -869,6 +870,7 @@ class PackageDirectionTest {
                         "overlay.release.core"),
                 Part.of(
                         "server.cli.download",
+                        "overlay.status",
                         "server.cli",
                         "server.cli.text",
                         "server.cli.client",

@@ -2,8 +2,8 @@ package dev.banyan.overlay.deploy.core;
 
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -197,7 +197,7 @@ public final class ImageCatalog {
     public List<PushedImage> untagged(
             List<PushedImage> spared, List<PushedImage> removed, String author, LongSupplier pushIds) {
         Function<PushedImage, List<?>> copy = image -> List.of(image.repository(), image.selector(), image.content());
-        Set<List<?>> held = new HashSet<>();
+        Set<List<?>> held = new LinkedHashSet<>();
         all().stream().filter(image -> !removed.contains(image)).forEach(image -> held.add(copy.apply(image)));
         return spared.stream()
                 .filter(image -> held.add(copy.apply(image)))
