@@ -214,6 +214,7 @@ class LoadBalancedDeploymentTest {
     }
 
     @Test
+    @Tag("extended")
     void withoutRetriesADrainedDeploymentAndItsRollbackLoseNoRequest() throws Exception {
         try (DeployFleet fleet = drainedFleet()) {
             serveWithoutRetries(fleet);

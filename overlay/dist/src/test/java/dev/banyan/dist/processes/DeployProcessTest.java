@@ -24,6 +24,7 @@ class DeployProcessTest {
     }
 
     @Test
+    @Tag("extended")
     void anotherDeployerTakesOverWithoutSkippingOrRepeatingAHook() throws Exception {
         Path gate = directory.resolve("gate");
         Path build = Files.createDirectories(directory.resolve("shop"));

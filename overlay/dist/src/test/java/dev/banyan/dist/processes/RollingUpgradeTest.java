@@ -91,6 +91,7 @@ class RollingUpgradeTest {
     }
 
     @Test
+    @Tag("extended")
     void filesTopicsAndReleasesContinueWithoutLossDuringAnUpgrade() throws Exception {
         String settings = "tree.fan-out = 2, link.threads = 1, " + OldAndNewReleases.hookSettings(directory, NODES);
         try (ProcessFleet fleet = new ProcessFleet(directory, NODES, settings)) {
