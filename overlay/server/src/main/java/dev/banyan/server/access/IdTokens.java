@@ -53,7 +53,7 @@ record IdTokens(IssuerKeys keys, InstantSource clock) {
     private static final Set<JWSAlgorithm> EDWARDS =
             Set.of(JWSAlgorithm.EdDSA, JWSAlgorithm.Ed25519, JWSAlgorithm.Ed448);
 
-    /** What precedes the public key of each curve in its X.509 encoding (RFC 8410). */
+    /** The DER header of a SubjectPublicKeyInfo for each curve, in hexadecimal (RFC 8410). */
     private static final Map<Curve, String> KEY_PREFIXES =
             Map.of(Curve.Ed25519, "302a300506032b6570032100", Curve.Ed448, "3043300506032b6571033a00");
 
