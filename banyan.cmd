@@ -62,7 +62,7 @@ set "_b_compiler=%_b_compiler% %_b_scale%,com.sun.crypto.provider.CounterMode::c
 set "_b_brief=%_b_brief% %_b_compiler%"
 set "_b_compiler=%_b_compiler% -XX:Tier4InvocationThreshold=20000 -XX:Tier4MinInvocationThreshold=2400 -XX:Tier4CompileThreshold=60000"
 set "_b_compiler=%_b_compiler% -XX:Tier3InvocationThreshold=100"
-set "_b_compiler=%_b_compiler% %_b_scale%,dev.banyan.overlay.live.*::*,0.1 %_b_scale%,dev.banyan.overlay.topic.*::*,0.1"
+set "_b_compiler=%_b_compiler% %_b_scale%,dev.banyan.overlay.engine.live.*::*,0.1 %_b_scale%,dev.banyan.overlay.topic.*::*,0.1"
 set "_b_lasting=-XX:C1MaxInlineSize=8 -XX:C1MaxInlineLevel=3 -XX:MaxInlineLevel=2 -XX:FreqInlineSize=70 -XX:InlineSmallCode=500"
 set "_b_lasting=%_b_lasting% -Dio.netty.jfr.enabled=false -Dio.netty.leakDetection.samplingInterval=4096"
 if %_b_major% LSS 25 set "_b_lasting=%_b_lasting% -XX:PerfDataSamplingInterval=1000"

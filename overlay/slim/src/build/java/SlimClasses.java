@@ -37,7 +37,7 @@ public final class SlimClasses {
     private static final Pattern OMITTED = Pattern.compile(String.join(
             "|",
             "banyan/shaded/org/.*",
-            "dev/banyan/overlay/fetch/origin/(ApacheTransport|RedirectChain|RangeRequests|ParallelBody).*",
+            "dev/banyan/overlay/files/fetch/origin/(ApacheTransport|RedirectChain|RangeRequests|ParallelBody).*",
             "banyan/shaded/com/fasterxml/jackson/module/scala/.*",
             "META-INF/MANIFEST.MF",
             "META-INF/maven/(?!com.fasterxml.*properties).*",

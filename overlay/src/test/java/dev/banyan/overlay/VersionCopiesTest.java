@@ -2,7 +2,7 @@ package dev.banyan.overlay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.banyan.overlay.status.BuildVersion;
+import dev.banyan.overlay.group.status.BuildVersion;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.regex.Pattern;

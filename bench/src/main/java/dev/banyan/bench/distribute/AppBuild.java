@@ -3,7 +3,7 @@ package dev.banyan.bench.distribute;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.banyan.bench.live.Shell;
 import dev.banyan.bench.live.Wire;
-import dev.banyan.overlay.digest.Sha256;
+import dev.banyan.overlay.base.digest.Sha256;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -5,7 +5,7 @@ import dev.banyan.bench.live.PartFleet;
 import dev.banyan.bench.live.PartProcess;
 import dev.banyan.bench.live.Reading;
 import dev.banyan.bench.live.Wire;
-import dev.banyan.overlay.bulk.disk.StoredName;
+import dev.banyan.overlay.engine.bulk.disk.StoredName;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;

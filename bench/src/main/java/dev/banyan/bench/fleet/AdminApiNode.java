@@ -3,7 +3,7 @@ package dev.banyan.bench.fleet;
 import dev.banyan.bench.live.Loopback;
 import dev.banyan.overlay.DeployOptions;
 import dev.banyan.overlay.SendOptions;
-import dev.banyan.overlay.status.NodeStatus;
+import dev.banyan.overlay.group.status.NodeStatus;
 import dev.banyan.server.admin.json.DeploymentReport;
 import dev.banyan.server.admin.json.MemberLine;
 import dev.banyan.server.admin.json.PublishReport;

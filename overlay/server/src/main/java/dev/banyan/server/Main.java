@@ -1,6 +1,6 @@
 package dev.banyan.server;
 
-import dev.banyan.overlay.platform.WindowsArguments;
+import dev.banyan.overlay.base.platform.WindowsArguments;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.ConsoleFactory;
 import dev.banyan.server.cli.ExitCode;

@@ -1,6 +1,6 @@
 package dev.banyan.server;
 
-import dev.banyan.overlay.status.BuildVersion;
+import dev.banyan.overlay.group.status.BuildVersion;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.help.CompletionScript;
 import dev.banyan.server.cli.help.ManualPage;

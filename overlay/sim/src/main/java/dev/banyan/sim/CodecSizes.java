@@ -1,15 +1,15 @@
 package dev.banyan.sim;
 
-import dev.banyan.overlay.bulk.BulkFrameSizes;
-import dev.banyan.overlay.bulk.TransferSchema;
-import dev.banyan.overlay.bulk.coordinator.TransferMessage;
-import dev.banyan.overlay.bulk.transfer.BulkFrame;
-import dev.banyan.overlay.link.frame.LinkKind;
-import dev.banyan.overlay.link.handshake.HandshakeSizes;
-import dev.banyan.overlay.state.StateSchema;
-import dev.banyan.overlay.state.core.Entry;
-import dev.banyan.overlay.state.core.Presence;
-import dev.banyan.overlay.state.core.StateMessage;
+import dev.banyan.overlay.engine.bulk.BulkFrameSizes;
+import dev.banyan.overlay.engine.bulk.TransferSchema;
+import dev.banyan.overlay.engine.bulk.coordinator.TransferMessage;
+import dev.banyan.overlay.engine.bulk.transfer.BulkFrame;
+import dev.banyan.overlay.engine.state.StateSchema;
+import dev.banyan.overlay.engine.state.core.Entry;
+import dev.banyan.overlay.engine.state.core.Presence;
+import dev.banyan.overlay.engine.state.core.StateMessage;
+import dev.banyan.overlay.net.link.frame.LinkKind;
+import dev.banyan.overlay.net.link.handshake.HandshakeSizes;
 import dev.banyan.tree.actor.CborCodec;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.WireBytes;

@@ -1,11 +1,11 @@
 package dev.banyan.sim;
 
-import dev.banyan.overlay.live.core.Departed;
-import dev.banyan.overlay.live.core.LiveEffect;
-import dev.banyan.overlay.live.core.LiveInspection;
-import dev.banyan.overlay.live.core.StreamId;
-import dev.banyan.overlay.live.core.StreamStatus;
-import dev.banyan.overlay.live.core.TopicFilter;
+import dev.banyan.overlay.engine.live.core.Departed;
+import dev.banyan.overlay.engine.live.core.LiveEffect;
+import dev.banyan.overlay.engine.live.core.LiveInspection;
+import dev.banyan.overlay.engine.live.core.StreamId;
+import dev.banyan.overlay.engine.live.core.StreamStatus;
+import dev.banyan.overlay.engine.live.core.TopicFilter;
 import dev.banyan.tree.protocol.NodeId;
 import java.util.ArrayList;
 import java.util.List;

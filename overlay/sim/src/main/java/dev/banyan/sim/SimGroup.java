@@ -1,13 +1,13 @@
 package dev.banyan.sim;
 
-import dev.banyan.overlay.bulk.transfer.RecipientSet;
-import dev.banyan.overlay.bulk.transfer.TransferId;
-import dev.banyan.overlay.live.core.SlowPolicy;
-import dev.banyan.overlay.live.core.StartAt;
-import dev.banyan.overlay.live.core.StreamId;
-import dev.banyan.overlay.seed.core.RememberedNetwork;
-import dev.banyan.overlay.state.core.StateMessage;
-import dev.banyan.overlay.state.core.Value;
+import dev.banyan.overlay.engine.bulk.transfer.RecipientSet;
+import dev.banyan.overlay.engine.bulk.transfer.TransferId;
+import dev.banyan.overlay.engine.live.core.SlowPolicy;
+import dev.banyan.overlay.engine.live.core.StartAt;
+import dev.banyan.overlay.engine.live.core.StreamId;
+import dev.banyan.overlay.engine.state.core.StateMessage;
+import dev.banyan.overlay.engine.state.core.Value;
+import dev.banyan.overlay.group.seed.core.RememberedNetwork;
 import dev.banyan.tree.attach.AttachSettings;
 import dev.banyan.tree.attach.Attachment;
 import dev.banyan.tree.member.BuilderCore;

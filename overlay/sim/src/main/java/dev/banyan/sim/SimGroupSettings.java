@@ -1,12 +1,12 @@
 package dev.banyan.sim;
 
-import dev.banyan.overlay.bulk.coordinator.CoordinatorSettings;
-import dev.banyan.overlay.bulk.transfer.TransferSettings;
+import dev.banyan.overlay.engine.bulk.coordinator.CoordinatorSettings;
+import dev.banyan.overlay.engine.bulk.transfer.TransferSettings;
+import dev.banyan.overlay.engine.live.core.LiveSettings;
+import dev.banyan.overlay.engine.state.core.StateSettings;
 import dev.banyan.overlay.group.core.GroupCore;
 import dev.banyan.overlay.group.core.SiteSettings;
-import dev.banyan.overlay.link.LivenessSettings;
-import dev.banyan.overlay.live.core.LiveSettings;
-import dev.banyan.overlay.state.core.StateSettings;
+import dev.banyan.overlay.net.link.LivenessSettings;
 import dev.banyan.tree.attach.AttachSettings;
 import dev.banyan.tree.config.Section;
 import dev.banyan.tree.member.BuilderSettings;

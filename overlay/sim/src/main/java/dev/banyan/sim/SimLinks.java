@@ -1,7 +1,7 @@
 package dev.banyan.sim;
 
-import dev.banyan.overlay.link.LinkLiveness;
-import dev.banyan.overlay.link.LivenessSettings;
+import dev.banyan.overlay.net.link.LinkLiveness;
+import dev.banyan.overlay.net.link.LivenessSettings;
 import dev.banyan.tree.sim.SimEffect;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,14 +1,14 @@
 package dev.banyan.sim;
 
+import dev.banyan.overlay.engine.live.core.LiveEffect;
+import dev.banyan.overlay.engine.live.core.LiveFeed;
+import dev.banyan.overlay.engine.live.core.LiveInspection;
+import dev.banyan.overlay.engine.live.core.SlowPolicy;
+import dev.banyan.overlay.engine.live.core.StartAt;
+import dev.banyan.overlay.engine.live.core.StreamHost;
+import dev.banyan.overlay.engine.live.core.StreamId;
+import dev.banyan.overlay.engine.live.core.StreamPosition;
 import dev.banyan.overlay.group.core.GroupCore;
-import dev.banyan.overlay.live.core.LiveEffect;
-import dev.banyan.overlay.live.core.LiveFeed;
-import dev.banyan.overlay.live.core.LiveInspection;
-import dev.banyan.overlay.live.core.SlowPolicy;
-import dev.banyan.overlay.live.core.StartAt;
-import dev.banyan.overlay.live.core.StreamHost;
-import dev.banyan.overlay.live.core.StreamId;
-import dev.banyan.overlay.live.core.StreamPosition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package dev.banyan.sim;
 
-import dev.banyan.overlay.live.core.LiveInspection;
-import dev.banyan.overlay.live.core.StreamId;
+import dev.banyan.overlay.engine.live.core.LiveInspection;
+import dev.banyan.overlay.engine.live.core.StreamId;
 import java.util.Optional;
 import java.util.TreeMap;
 

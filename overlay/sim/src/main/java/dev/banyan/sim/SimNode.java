@@ -1,12 +1,12 @@
 package dev.banyan.sim;
 
-import dev.banyan.overlay.bulk.transfer.RecipientSet;
+import dev.banyan.overlay.engine.bulk.transfer.RecipientSet;
+import dev.banyan.overlay.engine.live.core.StreamHost;
+import dev.banyan.overlay.engine.state.core.StateMessage;
+import dev.banyan.overlay.engine.state.core.Value;
 import dev.banyan.overlay.group.core.GroupCore;
-import dev.banyan.overlay.link.LivenessSettings;
-import dev.banyan.overlay.link.frame.LinkKind;
-import dev.banyan.overlay.live.core.StreamHost;
-import dev.banyan.overlay.state.core.StateMessage;
-import dev.banyan.overlay.state.core.Value;
+import dev.banyan.overlay.net.link.LivenessSettings;
+import dev.banyan.overlay.net.link.frame.LinkKind;
 import dev.banyan.tree.attach.AttachMessage;
 import dev.banyan.tree.attach.Attachment;
 import dev.banyan.tree.attach.RootHeartbeatStream;

@@ -1,8 +1,8 @@
 package dev.banyan.sim;
 
-import dev.banyan.overlay.live.core.LiveEffect;
-import dev.banyan.overlay.live.core.StreamId;
-import dev.banyan.overlay.live.core.StreamPosition;
+import dev.banyan.overlay.engine.live.core.LiveEffect;
+import dev.banyan.overlay.engine.live.core.StreamId;
+import dev.banyan.overlay.engine.live.core.StreamPosition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,11 +1,11 @@
 package dev.banyan.sim;
 
 import dev.banyan.overlay.group.core.GroupCore;
-import dev.banyan.overlay.membership.core.CoreCluster;
-import dev.banyan.overlay.seed.core.RememberedNetwork;
-import dev.banyan.overlay.seed.core.SeedAddress;
-import dev.banyan.overlay.seed.core.SeedCore;
-import dev.banyan.overlay.seed.core.SeedMessage;
+import dev.banyan.overlay.group.membership.core.CoreCluster;
+import dev.banyan.overlay.group.seed.core.RememberedNetwork;
+import dev.banyan.overlay.group.seed.core.SeedAddress;
+import dev.banyan.overlay.group.seed.core.SeedCore;
+import dev.banyan.overlay.group.seed.core.SeedMessage;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeEvent;
 import dev.banyan.tree.sim.SimEffect;

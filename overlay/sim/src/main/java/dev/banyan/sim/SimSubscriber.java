@@ -1,10 +1,10 @@
 package dev.banyan.sim;
 
-import dev.banyan.overlay.live.core.GapReason;
-import dev.banyan.overlay.live.core.LiveEffect;
-import dev.banyan.overlay.live.core.StreamId;
-import dev.banyan.overlay.live.core.StreamPosition;
-import dev.banyan.overlay.live.core.TopicFilter;
+import dev.banyan.overlay.engine.live.core.GapReason;
+import dev.banyan.overlay.engine.live.core.LiveEffect;
+import dev.banyan.overlay.engine.live.core.StreamId;
+import dev.banyan.overlay.engine.live.core.StreamPosition;
+import dev.banyan.overlay.engine.live.core.TopicFilter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package dev.banyan.sim;
 
-import dev.banyan.overlay.bulk.coordinator.TransferMessage;
+import dev.banyan.overlay.engine.bulk.coordinator.TransferMessage;
 import dev.banyan.tree.protocol.NodeId;
 
 /**

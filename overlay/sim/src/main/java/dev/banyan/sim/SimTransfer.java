@@ -1,15 +1,15 @@
 package dev.banyan.sim;
 
-import dev.banyan.overlay.bulk.coordinator.TransferCoordinator;
-import dev.banyan.overlay.bulk.transfer.AccessRate;
-import dev.banyan.overlay.bulk.transfer.Bitmap;
-import dev.banyan.overlay.bulk.transfer.BulkFrame;
-import dev.banyan.overlay.bulk.transfer.CoreInspection;
-import dev.banyan.overlay.bulk.transfer.MemberState;
-import dev.banyan.overlay.bulk.transfer.SiteSlot;
-import dev.banyan.overlay.bulk.transfer.TransferCore;
-import dev.banyan.overlay.bulk.transfer.TransferEffect;
-import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.engine.bulk.coordinator.TransferCoordinator;
+import dev.banyan.overlay.engine.bulk.transfer.AccessRate;
+import dev.banyan.overlay.engine.bulk.transfer.Bitmap;
+import dev.banyan.overlay.engine.bulk.transfer.BulkFrame;
+import dev.banyan.overlay.engine.bulk.transfer.CoreInspection;
+import dev.banyan.overlay.engine.bulk.transfer.MemberState;
+import dev.banyan.overlay.engine.bulk.transfer.SiteSlot;
+import dev.banyan.overlay.engine.bulk.transfer.TransferCore;
+import dev.banyan.overlay.engine.bulk.transfer.TransferEffect;
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
 import dev.banyan.tree.protocol.LinkRole;
 import dev.banyan.tree.protocol.NodeId;
 import java.util.ArrayList;

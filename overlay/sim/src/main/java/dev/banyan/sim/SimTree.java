@@ -1,15 +1,15 @@
 package dev.banyan.sim;
 
-import dev.banyan.overlay.bulk.coordinator.CoordinatorEffect;
-import dev.banyan.overlay.bulk.coordinator.TransferMessage;
-import dev.banyan.overlay.bulk.transfer.TransferId;
+import dev.banyan.overlay.engine.bulk.coordinator.CoordinatorEffect;
+import dev.banyan.overlay.engine.bulk.coordinator.TransferMessage;
+import dev.banyan.overlay.engine.bulk.transfer.TransferId;
+import dev.banyan.overlay.engine.state.core.Entry;
+import dev.banyan.overlay.engine.state.core.StateActions;
+import dev.banyan.overlay.engine.state.core.StateMessage;
 import dev.banyan.overlay.group.core.GroupActions;
 import dev.banyan.overlay.group.core.TransferActions;
 import dev.banyan.overlay.group.core.TreeBacklog;
-import dev.banyan.overlay.link.frame.LinkKind;
-import dev.banyan.overlay.state.core.Entry;
-import dev.banyan.overlay.state.core.StateActions;
-import dev.banyan.overlay.state.core.StateMessage;
+import dev.banyan.overlay.net.link.frame.LinkKind;
 import dev.banyan.tree.attach.AttachMessage;
 import dev.banyan.tree.member.BuilderCore;
 import dev.banyan.tree.protocol.BuilderEffects;

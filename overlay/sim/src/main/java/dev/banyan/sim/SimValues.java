@@ -1,7 +1,7 @@
 package dev.banyan.sim;
 
-import dev.banyan.overlay.state.core.Entry;
-import dev.banyan.overlay.state.core.StateMessage;
+import dev.banyan.overlay.engine.state.core.Entry;
+import dev.banyan.overlay.engine.state.core.StateMessage;
 import dev.banyan.tree.protocol.NodeId;
 import java.util.List;
 

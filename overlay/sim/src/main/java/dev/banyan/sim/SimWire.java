@@ -1,14 +1,14 @@
 package dev.banyan.sim;
 
-import dev.banyan.overlay.bulk.coordinator.TransferMessage;
-import dev.banyan.overlay.bulk.transfer.BulkFrame;
-import dev.banyan.overlay.link.frame.Frame;
-import dev.banyan.overlay.link.frame.LinkKind;
-import dev.banyan.overlay.live.LiveCodec;
-import dev.banyan.overlay.live.LiveFrameSize;
-import dev.banyan.overlay.live.core.LiveFrame;
-import dev.banyan.overlay.seed.core.SeedMessage;
-import dev.banyan.overlay.state.core.StateMessage;
+import dev.banyan.overlay.engine.bulk.coordinator.TransferMessage;
+import dev.banyan.overlay.engine.bulk.transfer.BulkFrame;
+import dev.banyan.overlay.engine.live.LiveCodec;
+import dev.banyan.overlay.engine.live.LiveFrameSize;
+import dev.banyan.overlay.engine.live.core.LiveFrame;
+import dev.banyan.overlay.engine.state.core.StateMessage;
+import dev.banyan.overlay.group.seed.core.SeedMessage;
+import dev.banyan.overlay.net.link.frame.Frame;
+import dev.banyan.overlay.net.link.frame.LinkKind;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeMessage;
 import dev.banyan.tree.protocol.WireBytes;

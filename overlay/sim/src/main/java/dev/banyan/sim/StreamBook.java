@@ -1,7 +1,7 @@
 package dev.banyan.sim;
 
-import dev.banyan.overlay.live.core.StreamId;
-import dev.banyan.overlay.live.core.StreamPosition;
+import dev.banyan.overlay.engine.live.core.StreamId;
+import dev.banyan.overlay.engine.live.core.StreamPosition;
 import java.util.Arrays;
 import java.util.TreeMap;
 

@@ -1,9 +1,9 @@
 package dev.banyan.sim;
 
-import dev.banyan.overlay.bulk.coordinator.TransferMessage;
-import dev.banyan.overlay.bulk.transfer.BulkFrame;
-import dev.banyan.overlay.link.frame.LinkKind;
-import dev.banyan.overlay.state.core.StateMessage;
+import dev.banyan.overlay.engine.bulk.coordinator.TransferMessage;
+import dev.banyan.overlay.engine.bulk.transfer.BulkFrame;
+import dev.banyan.overlay.engine.state.core.StateMessage;
+import dev.banyan.overlay.net.link.frame.LinkKind;
 import dev.banyan.tree.protocol.NodeId;
 
 /**

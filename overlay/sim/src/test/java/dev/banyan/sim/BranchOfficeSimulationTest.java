@@ -2,8 +2,8 @@ package dev.banyan.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.banyan.overlay.bulk.transfer.RecipientSet;
-import dev.banyan.overlay.bulk.transfer.TransferId;
+import dev.banyan.overlay.engine.bulk.transfer.RecipientSet;
+import dev.banyan.overlay.engine.bulk.transfer.TransferId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -2,16 +2,16 @@ package dev.banyan.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.banyan.overlay.bulk.TransferSchema;
-import dev.banyan.overlay.bulk.coordinator.TransferLimit;
-import dev.banyan.overlay.bulk.coordinator.TransferMessage;
-import dev.banyan.overlay.bulk.transfer.TransferId;
-import dev.banyan.overlay.link.frame.LinkKind;
-import dev.banyan.overlay.state.StateSchema;
-import dev.banyan.overlay.state.core.Entry;
-import dev.banyan.overlay.state.core.Presence;
-import dev.banyan.overlay.state.core.StateMessage;
-import dev.banyan.overlay.state.core.Value;
+import dev.banyan.overlay.engine.bulk.TransferSchema;
+import dev.banyan.overlay.engine.bulk.coordinator.TransferLimit;
+import dev.banyan.overlay.engine.bulk.coordinator.TransferMessage;
+import dev.banyan.overlay.engine.bulk.transfer.TransferId;
+import dev.banyan.overlay.engine.state.StateSchema;
+import dev.banyan.overlay.engine.state.core.Entry;
+import dev.banyan.overlay.engine.state.core.Presence;
+import dev.banyan.overlay.engine.state.core.StateMessage;
+import dev.banyan.overlay.engine.state.core.Value;
+import dev.banyan.overlay.net.link.frame.LinkKind;
 import dev.banyan.tree.actor.CborCodec;
 import dev.banyan.tree.actor.TreeMail;
 import dev.banyan.tree.actor.TreeSchema;

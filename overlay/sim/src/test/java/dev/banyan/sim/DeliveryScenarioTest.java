@@ -2,10 +2,10 @@ package dev.banyan.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.banyan.overlay.live.core.SlowPolicy;
-import dev.banyan.overlay.live.core.StartAt;
-import dev.banyan.overlay.live.core.StreamId;
-import dev.banyan.overlay.live.core.TopicFilter;
+import dev.banyan.overlay.engine.live.core.SlowPolicy;
+import dev.banyan.overlay.engine.live.core.StartAt;
+import dev.banyan.overlay.engine.live.core.StreamId;
+import dev.banyan.overlay.engine.live.core.TopicFilter;
 import dev.banyan.tree.sim.SimPartition;
 import java.time.Duration;
 import java.util.List;

@@ -2,8 +2,8 @@ package dev.banyan.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.banyan.overlay.engine.state.core.Entry;
 import dev.banyan.overlay.group.core.MemberEntry;
-import dev.banyan.overlay.state.core.Entry;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.sim.SimDelay;
 import dev.banyan.tree.sim.Simulation;

@@ -2,10 +2,10 @@ package dev.banyan.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.banyan.overlay.live.core.SlowPolicy;
-import dev.banyan.overlay.live.core.StartAt;
-import dev.banyan.overlay.live.core.StreamId;
-import dev.banyan.overlay.state.core.Value;
+import dev.banyan.overlay.engine.live.core.SlowPolicy;
+import dev.banyan.overlay.engine.live.core.StartAt;
+import dev.banyan.overlay.engine.live.core.StreamId;
+import dev.banyan.overlay.engine.state.core.Value;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeEvent;
 import dev.banyan.tree.sim.SimDelay;

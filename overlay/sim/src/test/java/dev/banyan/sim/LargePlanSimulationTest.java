@@ -2,11 +2,11 @@ package dev.banyan.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.banyan.overlay.bulk.coordinator.PlanPiece;
-import dev.banyan.overlay.bulk.coordinator.TransferMessage;
-import dev.banyan.overlay.bulk.coordinator.TransferOutcome;
-import dev.banyan.overlay.bulk.transfer.RecipientSet;
-import dev.banyan.overlay.bulk.transfer.TransferId;
+import dev.banyan.overlay.engine.bulk.coordinator.PlanPiece;
+import dev.banyan.overlay.engine.bulk.coordinator.TransferMessage;
+import dev.banyan.overlay.engine.bulk.coordinator.TransferOutcome;
+import dev.banyan.overlay.engine.bulk.transfer.RecipientSet;
+import dev.banyan.overlay.engine.bulk.transfer.TransferId;
 import dev.banyan.tree.protocol.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,8 +2,8 @@ package dev.banyan.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.banyan.overlay.bulk.transfer.MemberState;
-import dev.banyan.overlay.bulk.transfer.TransferId;
+import dev.banyan.overlay.engine.bulk.transfer.MemberState;
+import dev.banyan.overlay.engine.bulk.transfer.TransferId;
 import dev.banyan.tree.attach.Attachment;
 import dev.banyan.tree.sim.SimPartition;
 import dev.banyan.tree.sim.Simulation;

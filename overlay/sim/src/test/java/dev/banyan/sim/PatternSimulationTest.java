@@ -2,11 +2,11 @@ package dev.banyan.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.banyan.overlay.live.core.LiveEffect;
-import dev.banyan.overlay.live.core.SlowPolicy;
-import dev.banyan.overlay.live.core.StartAt;
-import dev.banyan.overlay.live.core.StreamId;
-import dev.banyan.overlay.live.core.TopicFilter;
+import dev.banyan.overlay.engine.live.core.LiveEffect;
+import dev.banyan.overlay.engine.live.core.SlowPolicy;
+import dev.banyan.overlay.engine.live.core.StartAt;
+import dev.banyan.overlay.engine.live.core.StreamId;
+import dev.banyan.overlay.engine.live.core.TopicFilter;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.sim.Simulation;
 import java.time.Duration;

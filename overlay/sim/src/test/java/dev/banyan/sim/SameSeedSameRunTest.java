@@ -2,7 +2,7 @@ package dev.banyan.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.banyan.overlay.bulk.transfer.TransferId;
+import dev.banyan.overlay.engine.bulk.transfer.TransferId;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;

@@ -2,9 +2,9 @@ package dev.banyan.sim;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import dev.banyan.overlay.bulk.transfer.TransferId;
-import dev.banyan.overlay.bulk.transfer.TransferStats;
-import dev.banyan.overlay.transfers.SendSettings;
+import dev.banyan.overlay.engine.bulk.transfer.TransferId;
+import dev.banyan.overlay.engine.bulk.transfer.TransferStats;
+import dev.banyan.overlay.files.transfers.SendSettings;
 import dev.banyan.tree.config.Section;
 import dev.banyan.tree.sim.SimSettings;
 import dev.banyan.tree.sim.Simulation;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
-import dev.banyan.overlay.live.core.StreamId;
+import dev.banyan.overlay.engine.live.core.StreamId;
 import dev.banyan.tree.Cases;
 import dev.banyan.tree.config.Section;
 import dev.banyan.tree.protocol.Effect;

@@ -2,7 +2,7 @@ package dev.banyan.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.banyan.overlay.bulk.transfer.TransferId;
+import dev.banyan.overlay.engine.bulk.transfer.TransferId;
 import dev.banyan.tree.protocol.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;

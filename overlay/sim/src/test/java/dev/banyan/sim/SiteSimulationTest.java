@@ -2,9 +2,9 @@ package dev.banyan.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.banyan.overlay.bulk.transfer.TransferId;
+import dev.banyan.overlay.engine.bulk.transfer.TransferId;
+import dev.banyan.overlay.engine.state.core.Value;
 import dev.banyan.overlay.group.core.SiteSettings;
-import dev.banyan.overlay.state.core.Value;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.Site;
 import dev.banyan.tree.protocol.TreeEvent;

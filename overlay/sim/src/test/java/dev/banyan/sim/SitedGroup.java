@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import dev.banyan.overlay.bulk.coordinator.TransferOutcome;
-import dev.banyan.overlay.bulk.transfer.TransferId;
+import dev.banyan.overlay.engine.bulk.coordinator.TransferOutcome;
+import dev.banyan.overlay.engine.bulk.transfer.TransferId;
 import dev.banyan.tree.config.Section;
 import dev.banyan.tree.protocol.Site;
 import dev.banyan.tree.sim.Simulation;

@@ -2,9 +2,9 @@ package dev.banyan.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.banyan.overlay.state.core.Entry;
-import dev.banyan.overlay.state.core.StateMessage;
-import dev.banyan.overlay.state.core.Value;
+import dev.banyan.overlay.engine.state.core.Entry;
+import dev.banyan.overlay.engine.state.core.StateMessage;
+import dev.banyan.overlay.engine.state.core.Value;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.sim.SimMetrics;
 import dev.banyan.tree.sim.SimPartition;

@@ -2,7 +2,7 @@ package dev.banyan.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.banyan.overlay.bulk.transfer.TransferStats;
+import dev.banyan.overlay.engine.bulk.transfer.TransferStats;
 import dev.banyan.tree.sim.Simulation;
 import java.util.List;
 import java.util.SplittableRandom;

@@ -3,7 +3,7 @@ package dev.banyan.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.banyan.overlay.Overlay;
-import dev.banyan.overlay.status.BuildVersion;
+import dev.banyan.overlay.group.status.BuildVersion;
 import dev.banyan.tree.protocol.NodeId;
 import java.io.File;
 import java.io.IOException;

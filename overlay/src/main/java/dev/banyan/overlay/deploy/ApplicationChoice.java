@@ -2,6 +2,7 @@ package dev.banyan.overlay.deploy;
 
 import dev.banyan.overlay.DeployOptions;
 import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.base.text.NameList;
 import dev.banyan.overlay.deploy.core.Application;
 import dev.banyan.overlay.deploy.core.Content;
 import dev.banyan.overlay.deploy.core.Follower;
@@ -10,8 +11,7 @@ import dev.banyan.overlay.deploy.core.Ledger;
 import dev.banyan.overlay.deploy.core.PushedImage;
 import dev.banyan.overlay.deploy.core.Report;
 import dev.banyan.overlay.deploy.core.Survey;
-import dev.banyan.overlay.release.core.VersionId;
-import dev.banyan.overlay.text.NameList;
+import dev.banyan.overlay.files.release.core.VersionId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;

@@ -2,8 +2,8 @@ package dev.banyan.overlay.deploy;
 
 import dev.banyan.overlay.DeployHook;
 import dev.banyan.overlay.DeployOptions;
+import dev.banyan.overlay.base.digest.FieldReader;
 import dev.banyan.overlay.deploy.core.Application;
-import dev.banyan.overlay.digest.FieldReader;
 import java.nio.charset.StandardCharsets;
 import java.util.EnumMap;
 import java.util.List;

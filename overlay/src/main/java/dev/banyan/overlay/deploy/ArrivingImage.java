@@ -1,11 +1,11 @@
 package dev.banyan.overlay.deploy;
 
-import dev.banyan.overlay.bulk.ContentSink;
-import dev.banyan.overlay.bulk.disk.VerifiedFile;
-import dev.banyan.overlay.digest.Sha256;
-import dev.banyan.overlay.release.manifest.ManifestEntry;
-import dev.banyan.overlay.release.manifest.ManifestReader;
-import dev.banyan.overlay.release.store.StoredImages;
+import dev.banyan.overlay.base.digest.Sha256;
+import dev.banyan.overlay.engine.bulk.ContentSink;
+import dev.banyan.overlay.engine.bulk.disk.VerifiedFile;
+import dev.banyan.overlay.files.release.manifest.ManifestEntry;
+import dev.banyan.overlay.files.release.manifest.ManifestReader;
+import dev.banyan.overlay.files.release.store.StoredImages;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.io.InputStream;

@@ -4,7 +4,7 @@ import dev.banyan.overlay.Selector;
 import dev.banyan.overlay.deploy.core.Application;
 import dev.banyan.overlay.deploy.core.Intent;
 import dev.banyan.overlay.deploy.core.Ledger;
-import dev.banyan.overlay.release.receive.ReceiveStorage;
+import dev.banyan.overlay.files.release.receive.ReceiveStorage;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package dev.banyan.overlay.deploy;
 
-import dev.banyan.overlay.bulk.transfer.SavedBytes;
-import dev.banyan.overlay.release.ReleaseSender;
+import dev.banyan.overlay.engine.bulk.transfer.SavedBytes;
+import dev.banyan.overlay.files.release.ReleaseSender;
 import dev.banyan.tree.protocol.NodeId;
 import java.nio.channels.FileChannel;
 import java.util.List;

@@ -1,7 +1,8 @@
 package dev.banyan.overlay.deploy;
 
 import dev.banyan.overlay.TopicCodec;
-import dev.banyan.overlay.bulk.transfer.UntrustedText;
+import dev.banyan.overlay.base.digest.FieldReader;
+import dev.banyan.overlay.base.digest.FieldWriter;
 import dev.banyan.overlay.deploy.core.Content;
 import dev.banyan.overlay.deploy.core.Permits;
 import dev.banyan.overlay.deploy.core.Position;
@@ -9,10 +10,9 @@ import dev.banyan.overlay.deploy.core.Progress;
 import dev.banyan.overlay.deploy.core.Report;
 import dev.banyan.overlay.deploy.core.SupplyPlan;
 import dev.banyan.overlay.deploy.core.Tickets;
-import dev.banyan.overlay.digest.FieldReader;
-import dev.banyan.overlay.digest.FieldWriter;
-import dev.banyan.overlay.release.core.VersionId;
-import dev.banyan.overlay.release.store.StoredImages;
+import dev.banyan.overlay.engine.bulk.transfer.UntrustedText;
+import dev.banyan.overlay.files.release.core.VersionId;
+import dev.banyan.overlay.files.release.store.StoredImages;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

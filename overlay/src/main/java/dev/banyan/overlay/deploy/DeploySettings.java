@@ -1,8 +1,8 @@
 package dev.banyan.overlay.deploy;
 
 import dev.banyan.overlay.deploy.core.Follower;
-import dev.banyan.overlay.hook.HookSettings;
-import dev.banyan.overlay.security.CertificateNames;
+import dev.banyan.overlay.files.hook.HookSettings;
+import dev.banyan.overlay.net.security.CertificateNames;
 import dev.banyan.tree.config.Names;
 import dev.banyan.tree.config.Section;
 import java.time.Duration;

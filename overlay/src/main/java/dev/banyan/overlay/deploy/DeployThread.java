@@ -1,8 +1,8 @@
 package dev.banyan.overlay.deploy;
 
 import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.base.threads.LibraryThreads;
 import dev.banyan.overlay.group.GroupContext;
-import dev.banyan.overlay.threads.LibraryThreads;
 import dev.banyan.tree.config.Durations;
 import java.time.Duration;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package dev.banyan.overlay.deploy;
 
-import dev.banyan.overlay.lazy.Lazy;
-import dev.banyan.overlay.records.RecordService;
-import dev.banyan.overlay.records.core.DurableRecord;
-import dev.banyan.overlay.records.core.RecordId;
+import dev.banyan.overlay.base.threads.Lazy;
+import dev.banyan.overlay.group.records.RecordService;
+import dev.banyan.overlay.group.records.core.DurableRecord;
+import dev.banyan.overlay.group.records.core.RecordId;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.banyan.overlay.deploy;
 
-import dev.banyan.overlay.warning.WarningBackoff;
+import dev.banyan.overlay.base.text.WarningBackoff;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

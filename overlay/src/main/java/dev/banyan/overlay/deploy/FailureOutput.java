@@ -1,7 +1,7 @@
 package dev.banyan.overlay.deploy;
 
-import dev.banyan.overlay.bulk.transfer.UntrustedText;
-import dev.banyan.overlay.text.ProgramOutput;
+import dev.banyan.overlay.base.text.ProgramOutput;
+import dev.banyan.overlay.engine.bulk.transfer.UntrustedText;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,17 +1,17 @@
 package dev.banyan.overlay.deploy;
 
-import dev.banyan.overlay.bulk.disk.SafeName;
-import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.base.platform.NameRules;
+import dev.banyan.overlay.base.text.WarningBackoff;
 import dev.banyan.overlay.deploy.core.Environments;
 import dev.banyan.overlay.deploy.core.Report;
 import dev.banyan.overlay.deploy.core.Standing;
 import dev.banyan.overlay.deploy.core.SupplyPlan;
-import dev.banyan.overlay.platform.NameRules;
-import dev.banyan.overlay.release.VersionSupply;
-import dev.banyan.overlay.release.receive.Reservations;
-import dev.banyan.overlay.release.store.StoredImages;
-import dev.banyan.overlay.status.NodeStatus;
-import dev.banyan.overlay.warning.WarningBackoff;
+import dev.banyan.overlay.engine.bulk.disk.SafeName;
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.files.release.VersionSupply;
+import dev.banyan.overlay.files.release.receive.Reservations;
+import dev.banyan.overlay.files.release.store.StoredImages;
+import dev.banyan.overlay.group.status.NodeStatus;
 import dev.banyan.tree.config.Durations;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;

@@ -1,7 +1,7 @@
 package dev.banyan.overlay.deploy;
 
-import dev.banyan.overlay.records.core.DurableRecord;
-import dev.banyan.overlay.records.core.RecordId;
+import dev.banyan.overlay.group.records.core.DurableRecord;
+import dev.banyan.overlay.group.records.core.RecordId;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;

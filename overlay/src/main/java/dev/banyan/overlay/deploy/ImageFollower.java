@@ -1,19 +1,19 @@
 package dev.banyan.overlay.deploy;
 
-import dev.banyan.overlay.bulk.disk.FileOpener;
-import dev.banyan.overlay.bulk.transfer.TransferHeader;
-import dev.banyan.overlay.bulk.transfer.TransferKind;
+import dev.banyan.overlay.base.platform.Links;
+import dev.banyan.overlay.base.text.WarningBackoff;
 import dev.banyan.overlay.deploy.core.Content;
 import dev.banyan.overlay.deploy.core.DownloadQueue;
 import dev.banyan.overlay.deploy.core.Downloads;
 import dev.banyan.overlay.deploy.core.PushedImage;
 import dev.banyan.overlay.deploy.core.SupplyPlan;
+import dev.banyan.overlay.engine.bulk.disk.FileOpener;
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.engine.bulk.transfer.TransferKind;
+import dev.banyan.overlay.files.release.VersionSupply;
+import dev.banyan.overlay.files.release.store.Integrity;
+import dev.banyan.overlay.files.release.store.StoredVersion;
 import dev.banyan.overlay.group.Callbacks;
-import dev.banyan.overlay.platform.Links;
-import dev.banyan.overlay.release.VersionSupply;
-import dev.banyan.overlay.release.store.Integrity;
-import dev.banyan.overlay.release.store.StoredVersion;
-import dev.banyan.overlay.warning.WarningBackoff;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,13 +1,13 @@
 package dev.banyan.overlay.deploy;
 
-import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.deploy.core.DownloadQueue;
 import dev.banyan.overlay.deploy.core.PushedImage;
 import dev.banyan.overlay.deploy.core.SupplyPlan;
-import dev.banyan.overlay.release.VersionSupply;
-import dev.banyan.overlay.release.receive.Reservations;
-import dev.banyan.overlay.release.store.StoredImages;
-import dev.banyan.overlay.release.store.VersionLayout;
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.files.release.VersionSupply;
+import dev.banyan.overlay.files.release.receive.Reservations;
+import dev.banyan.overlay.files.release.store.StoredImages;
+import dev.banyan.overlay.files.release.store.VersionLayout;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;

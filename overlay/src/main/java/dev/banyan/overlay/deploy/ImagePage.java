@@ -1,12 +1,12 @@
 package dev.banyan.overlay.deploy;
 
-import dev.banyan.overlay.bulk.transfer.DirectoryHeader;
+import dev.banyan.overlay.base.digest.FieldReader;
+import dev.banyan.overlay.base.digest.FieldWriter;
+import dev.banyan.overlay.base.digest.Sha256;
 import dev.banyan.overlay.deploy.core.Content;
 import dev.banyan.overlay.deploy.core.ImageCatalog;
 import dev.banyan.overlay.deploy.core.PushedImage;
-import dev.banyan.overlay.digest.FieldReader;
-import dev.banyan.overlay.digest.FieldWriter;
-import dev.banyan.overlay.digest.Sha256;
+import dev.banyan.overlay.engine.bulk.transfer.DirectoryHeader;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HexFormat;

@@ -1,11 +1,11 @@
 package dev.banyan.overlay.deploy;
 
 import dev.banyan.overlay.deploy.core.ImageCatalog;
-import dev.banyan.overlay.records.core.DurableRecord;
-import dev.banyan.overlay.records.core.RecordId;
-import dev.banyan.overlay.records.core.RecordTable;
-import dev.banyan.overlay.release.store.StoredImages;
-import dev.banyan.overlay.security.CertificateNames;
+import dev.banyan.overlay.files.release.store.StoredImages;
+import dev.banyan.overlay.group.records.core.DurableRecord;
+import dev.banyan.overlay.group.records.core.RecordId;
+import dev.banyan.overlay.group.records.core.RecordTable;
+import dev.banyan.overlay.net.security.CertificateNames;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,16 +1,16 @@
 package dev.banyan.overlay.deploy;
 
+import dev.banyan.overlay.base.platform.AtomicFile;
+import dev.banyan.overlay.base.platform.FileStatus;
+import dev.banyan.overlay.base.platform.Links;
+import dev.banyan.overlay.base.storage.ContentIndex;
 import dev.banyan.overlay.deploy.core.Content;
 import dev.banyan.overlay.deploy.core.Follower;
-import dev.banyan.overlay.platform.AtomicFile;
-import dev.banyan.overlay.platform.FileStatus;
-import dev.banyan.overlay.platform.Links;
-import dev.banyan.overlay.release.core.VersionId;
-import dev.banyan.overlay.release.store.Integrity;
-import dev.banyan.overlay.release.store.StoredImages;
-import dev.banyan.overlay.release.store.StoredVersion;
-import dev.banyan.overlay.release.store.Versions;
-import dev.banyan.overlay.storage.ContentIndex;
+import dev.banyan.overlay.files.release.core.VersionId;
+import dev.banyan.overlay.files.release.store.Integrity;
+import dev.banyan.overlay.files.release.store.StoredImages;
+import dev.banyan.overlay.files.release.store.StoredVersion;
+import dev.banyan.overlay.files.release.store.Versions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

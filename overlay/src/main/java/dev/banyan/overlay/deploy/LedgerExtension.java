@@ -3,6 +3,8 @@ package dev.banyan.overlay.deploy;
 import static dev.banyan.overlay.deploy.LedgerCodec.count;
 import static dev.banyan.overlay.deploy.LedgerCodec.selector;
 
+import dev.banyan.overlay.base.digest.FieldReader;
+import dev.banyan.overlay.base.digest.FieldWriter;
 import dev.banyan.overlay.deploy.core.Assignment;
 import dev.banyan.overlay.deploy.core.Attribution;
 import dev.banyan.overlay.deploy.core.Generation;
@@ -13,8 +15,6 @@ import dev.banyan.overlay.deploy.core.Progress;
 import dev.banyan.overlay.deploy.core.Sharing;
 import dev.banyan.overlay.deploy.core.StableVersions;
 import dev.banyan.overlay.deploy.core.Targets;
-import dev.banyan.overlay.digest.FieldReader;
-import dev.banyan.overlay.digest.FieldWriter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,9 +1,9 @@
 package dev.banyan.overlay.deploy;
 
+import dev.banyan.overlay.base.digest.Sha256;
 import dev.banyan.overlay.deploy.core.Generation;
 import dev.banyan.overlay.deploy.core.Ledger;
-import dev.banyan.overlay.digest.Sha256;
-import dev.banyan.overlay.records.core.RecordId;
+import dev.banyan.overlay.group.records.core.RecordId;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

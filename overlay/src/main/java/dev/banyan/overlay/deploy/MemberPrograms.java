@@ -1,18 +1,18 @@
 package dev.banyan.overlay.deploy;
 
-import dev.banyan.overlay.bulk.disk.CommitGuard;
-import dev.banyan.overlay.bulk.disk.StoreException;
-import dev.banyan.overlay.bulk.transfer.HookRun;
 import dev.banyan.overlay.deploy.core.Application;
 import dev.banyan.overlay.deploy.core.Content;
 import dev.banyan.overlay.deploy.core.Environments;
 import dev.banyan.overlay.deploy.core.Follower;
 import dev.banyan.overlay.deploy.core.Installed;
 import dev.banyan.overlay.deploy.core.Intent;
+import dev.banyan.overlay.engine.bulk.disk.CommitGuard;
+import dev.banyan.overlay.engine.bulk.disk.StoreException;
+import dev.banyan.overlay.engine.bulk.transfer.HookRun;
+import dev.banyan.overlay.files.hook.Invocation;
+import dev.banyan.overlay.files.release.core.VersionId;
+import dev.banyan.overlay.files.release.store.StoredVersion;
 import dev.banyan.overlay.group.Callbacks;
-import dev.banyan.overlay.hook.Invocation;
-import dev.banyan.overlay.release.core.VersionId;
-import dev.banyan.overlay.release.store.StoredVersion;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;

@@ -7,7 +7,7 @@ import dev.banyan.overlay.deploy.core.Ledger;
 import dev.banyan.overlay.deploy.core.Position;
 import dev.banyan.overlay.deploy.core.Report;
 import dev.banyan.overlay.deploy.core.Survey;
-import dev.banyan.overlay.state.QueryService;
+import dev.banyan.overlay.engine.state.QueryService;
 import dev.banyan.tree.config.Names;
 import java.time.Duration;
 import java.util.Collection;

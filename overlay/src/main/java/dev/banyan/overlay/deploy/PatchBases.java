@@ -1,11 +1,11 @@
 package dev.banyan.overlay.deploy;
 
-import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.deploy.core.Content;
 import dev.banyan.overlay.deploy.core.SupplyPlan;
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.files.release.VersionSupply;
+import dev.banyan.overlay.files.release.core.VersionId;
 import dev.banyan.overlay.group.Callbacks;
-import dev.banyan.overlay.release.VersionSupply;
-import dev.banyan.overlay.release.core.VersionId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;

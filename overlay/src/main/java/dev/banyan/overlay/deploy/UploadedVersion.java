@@ -1,6 +1,6 @@
 package dev.banyan.overlay.deploy;
 
-import dev.banyan.overlay.bulk.disk.SourceContent;
+import dev.banyan.overlay.engine.bulk.disk.SourceContent;
 import java.util.List;
 
 /**

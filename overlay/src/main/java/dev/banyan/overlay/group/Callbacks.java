@@ -1,6 +1,6 @@
 package dev.banyan.overlay.group;
 
-import dev.banyan.overlay.threads.LibraryThreads;
+import dev.banyan.overlay.base.threads.LibraryThreads;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.SynchronousQueue;

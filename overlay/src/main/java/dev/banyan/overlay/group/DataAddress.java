@@ -1,7 +1,7 @@
 package dev.banyan.overlay.group;
 
-import dev.banyan.overlay.link.Hosts;
-import dev.banyan.overlay.link.LinkService;
+import dev.banyan.overlay.net.link.Hosts;
+import dev.banyan.overlay.net.link.LinkService;
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -1,8 +1,8 @@
 package dev.banyan.overlay.group;
 
-import dev.banyan.overlay.route.PacketListener;
-import dev.banyan.overlay.state.core.StateActions;
-import dev.banyan.overlay.state.core.StateMessage;
+import dev.banyan.overlay.engine.state.core.StateActions;
+import dev.banyan.overlay.engine.state.core.StateMessage;
+import dev.banyan.overlay.net.route.PacketListener;
 
 /** The features of one session, as its event loop calls them. */
 public interface GroupFeatures {

@@ -1,10 +1,10 @@
 package dev.banyan.overlay.group;
 
-import dev.banyan.overlay.bulk.transfer.TransferSettings;
+import dev.banyan.overlay.engine.bulk.transfer.TransferSettings;
 import dev.banyan.overlay.group.core.GroupCore;
-import dev.banyan.overlay.link.LinkService;
-import dev.banyan.overlay.security.MessageSignatures;
-import dev.banyan.overlay.status.BuildVersion;
+import dev.banyan.overlay.group.status.BuildVersion;
+import dev.banyan.overlay.net.link.LinkService;
+import dev.banyan.overlay.net.security.MessageSignatures;
 import dev.banyan.tree.protocol.Connectivity;
 import dev.banyan.tree.protocol.Member;
 import dev.banyan.tree.protocol.NodeId;

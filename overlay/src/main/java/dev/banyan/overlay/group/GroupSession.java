@@ -1,22 +1,22 @@
 package dev.banyan.overlay.group;
 
 import dev.banyan.overlay.TreeSnapshot;
+import dev.banyan.overlay.engine.live.LiveStreams;
 import dev.banyan.overlay.group.events.Events;
 import dev.banyan.overlay.group.events.GroupEvents;
+import dev.banyan.overlay.group.membership.ControlChannel;
+import dev.banyan.overlay.group.membership.ControlSystem;
+import dev.banyan.overlay.group.membership.EdgeChannel;
+import dev.banyan.overlay.group.membership.GroupAddress;
+import dev.banyan.overlay.group.membership.GroupContacts;
+import dev.banyan.overlay.group.membership.ReplaceableActorRef;
 import dev.banyan.overlay.group.survey.LastPlacement;
 import dev.banyan.overlay.group.survey.Positions;
 import dev.banyan.overlay.group.survey.SurveyMail;
 import dev.banyan.overlay.group.survey.SurveyResponder;
 import dev.banyan.overlay.group.survey.TreeSnapshots;
-import dev.banyan.overlay.link.OfferedLink;
-import dev.banyan.overlay.live.LiveStreams;
-import dev.banyan.overlay.membership.ControlChannel;
-import dev.banyan.overlay.membership.ControlSystem;
-import dev.banyan.overlay.membership.EdgeChannel;
-import dev.banyan.overlay.membership.GroupAddress;
-import dev.banyan.overlay.membership.GroupContacts;
-import dev.banyan.overlay.membership.ReplaceableActorRef;
-import dev.banyan.overlay.route.Destination;
+import dev.banyan.overlay.net.link.OfferedLink;
+import dev.banyan.overlay.net.route.Destination;
 import dev.banyan.tree.actor.BuilderListener;
 import dev.banyan.tree.actor.TreeBuilder;
 import dev.banyan.tree.actor.TreeMail;
@@ -302,7 +302,7 @@ public final class GroupSession<F extends GroupFeatures> {
         return loop;
     }
 
-    /** See {@link dev.banyan.overlay.route.PacketSender#send}. Any thread. */
+    /** See {@link dev.banyan.overlay.net.route.PacketSender#send}. Any thread. */
     public void send(Destination to, byte[] payload, boolean bulk) {
         loop.send(to, payload, bulk);
     }

@@ -1,10 +1,10 @@
 package dev.banyan.overlay.group;
 
-import dev.banyan.overlay.bulk.coordinator.CoordinatorSettings;
+import dev.banyan.overlay.engine.bulk.coordinator.CoordinatorSettings;
+import dev.banyan.overlay.engine.live.core.LiveSettings;
+import dev.banyan.overlay.engine.state.core.StateSettings;
 import dev.banyan.overlay.group.core.SiteSettings;
-import dev.banyan.overlay.link.LinkSettings;
-import dev.banyan.overlay.live.core.LiveSettings;
-import dev.banyan.overlay.state.core.StateSettings;
+import dev.banyan.overlay.net.link.LinkSettings;
 import dev.banyan.overlay.topic.TopicSettings;
 import dev.banyan.tree.attach.AttachSettings;
 import dev.banyan.tree.config.Section;

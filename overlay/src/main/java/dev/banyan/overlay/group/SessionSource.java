@@ -1,6 +1,6 @@
 package dev.banyan.overlay.group;
 
-import dev.banyan.overlay.membership.ControlSystem;
+import dev.banyan.overlay.group.membership.ControlSystem;
 import java.time.Duration;
 import java.util.function.Consumer;
 

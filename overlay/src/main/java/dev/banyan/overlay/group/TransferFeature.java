@@ -1,9 +1,9 @@
 package dev.banyan.overlay.group;
 
-import dev.banyan.overlay.bulk.coordinator.TransferMessage;
-import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.engine.bulk.coordinator.TransferMessage;
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.group.core.TransferActions;
-import dev.banyan.overlay.link.OfferedLink;
+import dev.banyan.overlay.net.link.OfferedLink;
 
 /** The effects and link events that a group passes to its transfers. On the group's event loop. */
 public interface TransferFeature extends TransferActions {

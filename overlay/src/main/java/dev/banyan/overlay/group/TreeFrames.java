@@ -1,9 +1,9 @@
 package dev.banyan.overlay.group;
 
-import dev.banyan.overlay.bulk.TransferSchema;
-import dev.banyan.overlay.bulk.coordinator.TransferMessage;
-import dev.banyan.overlay.state.StateSchema;
-import dev.banyan.overlay.state.core.StateMessage;
+import dev.banyan.overlay.engine.bulk.TransferSchema;
+import dev.banyan.overlay.engine.bulk.coordinator.TransferMessage;
+import dev.banyan.overlay.engine.state.StateSchema;
+import dev.banyan.overlay.engine.state.core.StateMessage;
 import dev.banyan.tree.actor.CborCodec;
 import dev.banyan.tree.protocol.TreeMessage;
 import java.io.IOException;

@@ -1,15 +1,15 @@
 package dev.banyan.overlay.group;
 
-import dev.banyan.overlay.baseline.Baseline;
-import dev.banyan.overlay.bulk.coordinator.TransferMessage;
+import dev.banyan.overlay.engine.bulk.coordinator.TransferMessage;
+import dev.banyan.overlay.engine.state.core.StateMessage;
 import dev.banyan.overlay.group.core.TreeBacklog;
-import dev.banyan.overlay.link.Link;
-import dev.banyan.overlay.link.LinkEnd;
-import dev.banyan.overlay.link.LinkListener;
-import dev.banyan.overlay.link.frame.Frame;
-import dev.banyan.overlay.link.frame.LinkReason;
-import dev.banyan.overlay.route.Router;
-import dev.banyan.overlay.state.core.StateMessage;
+import dev.banyan.overlay.net.baseline.Baseline;
+import dev.banyan.overlay.net.link.Link;
+import dev.banyan.overlay.net.link.LinkEnd;
+import dev.banyan.overlay.net.link.LinkListener;
+import dev.banyan.overlay.net.link.frame.Frame;
+import dev.banyan.overlay.net.link.frame.LinkReason;
+import dev.banyan.overlay.net.route.Router;
 import dev.banyan.tree.protocol.NodeId;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;

@@ -1,15 +1,15 @@
 package dev.banyan.overlay.group;
 
-import dev.banyan.overlay.bulk.coordinator.TransferMessage;
-import dev.banyan.overlay.link.Link;
-import dev.banyan.overlay.link.LinkEnd;
-import dev.banyan.overlay.link.LinkService;
-import dev.banyan.overlay.link.OfferedLink;
-import dev.banyan.overlay.link.frame.LinkKind;
-import dev.banyan.overlay.link.frame.LinkReason;
-import dev.banyan.overlay.live.LiveShell;
-import dev.banyan.overlay.route.Router;
-import dev.banyan.overlay.state.core.StateMessage;
+import dev.banyan.overlay.engine.bulk.coordinator.TransferMessage;
+import dev.banyan.overlay.engine.live.LiveShell;
+import dev.banyan.overlay.engine.state.core.StateMessage;
+import dev.banyan.overlay.net.link.Link;
+import dev.banyan.overlay.net.link.LinkEnd;
+import dev.banyan.overlay.net.link.LinkService;
+import dev.banyan.overlay.net.link.OfferedLink;
+import dev.banyan.overlay.net.link.frame.LinkKind;
+import dev.banyan.overlay.net.link.frame.LinkReason;
+import dev.banyan.overlay.net.route.Router;
 import dev.banyan.tree.actor.UnknownKindException;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeMessage;

@@ -1,15 +1,15 @@
 package dev.banyan.overlay.node;
 
 import com.typesafe.config.ConfigException;
-import dev.banyan.overlay.enrol.Declaration;
-import dev.banyan.overlay.enrol.EnrolResponse;
-import dev.banyan.overlay.enrol.IssuerLocation;
-import dev.banyan.overlay.enrol.Renewal;
+import dev.banyan.overlay.group.enrol.Declaration;
+import dev.banyan.overlay.group.enrol.EnrolResponse;
+import dev.banyan.overlay.group.enrol.IssuerLocation;
+import dev.banyan.overlay.group.enrol.Renewal;
+import dev.banyan.overlay.group.records.core.DurableRecord;
+import dev.banyan.overlay.net.security.NodeTls;
+import dev.banyan.overlay.net.security.Proof;
 import dev.banyan.overlay.node.config.NodeSettings;
-import dev.banyan.overlay.records.core.DurableRecord;
-import dev.banyan.overlay.security.NodeTls;
-import dev.banyan.overlay.security.Proof;
-import dev.banyan.overlay.topicsigning.TopicPermissions;
+import dev.banyan.overlay.topic.signing.TopicPermissions;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;

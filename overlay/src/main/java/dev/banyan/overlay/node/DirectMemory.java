@@ -2,7 +2,7 @@ package dev.banyan.overlay.node;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValueFactory;
-import dev.banyan.overlay.live.core.LiveSettings;
+import dev.banyan.overlay.engine.live.core.LiveSettings;
 import dev.banyan.tree.config.Section;
 import io.netty.util.internal.PlatformDependent;
 import org.slf4j.Logger;

@@ -1,8 +1,8 @@
 package dev.banyan.overlay.node;
 
-import dev.banyan.overlay.status.NodeStatus;
-import dev.banyan.overlay.storage.FreeSpace;
-import dev.banyan.overlay.storage.StorageSettings;
+import dev.banyan.overlay.base.storage.FreeSpace;
+import dev.banyan.overlay.base.storage.StorageSettings;
+import dev.banyan.overlay.group.status.NodeStatus;
 import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -2,8 +2,8 @@ package dev.banyan.overlay.node;
 
 import com.typesafe.config.Config;
 import dev.banyan.overlay.OverlaySettings;
-import dev.banyan.overlay.link.emulation.EmulatedNetwork;
-import dev.banyan.overlay.link.emulation.FrameTap;
+import dev.banyan.overlay.net.link.emulation.EmulatedNetwork;
+import dev.banyan.overlay.net.link.emulation.FrameTap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;

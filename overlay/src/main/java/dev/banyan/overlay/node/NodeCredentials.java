@@ -1,12 +1,12 @@
 package dev.banyan.overlay.node;
 
-import dev.banyan.overlay.enrol.IdentityDirectory;
-import dev.banyan.overlay.enrol.Renewal;
-import dev.banyan.overlay.link.EnrolmentPort;
+import dev.banyan.overlay.group.enrol.IdentityDirectory;
+import dev.banyan.overlay.group.enrol.Renewal;
+import dev.banyan.overlay.net.link.EnrolmentPort;
+import dev.banyan.overlay.net.security.CertificateWatch;
+import dev.banyan.overlay.net.security.Certificates;
+import dev.banyan.overlay.net.security.NodeTls;
 import dev.banyan.overlay.node.config.NodeSettings;
-import dev.banyan.overlay.security.CertificateWatch;
-import dev.banyan.overlay.security.Certificates;
-import dev.banyan.overlay.security.NodeTls;
 import dev.banyan.tree.config.Section;
 import java.io.IOException;
 import java.time.InstantSource;

@@ -1,16 +1,16 @@
 package dev.banyan.overlay.node;
 
 import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.base.threads.LibraryThreads;
 import dev.banyan.overlay.group.Callbacks;
-import dev.banyan.overlay.link.LinkService;
-import dev.banyan.overlay.mail.MailService;
-import dev.banyan.overlay.member.GroupMember;
-import dev.banyan.overlay.member.NodeServices;
+import dev.banyan.overlay.group.mail.MailService;
+import dev.banyan.overlay.net.link.LinkService;
 import dev.banyan.overlay.node.config.NodeSettings;
 import dev.banyan.overlay.node.control.ControlPlane;
 import dev.banyan.overlay.node.control.StateDirectory;
+import dev.banyan.overlay.node.member.GroupMember;
+import dev.banyan.overlay.node.member.NodeServices;
 import dev.banyan.overlay.node.time.NodeClock;
-import dev.banyan.overlay.threads.LibraryThreads;
 import dev.banyan.tree.config.Durations;
 import java.time.Duration;
 import java.util.Collection;

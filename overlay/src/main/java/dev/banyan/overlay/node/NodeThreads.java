@@ -1,7 +1,7 @@
 package dev.banyan.overlay.node;
 
 import com.typesafe.config.Config;
-import dev.banyan.overlay.threads.LibraryThreads;
+import dev.banyan.overlay.base.threads.LibraryThreads;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ForkJoinWorkerThread;
 import java.util.concurrent.ThreadFactory;

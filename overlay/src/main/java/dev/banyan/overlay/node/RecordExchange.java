@@ -1,12 +1,12 @@
 package dev.banyan.overlay.node;
 
-import dev.banyan.overlay.enrol.IssuerLocation;
-import dev.banyan.overlay.enrol.Renewal;
-import dev.banyan.overlay.link.OfferedLink;
-import dev.banyan.overlay.membership.core.CoreCluster;
+import dev.banyan.overlay.group.enrol.IssuerLocation;
+import dev.banyan.overlay.group.enrol.Renewal;
+import dev.banyan.overlay.group.membership.core.CoreCluster;
+import dev.banyan.overlay.group.records.RecordVisits;
+import dev.banyan.overlay.group.records.RevocationPaths;
+import dev.banyan.overlay.net.link.OfferedLink;
 import dev.banyan.overlay.node.control.StateDirectory;
-import dev.banyan.overlay.records.RecordVisits;
-import dev.banyan.overlay.records.RevocationPaths;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;

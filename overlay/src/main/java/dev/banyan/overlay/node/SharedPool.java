@@ -1,8 +1,8 @@
 package dev.banyan.overlay.node;
 
 import com.typesafe.config.Config;
-import dev.banyan.overlay.threads.LibraryThreads;
-import dev.banyan.overlay.threads.Shared;
+import dev.banyan.overlay.base.threads.LibraryThreads;
+import dev.banyan.overlay.base.threads.Shared;
 import java.util.List;
 import java.util.concurrent.AbstractExecutorService;
 import java.util.concurrent.ExecutorService;

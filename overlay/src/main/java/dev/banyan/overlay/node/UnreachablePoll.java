@@ -1,8 +1,8 @@
 package dev.banyan.overlay.node;
 
-import dev.banyan.overlay.member.GroupMember;
-import dev.banyan.overlay.member.UnreachableMembers;
 import dev.banyan.overlay.node.control.ControlPlane;
+import dev.banyan.overlay.node.member.GroupMember;
+import dev.banyan.overlay.node.member.UnreachableMembers;
 import java.util.Collection;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;

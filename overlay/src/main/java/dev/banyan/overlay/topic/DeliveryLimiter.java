@@ -3,7 +3,7 @@ package dev.banyan.overlay.topic;
 import dev.banyan.overlay.Delivery;
 import dev.banyan.overlay.DeliveryLimit;
 import dev.banyan.overlay.OverlayException;
-import dev.banyan.overlay.topicstore.StoredSubscription;
+import dev.banyan.overlay.topic.store.StoredSubscription;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;

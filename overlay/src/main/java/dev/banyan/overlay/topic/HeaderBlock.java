@@ -1,7 +1,7 @@
 package dev.banyan.overlay.topic;
 
 import dev.banyan.overlay.Headers;
-import dev.banyan.overlay.topicsigning.SignatureHeader;
+import dev.banyan.overlay.topic.signing.SignatureHeader;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

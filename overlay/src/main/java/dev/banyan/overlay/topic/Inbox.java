@@ -1,10 +1,10 @@
 package dev.banyan.overlay.topic;
 
-import dev.banyan.overlay.live.SubscriberListener;
-import dev.banyan.overlay.live.core.EndCause;
-import dev.banyan.overlay.live.core.GapReason;
-import dev.banyan.overlay.live.core.StreamId;
-import dev.banyan.overlay.live.core.StreamPosition;
+import dev.banyan.overlay.engine.live.SubscriberListener;
+import dev.banyan.overlay.engine.live.core.EndCause;
+import dev.banyan.overlay.engine.live.core.GapReason;
+import dev.banyan.overlay.engine.live.core.StreamId;
+import dev.banyan.overlay.engine.live.core.StreamPosition;
 import io.netty.buffer.ByteBuf;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

@@ -11,7 +11,7 @@ import dev.banyan.overlay.SubscribeOptions;
 import dev.banyan.overlay.Subscription;
 import dev.banyan.overlay.Topic;
 import dev.banyan.overlay.TopicCodec;
-import dev.banyan.overlay.listener.SerialExecutor;
+import dev.banyan.overlay.base.threads.SerialExecutor;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;

@@ -1,6 +1,6 @@
 package dev.banyan.overlay.topic;
 
-import dev.banyan.overlay.live.MessageFormat;
+import dev.banyan.overlay.engine.live.MessageFormat;
 import io.netty.buffer.ByteBuf;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;

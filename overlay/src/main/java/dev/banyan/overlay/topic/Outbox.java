@@ -1,6 +1,6 @@
 package dev.banyan.overlay.topic;
 
-import dev.banyan.overlay.buffer.BufferPools;
+import dev.banyan.overlay.base.BufferPools;
 import io.netty.buffer.ByteBuf;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

@@ -3,7 +3,7 @@ package dev.banyan.overlay.topic;
 import dev.banyan.overlay.Headers;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.TopicCodec;
-import dev.banyan.overlay.live.MessageFormat;
+import dev.banyan.overlay.engine.live.MessageFormat;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,7 +1,7 @@
 package dev.banyan.overlay.topic;
 
 import dev.banyan.overlay.PublisherId;
-import dev.banyan.overlay.live.core.StreamId;
+import dev.banyan.overlay.engine.live.core.StreamId;
 
 /** How applications call streams. */
 final class Publishers {

@@ -1,6 +1,6 @@
 package dev.banyan.overlay.topic;
 
-import dev.banyan.overlay.listener.ListenerThreads;
+import dev.banyan.overlay.base.threads.ListenerThreads;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;

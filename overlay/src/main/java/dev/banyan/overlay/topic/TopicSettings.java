@@ -1,9 +1,9 @@
 package dev.banyan.overlay.topic;
 
-import dev.banyan.overlay.live.MessageFormat;
-import dev.banyan.overlay.live.core.LiveSettings;
-import dev.banyan.overlay.topicsigning.TopicPermissions;
-import dev.banyan.overlay.topicstore.DurableSettings;
+import dev.banyan.overlay.engine.live.MessageFormat;
+import dev.banyan.overlay.engine.live.core.LiveSettings;
+import dev.banyan.overlay.topic.signing.TopicPermissions;
+import dev.banyan.overlay.topic.store.DurableSettings;
 import dev.banyan.tree.config.Section;
 import java.time.Duration;
 

@@ -1,8 +1,8 @@
 package dev.banyan.overlay.topic;
 
 import dev.banyan.overlay.PurgeResult;
-import dev.banyan.overlay.live.LiveStreams;
-import dev.banyan.overlay.topicstore.DurableTopics;
+import dev.banyan.overlay.engine.live.LiveStreams;
+import dev.banyan.overlay.topic.store.DurableTopics;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.banyan.overlay.DeployHook;
 import dev.banyan.overlay.DeployOptions;
+import dev.banyan.overlay.base.digest.Sha256;
 import dev.banyan.overlay.deploy.core.Application;
 import dev.banyan.overlay.deploy.core.Assignment;
 import dev.banyan.overlay.deploy.core.Commands;
@@ -17,7 +18,6 @@ import dev.banyan.overlay.deploy.core.Report;
 import dev.banyan.overlay.deploy.core.Retention;
 import dev.banyan.overlay.deploy.core.Strategy;
 import dev.banyan.overlay.deploy.core.Survey;
-import dev.banyan.overlay.digest.Sha256;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

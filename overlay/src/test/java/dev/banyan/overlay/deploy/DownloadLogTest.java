@@ -2,7 +2,7 @@ package dev.banyan.overlay.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.banyan.overlay.warning.CapturedLog;
+import dev.banyan.overlay.base.text.CapturedLog;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;

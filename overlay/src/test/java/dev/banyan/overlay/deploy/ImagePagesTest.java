@@ -3,14 +3,14 @@ package dev.banyan.overlay.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.banyan.overlay.base.digest.Sha256;
 import dev.banyan.overlay.deploy.core.AuxiliaryImages;
 import dev.banyan.overlay.deploy.core.Content;
 import dev.banyan.overlay.deploy.core.ImageCatalog;
 import dev.banyan.overlay.deploy.core.PushedImage;
 import dev.banyan.overlay.deploy.core.Retention;
-import dev.banyan.overlay.digest.Sha256;
-import dev.banyan.overlay.records.core.RecordId;
-import dev.banyan.overlay.release.store.StoredImages;
+import dev.banyan.overlay.files.release.store.StoredImages;
+import dev.banyan.overlay.group.records.core.RecordId;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Base64;

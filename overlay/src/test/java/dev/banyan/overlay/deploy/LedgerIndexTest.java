@@ -2,9 +2,9 @@ package dev.banyan.overlay.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.banyan.overlay.base.digest.Sha256;
 import dev.banyan.overlay.deploy.core.Ledger;
-import dev.banyan.overlay.digest.Sha256;
-import dev.banyan.overlay.records.core.RecordId;
+import dev.banyan.overlay.group.records.core.RecordId;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;

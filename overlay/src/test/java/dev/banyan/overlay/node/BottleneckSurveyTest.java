@@ -3,8 +3,8 @@ package dev.banyan.overlay.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.banyan.overlay.member.GroupMember;
-import dev.banyan.overlay.status.Bottleneck;
+import dev.banyan.overlay.group.status.Bottleneck;
+import dev.banyan.overlay.node.member.GroupMember;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;

@@ -9,7 +9,7 @@ import dev.banyan.overlay.OverlaySettings;
 import dev.banyan.overlay.SendOptions;
 import dev.banyan.overlay.Transfer;
 import dev.banyan.overlay.TransferTraffic.Link;
-import dev.banyan.overlay.member.GroupMember;
+import dev.banyan.overlay.node.member.GroupMember;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -7,7 +7,7 @@ import dev.banyan.overlay.ClusterView;
 import dev.banyan.overlay.FreePorts;
 import dev.banyan.overlay.MemberInfo;
 import dev.banyan.overlay.OverlaySettings;
-import dev.banyan.overlay.member.GroupMember;
+import dev.banyan.overlay.node.member.GroupMember;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

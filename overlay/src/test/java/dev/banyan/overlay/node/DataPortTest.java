@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
-import dev.banyan.overlay.link.frame.LinkReason;
+import dev.banyan.overlay.net.link.frame.LinkReason;
 import dev.banyan.tree.protocol.WireVersions;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;

@@ -18,7 +18,7 @@ import dev.banyan.overlay.PublisherOptions;
 import dev.banyan.overlay.Subscription;
 import dev.banyan.overlay.Topic;
 import dev.banyan.overlay.TopicCodec;
-import dev.banyan.overlay.live.MessageFormat;
+import dev.banyan.overlay.engine.live.MessageFormat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -8,7 +8,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import dev.banyan.overlay.live.core.LiveSettings;
+import dev.banyan.overlay.engine.live.core.LiveSettings;
 import dev.banyan.tree.config.Section;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;

@@ -13,7 +13,7 @@ import dev.banyan.overlay.ReleaseVersion;
 import dev.banyan.overlay.SendOptions;
 import dev.banyan.overlay.Transfer;
 import dev.banyan.overlay.TransferStatus;
-import dev.banyan.overlay.release.SampleTree;
+import dev.banyan.overlay.files.release.SampleTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpExchange;
 import dev.banyan.overlay.FetchOptions;
-import dev.banyan.overlay.fetch.OriginScenario;
-import dev.banyan.overlay.fetch.cache.ContentCache;
-import dev.banyan.overlay.fetch.origin.WebServer;
+import dev.banyan.overlay.files.fetch.OriginScenario;
+import dev.banyan.overlay.files.fetch.cache.ContentCache;
+import dev.banyan.overlay.files.fetch.origin.WebServer;
 import dev.banyan.tree.Cases;
 import java.io.IOException;
 import java.io.InputStream;

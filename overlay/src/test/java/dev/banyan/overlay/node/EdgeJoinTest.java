@@ -12,7 +12,7 @@ import dev.banyan.overlay.Group;
 import dev.banyan.overlay.Overlay;
 import dev.banyan.overlay.OverlaySettings;
 import dev.banyan.overlay.TreeSnapshot;
-import dev.banyan.overlay.membership.SeedCheck;
+import dev.banyan.overlay.group.membership.SeedCheck;
 import dev.banyan.overlay.node.config.NodeSettings;
 import dev.banyan.overlay.node.control.SeedProbe;
 import java.nio.file.Files;

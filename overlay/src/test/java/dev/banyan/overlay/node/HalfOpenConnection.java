@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.banyan.overlay.ClusterView;
 import dev.banyan.overlay.OverlaySettings;
-import dev.banyan.overlay.security.TestAuthority;
+import dev.banyan.overlay.net.security.TestAuthority;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

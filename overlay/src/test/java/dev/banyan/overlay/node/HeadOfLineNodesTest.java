@@ -9,7 +9,7 @@ import dev.banyan.overlay.FetchedContent;
 import dev.banyan.overlay.SendOptions;
 import dev.banyan.overlay.Transfer;
 import dev.banyan.overlay.TransferStatus;
-import dev.banyan.overlay.fetch.origin.WebServer;
+import dev.banyan.overlay.files.fetch.origin.WebServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

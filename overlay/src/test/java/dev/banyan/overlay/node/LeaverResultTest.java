@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.banyan.overlay.Group;
 import dev.banyan.overlay.Overlay;
-import dev.banyan.overlay.member.GroupMember;
+import dev.banyan.overlay.node.member.GroupMember;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -27,20 +27,20 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Reads the JVM's log of loaded and initialized classes, from the start of a real process to its exit. */
 @Tag("long")
 class LoadedFeaturesTest {
-    private static final String FEATURES = "(bulk|transfers|release|hook|signing|patch|fetch|deploy|topicstore)\\..*";
+    private static final String FEATURES = "(engine.bulk|files|deploy|topic.store)\\..*";
 
     /** Every node validates all its settings. */
     private static final String SETTINGS =
-            ".*Settings|topicstore.RetentionRule|bulk.PatchMode|hook.HookProgram|deploy.core.Follower|fetch.origin.(OriginException|ProxyRules|TlsFiles)|fetch.origin.core.(RangeRules|SharingRules|SignatureParameters)";
+            ".*Settings|topic.store.RetentionRule|engine.bulk.PatchMode|files.hook.HookProgram|deploy.core.Follower|files.fetch.origin.(OriginException|ProxyRules|TlsFiles)|files.fetch.origin.core.(RangeRules|SharingRules|SignatureParameters)";
 
     /** They notice the first use. The coordinator is part of the group's state machine, and must know the members before the first transfer. */
     private static final String WATCHERS =
-            "deploy.DeploymentWatch|topicstore.(DurableTopics|ReplayRequest)|bulk.disk.DiskPool|bulk.coordinator..*|bulk.plan.RosterMember|bulk.transfer.AccessRate";
+            "deploy.DeploymentWatch|topic.store.(DurableTopics|ReplayRequest)|engine.bulk.disk.DiskPool|engine.bulk.coordinator..*|engine.bulk.plan.RosterMember|engine.bulk.transfer.AccessRate";
 
     /** The JVM loads the types in the signature of a lambda, without running any of their code. */
     private static final String SIGNATURES =
-            "deploy.(DeployHost|DeploymentService)|fetch.FetchResources|patch.PatchResources|release.(Releases|ReleaseSender|receive.ReceiveStorage)|topicstore.StoreService|transfers.(TransferFactory|TransferHistory)"
-                    + "|bulk.transfer.(MemberState|TransferId)|bulk.plan.Routing";
+            "deploy.(DeployHost|DeploymentService)|files.fetch.FetchResources|files.patch.PatchResources|files.release.(Releases|ReleaseSender|receive.ReceiveStorage)|topic.store.StoreService|files.transfers.(TransferFactory|TransferHistory)"
+                    + "|engine.bulk.transfer.(MemberState|TransferId)|engine.bulk.plan.Routing";
 
     private static final Pattern LOADED =
             Pattern.compile("^dev\\.banyan\\.overlay\\.([\\w.]+)\\S* source: ", Pattern.MULTILINE);
@@ -69,10 +69,10 @@ class LoadedFeaturesTest {
 
         assertThat(directory.resolve("received/file")).hasSameBinaryContentAs(file);
         assertThat(features(INITIALIZED))
-                .contains("bulk.TransferRunner")
-                .filteredOn(name -> name.matches("(fetch|patch|bulk.patch|deploy|topicstore)\\..*"))
+                .contains("engine.bulk.TransferRunner")
+                .filteredOn(name -> name.matches("(files.fetch|files.patch|engine.bulk.patch|deploy|topic.store)\\..*"))
                 // They record whether a patch was offered, and how fast the link is.
-                .containsOnly("patch.Patches", "patch.PatchPolicy");
+                .containsOnly("files.patch.Patches", "files.patch.PatchPolicy");
     }
 
     private List<String> features(Pattern event) throws IOException {

@@ -10,7 +10,7 @@ import dev.banyan.overlay.Overlay;
 import dev.banyan.overlay.OverlayEvent;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.Transfer;
-import dev.banyan.overlay.link.frame.LinkReason;
+import dev.banyan.overlay.net.link.frame.LinkReason;
 import java.net.ConnectException;
 import java.net.Socket;
 import java.nio.file.Path;

@@ -14,7 +14,7 @@ import dev.banyan.overlay.OverlaySettings;
 import dev.banyan.overlay.SendOptions;
 import dev.banyan.overlay.TopicCodec;
 import dev.banyan.overlay.Transfer;
-import dev.banyan.overlay.fetch.origin.WebServer;
+import dev.banyan.overlay.files.fetch.origin.WebServer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;

@@ -22,7 +22,7 @@ import dev.banyan.overlay.Subscription;
 import dev.banyan.overlay.TopicCodec;
 import dev.banyan.overlay.Transfer;
 import dev.banyan.overlay.TransferProgress;
-import dev.banyan.overlay.member.CoreFault;
+import dev.banyan.overlay.node.member.CoreFault;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;

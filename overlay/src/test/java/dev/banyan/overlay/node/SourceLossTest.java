@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.banyan.overlay.SendOptions;
-import dev.banyan.overlay.security.TestAuthority;
+import dev.banyan.overlay.net.security.TestAuthority;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

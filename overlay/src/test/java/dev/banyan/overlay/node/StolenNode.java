@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.banyan.overlay.Group;
 import dev.banyan.overlay.OverlaySettings;
-import dev.banyan.overlay.link.emulation.FrameTap;
-import dev.banyan.overlay.security.MessageSignatures;
-import dev.banyan.overlay.security.Revocation;
-import dev.banyan.overlay.security.Signer;
-import dev.banyan.overlay.security.TestAuthority;
+import dev.banyan.overlay.net.link.emulation.FrameTap;
+import dev.banyan.overlay.net.security.MessageSignatures;
+import dev.banyan.overlay.net.security.Revocation;
+import dev.banyan.overlay.net.security.Signer;
+import dev.banyan.overlay.net.security.TestAuthority;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;

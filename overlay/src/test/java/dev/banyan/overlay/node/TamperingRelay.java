@@ -1,10 +1,10 @@
 package dev.banyan.overlay.node;
 
-import dev.banyan.overlay.bulk.TransferSchema;
-import dev.banyan.overlay.bulk.coordinator.TransferMessage;
-import dev.banyan.overlay.bulk.transfer.TransferHeader;
-import dev.banyan.overlay.digest.Sha256;
-import dev.banyan.overlay.security.Signer;
+import dev.banyan.overlay.base.digest.Sha256;
+import dev.banyan.overlay.engine.bulk.TransferSchema;
+import dev.banyan.overlay.engine.bulk.coordinator.TransferMessage;
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.net.security.Signer;
 import dev.banyan.tree.actor.CborCodec;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContextBuilder;

@@ -19,7 +19,7 @@ import dev.banyan.overlay.SlowPolicy;
 import dev.banyan.overlay.Subscription;
 import dev.banyan.overlay.Topic;
 import dev.banyan.overlay.TopicCodec;
-import dev.banyan.overlay.member.GroupMember;
+import dev.banyan.overlay.node.member.GroupMember;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

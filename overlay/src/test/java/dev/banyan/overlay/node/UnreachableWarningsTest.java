@@ -15,7 +15,7 @@ import dev.banyan.overlay.Selector;
 import dev.banyan.overlay.SendOptions;
 import dev.banyan.overlay.Transfer;
 import dev.banyan.overlay.TransferResult;
-import dev.banyan.overlay.member.GroupMember;
+import dev.banyan.overlay.node.member.GroupMember;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;

@@ -1,7 +1,7 @@
 package dev.banyan.overlay.topic;
 
 import dev.banyan.overlay.Headers;
-import dev.banyan.overlay.live.MessageFormat;
+import dev.banyan.overlay.engine.live.MessageFormat;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;

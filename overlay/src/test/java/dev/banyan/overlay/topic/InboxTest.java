@@ -3,7 +3,7 @@ package dev.banyan.overlay.topic;
 import static dev.banyan.overlay.Patience.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.banyan.overlay.live.core.StreamId;
+import dev.banyan.overlay.engine.live.core.StreamId;
 import dev.banyan.tree.protocol.NodeId;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;

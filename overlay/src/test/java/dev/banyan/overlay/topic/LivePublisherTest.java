@@ -13,7 +13,7 @@ import dev.banyan.overlay.Receipt;
 import dev.banyan.overlay.Records;
 import dev.banyan.overlay.Topic;
 import dev.banyan.overlay.TopicCodec;
-import dev.banyan.overlay.live.core.Departed;
+import dev.banyan.overlay.engine.live.core.Departed;
 import dev.banyan.tree.protocol.NodeId;
 import java.io.IOException;
 import java.nio.ByteBuffer;

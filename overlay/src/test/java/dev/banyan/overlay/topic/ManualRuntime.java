@@ -1,7 +1,7 @@
 package dev.banyan.overlay.topic;
 
 import com.typesafe.config.ConfigFactory;
-import dev.banyan.overlay.live.core.LiveSettings;
+import dev.banyan.overlay.engine.live.core.LiveSettings;
 import dev.banyan.tree.config.Section;
 import java.time.Duration;
 import java.util.ArrayList;

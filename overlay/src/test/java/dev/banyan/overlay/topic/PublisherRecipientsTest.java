@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.banyan.overlay.Headers;
 import dev.banyan.overlay.Selector;
-import dev.banyan.overlay.recipients.Recipients;
+import dev.banyan.overlay.group.Recipients;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;

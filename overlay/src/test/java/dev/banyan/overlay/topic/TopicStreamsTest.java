@@ -14,9 +14,9 @@ import dev.banyan.overlay.SubscribeOptions;
 import dev.banyan.overlay.Subscription;
 import dev.banyan.overlay.Topic;
 import dev.banyan.overlay.TopicCodec;
-import dev.banyan.overlay.live.core.StartAt;
-import dev.banyan.overlay.live.core.StreamId;
-import dev.banyan.overlay.live.core.StreamPosition;
+import dev.banyan.overlay.engine.live.core.StartAt;
+import dev.banyan.overlay.engine.live.core.StreamId;
+import dev.banyan.overlay.engine.live.core.StreamPosition;
 import io.netty.buffer.Unpooled;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -298,7 +298,7 @@ class TopicStreamsTest {
                 .subscribe(SubscribeOptions.from(17).withSlowPolicy(SlowPolicy.DISCONNECT))
                 .runWith(Sink.ignore(), system);
         assertThat(subscription().start).isEqualTo(new StartAt(17));
-        assertThat(subscription().policy).isEqualTo(dev.banyan.overlay.live.core.SlowPolicy.DISCONNECT);
+        assertThat(subscription().policy).isEqualTo(dev.banyan.overlay.engine.live.core.SlowPolicy.DISCONNECT);
         assertThat(SubscribeOptions.latest().slowPolicy()).isEqualTo(SlowPolicy.DEMOTE);
     }
 

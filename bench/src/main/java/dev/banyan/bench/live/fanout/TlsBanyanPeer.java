@@ -1,7 +1,7 @@
 package dev.banyan.bench.live.fanout;
 
 import dev.banyan.bench.live.BenchException;
-import dev.banyan.server.ca.CaDirectory;
+import dev.banyan.server.identity.ca.CaDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

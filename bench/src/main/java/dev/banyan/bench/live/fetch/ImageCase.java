@@ -2,7 +2,7 @@ package dev.banyan.bench.live.fetch;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.banyan.bench.live.Loopback;
-import dev.banyan.overlay.digest.Sha256;
+import dev.banyan.overlay.base.digest.Sha256;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,8 +2,8 @@ package dev.banyan.dist.architecture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.banyan.overlay.platform.AtomicFile;
-import dev.banyan.overlay.platform.Replacement;
+import dev.banyan.overlay.base.platform.AtomicFile;
+import dev.banyan.overlay.base.platform.Replacement;
 import java.io.File;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;

@@ -15,13 +15,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Only {@code dev.banyan.overlay.platform} depends on the operating system. The rules read the sources, because most such dependencies are string constants.
+ * Only {@code dev.banyan.overlay.base.platform} depends on the operating system. The rules read the sources, because most such dependencies are string constants.
  * The benchmarks, which use Linux's tools, and the test kit are exempt.
  */
 class PlatformCodeTest {
     private static final List<String> MODULES =
             List.of("tree-builder", "overlay", "overlay/server", "overlay/spring-boot-starter");
-    private static final Path PLATFORM = Path.of("dev", "banyan", "overlay", "platform");
+    private static final Path PLATFORM = Path.of("dev", "banyan", "overlay", "base", "platform");
     private static final Pattern COMMENT = Pattern.compile("\\s*(/?\\*|//).*");
 
     private record Line(Path file, String text) {}
@@ -65,7 +65,7 @@ class PlatformCodeTest {
                 .as("the rule is current")
                 .anyMatch(line -> pattern.matcher(line.text()).find());
         assertThat(OUTSIDE.stream().filter(line -> pattern.matcher(line.text()).find()))
-                .as("use dev.banyan.overlay.platform for " + subject)
+                .as("use dev.banyan.overlay.base.platform for " + subject)
                 .isEmpty();
     }
 }

@@ -74,12 +74,12 @@ class PureCoresTest {
         "dev.banyan.tree.member",
         "dev.banyan.tree.sim",
         "dev.banyan.overlay..core..",
-        "dev.banyan.overlay.digest",
-        "dev.banyan.overlay.text",
-        "dev.banyan.overlay.warning",
-        "dev.banyan.overlay.bulk.transfer",
-        "dev.banyan.overlay.bulk.plan",
-        "dev.banyan.overlay.bulk.coordinator",
+        "dev.banyan.overlay.base.digest",
+        "dev.banyan.overlay.base.text",
+        "dev.banyan.overlay.net.url",
+        "dev.banyan.overlay.engine.bulk.transfer",
+        "dev.banyan.overlay.engine.bulk.plan",
+        "dev.banyan.overlay.engine.bulk.coordinator",
         "dev.banyan.sim"
     };
 
@@ -89,9 +89,10 @@ class PureCoresTest {
             .and(DescribedPredicate.not(nameMatching("dev\\.banyan\\.sim\\.CodecSizes")))
             .or(
                     nameMatching(
-                            "dev\\.banyan\\.overlay\\.link\\.(DelayBackoff|OneWayDelay|SendAhead|LinkLiveness|LivenessSettings|frame\\.LinkKind)(\\$.*)?"))
-            .or(nameMatching(
-                    "dev\\.banyan\\.overlay\\.live\\.(LiveFrameSize|FrameWriter|FrameOut|FrameKinds)(\\$.*)?"));
+                            "dev\\.banyan\\.overlay\\.net\\.link\\.(DelayBackoff|OneWayDelay|SendAhead|LinkLiveness|LivenessSettings|frame\\.LinkKind)(\\$.*)?"))
+            .or(
+                    nameMatching(
+                            "dev\\.banyan\\.overlay\\.engine\\.live\\.(LiveFrameSize|FrameWriter|FrameOut|FrameKinds)(\\$.*)?"));
 
     private static final DescribedPredicate<JavaClass> CORES =
             DescribedPredicate.describe("are cores", type -> CORE_TYPES.test(type.getBaseComponentType()));

@@ -4,8 +4,8 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
-import dev.banyan.overlay.bulk.transfer.TransferHeader;
-import dev.banyan.overlay.bulk.transfer.TransferKind;
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.engine.bulk.transfer.TransferKind;
 import java.lang.reflect.RecordComponent;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 @Tag("long")
 class TransferKindRulesTest {
     private static final JavaClasses PRODUCT = Product.classes();
-    private static final String BULK = "dev\\.banyan\\.overlay\\.bulk\\.";
+    private static final String BULK = "dev\\.banyan\\.overlay\\.engine\\.bulk\\.";
 
     @Test
     void onlyTheCodecSeesTheWireFieldsThatEncodeTheKind() {

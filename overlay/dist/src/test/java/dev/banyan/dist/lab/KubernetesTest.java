@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.banyan.dist.processes.Release;
-import dev.banyan.overlay.status.BuildVersion;
+import dev.banyan.overlay.group.status.BuildVersion;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -3,7 +3,7 @@ package dev.banyan.dist.lab;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.banyan.overlay.Repository;
-import dev.banyan.overlay.status.BuildVersion;
+import dev.banyan.overlay.group.status.BuildVersion;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;

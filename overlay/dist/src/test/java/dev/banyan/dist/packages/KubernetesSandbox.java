@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.banyan.overlay.security.SecretFiles;
+import dev.banyan.overlay.net.security.SecretFiles;
 import dev.banyan.server.CommandProcess;
 import java.io.File;
 import java.io.IOException;

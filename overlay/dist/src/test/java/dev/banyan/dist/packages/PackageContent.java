@@ -1,7 +1,7 @@
 package dev.banyan.dist.packages;
 
 import dev.banyan.overlay.Repository;
-import dev.banyan.overlay.status.BuildVersion;
+import dev.banyan.overlay.group.status.BuildVersion;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;

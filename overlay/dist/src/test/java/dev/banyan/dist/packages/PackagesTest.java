@@ -3,8 +3,8 @@ package dev.banyan.dist.packages;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.banyan.overlay.OverlaySettings;
+import dev.banyan.overlay.group.status.BuildVersion;
 import dev.banyan.overlay.node.config.NodeConfig;
-import dev.banyan.overlay.status.BuildVersion;
 import dev.banyan.server.daemon.ServerSettings;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

@@ -5,11 +5,11 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.banyan.overlay.FreePorts;
-import dev.banyan.overlay.digest.Sha256;
-import dev.banyan.overlay.fetch.origin.Origin;
-import dev.banyan.overlay.fetch.origin.WebServer;
+import dev.banyan.overlay.base.digest.Sha256;
+import dev.banyan.overlay.files.fetch.origin.Origin;
+import dev.banyan.overlay.files.fetch.origin.WebServer;
+import dev.banyan.server.admin.image.TestArchive;
 import dev.banyan.server.cli.identity.TokenCluster;
-import dev.banyan.server.image.TestArchive;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -3,8 +3,8 @@ package dev.banyan.dist.processes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.banyan.overlay.fetch.origin.WebServer;
-import dev.banyan.overlay.security.TestAuthority;
+import dev.banyan.overlay.files.fetch.origin.WebServer;
+import dev.banyan.overlay.net.security.TestAuthority;
 import dev.banyan.server.CommandProcess;
 import java.io.IOException;
 import java.net.URI;

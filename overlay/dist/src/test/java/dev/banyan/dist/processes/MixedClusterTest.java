@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.banyan.overlay.FileAssertions;
-import dev.banyan.overlay.fetch.origin.WebServer;
-import dev.banyan.overlay.patch.Builds;
-import dev.banyan.overlay.status.BuildVersion;
-import dev.banyan.server.image.TestArchive;
+import dev.banyan.overlay.files.fetch.origin.WebServer;
+import dev.banyan.overlay.files.patch.Builds;
+import dev.banyan.overlay.group.status.BuildVersion;
+import dev.banyan.server.admin.image.TestArchive;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

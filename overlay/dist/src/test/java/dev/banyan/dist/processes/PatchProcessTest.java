@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.banyan.overlay.patch.Builds;
+import dev.banyan.overlay.files.patch.Builds;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -30,7 +30,7 @@ class PatchProcessTest {
     /** Interprets the codec, so that it can be caught at work. */
     private static final List<String> SLOW_CODEC = List.of(
             "env",
-            "JAVA_TOOL_OPTIONS=-XX:CompileCommand=quiet -XX:CompileCommand=exclude,dev.banyan.overlay.bulk.patch.*::*");
+            "JAVA_TOOL_OPTIONS=-XX:CompileCommand=quiet -XX:CompileCommand=exclude,dev.banyan.overlay.engine.bulk.patch.*::*");
 
     @TempDir
     Path directory;

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.banyan.overlay.Recording;
-import dev.banyan.overlay.fetch.origin.WebServer;
+import dev.banyan.overlay.files.fetch.origin.WebServer;
 import dev.banyan.server.Main;
 import dev.banyan.server.cli.RecordedConsole;
 import java.io.IOException;

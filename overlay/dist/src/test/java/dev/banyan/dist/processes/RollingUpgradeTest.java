@@ -3,7 +3,7 @@ package dev.banyan.dist.processes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.banyan.overlay.status.BuildVersion;
+import dev.banyan.overlay.group.status.BuildVersion;
 import dev.banyan.server.CommandProcess;
 import dev.banyan.server.Main;
 import dev.banyan.server.admin.json.MemberLine;

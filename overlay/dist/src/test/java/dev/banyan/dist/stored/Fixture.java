@@ -3,9 +3,9 @@ package dev.banyan.dist.stored;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.banyan.overlay.FreePorts;
-import dev.banyan.overlay.bulk.disk.Digests;
-import dev.banyan.overlay.digest.Checksum;
-import dev.banyan.overlay.fetch.cache.ContentCache;
+import dev.banyan.overlay.base.digest.Checksum;
+import dev.banyan.overlay.engine.bulk.disk.Digests;
+import dev.banyan.overlay.files.fetch.cache.ContentCache;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

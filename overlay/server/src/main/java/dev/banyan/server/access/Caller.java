@@ -4,7 +4,7 @@ import dev.banyan.overlay.DeployOptions;
 import dev.banyan.overlay.Selector;
 import dev.banyan.overlay.SendOptions;
 import dev.banyan.overlay.deploy.core.Selectors;
-import dev.banyan.overlay.release.store.StoredImages;
+import dev.banyan.overlay.files.release.store.StoredImages;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

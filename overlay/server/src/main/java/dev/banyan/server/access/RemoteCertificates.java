@@ -1,10 +1,10 @@
 package dev.banyan.server.access;
 
-import dev.banyan.overlay.security.CertificateChain;
-import dev.banyan.overlay.security.CertificateNames;
-import dev.banyan.overlay.security.Certificates;
-import dev.banyan.overlay.security.Signer;
-import dev.banyan.server.ca.CertificateAuthority;
+import dev.banyan.overlay.net.security.CertificateChain;
+import dev.banyan.overlay.net.security.CertificateNames;
+import dev.banyan.overlay.net.security.Certificates;
+import dev.banyan.overlay.net.security.Signer;
+import dev.banyan.server.identity.ca.CertificateAuthority;
 import java.io.IOException;
 import java.security.KeyPair;
 import java.security.cert.X509Certificate;

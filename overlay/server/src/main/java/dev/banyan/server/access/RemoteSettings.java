@@ -1,10 +1,10 @@
 package dev.banyan.server.access;
 
 import dev.banyan.overlay.group.DataAddress;
-import dev.banyan.overlay.link.Hosts;
-import dev.banyan.overlay.link.ListenSettings;
-import dev.banyan.overlay.security.SecuritySettings;
-import dev.banyan.overlay.security.Signer;
+import dev.banyan.overlay.net.link.Hosts;
+import dev.banyan.overlay.net.link.ListenSettings;
+import dev.banyan.overlay.net.security.SecuritySettings;
+import dev.banyan.overlay.net.security.Signer;
 import dev.banyan.tree.config.Section;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package dev.banyan.server.access;
 
-import dev.banyan.overlay.digest.Sha256;
-import dev.banyan.overlay.security.SecretFiles;
+import dev.banyan.overlay.base.digest.Sha256;
+import dev.banyan.overlay.net.security.SecretFiles;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package dev.banyan.server.access;
 
-import dev.banyan.overlay.security.CertificateNames;
-import dev.banyan.overlay.security.Certificates;
+import dev.banyan.overlay.net.security.CertificateNames;
+import dev.banyan.overlay.net.security.Certificates;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;

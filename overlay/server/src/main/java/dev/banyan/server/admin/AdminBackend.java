@@ -7,7 +7,7 @@ import dev.banyan.overlay.NodeRole;
 import dev.banyan.overlay.Questions;
 import dev.banyan.overlay.RoundTrip;
 import dev.banyan.overlay.StateTable;
-import dev.banyan.overlay.status.NodeStatus;
+import dev.banyan.overlay.group.status.NodeStatus;
 import dev.banyan.server.admin.json.Health;
 import dev.banyan.server.admin.json.JournalEntry;
 import dev.banyan.server.admin.json.Reachability;

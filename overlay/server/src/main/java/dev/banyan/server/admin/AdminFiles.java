@@ -1,8 +1,8 @@
 package dev.banyan.server.admin;
 
 import dev.banyan.overlay.OverlayException;
-import dev.banyan.overlay.platform.AtomicFile;
-import dev.banyan.overlay.platform.Permissions;
+import dev.banyan.overlay.base.platform.AtomicFile;
+import dev.banyan.overlay.base.platform.Permissions;
 import java.io.IOException;
 import java.net.Inet6Address;
 import java.net.InetSocketAddress;

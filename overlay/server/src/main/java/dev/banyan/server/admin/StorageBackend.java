@@ -1,10 +1,10 @@
 package dev.banyan.server.admin;
 
 import dev.banyan.overlay.Selector;
-import dev.banyan.overlay.fetch.Preloads;
-import dev.banyan.overlay.fetch.cache.Pins;
-import dev.banyan.overlay.storage.PruneReport;
-import dev.banyan.overlay.storage.StorageKind;
+import dev.banyan.overlay.base.storage.PruneReport;
+import dev.banyan.overlay.base.storage.StorageKind;
+import dev.banyan.overlay.files.fetch.Preloads;
+import dev.banyan.overlay.files.fetch.cache.Pins;
 import dev.banyan.server.admin.json.PinReport;
 import dev.banyan.server.admin.json.StorageReport;
 import java.util.List;

@@ -9,8 +9,8 @@ import dev.banyan.overlay.PurgeResult;
 import dev.banyan.overlay.Receipt;
 import dev.banyan.overlay.Subscription;
 import dev.banyan.overlay.TopicDelivery;
-import dev.banyan.overlay.status.DurableReport;
-import dev.banyan.overlay.storage.DurableBackup;
+import dev.banyan.overlay.base.storage.DurableBackup;
+import dev.banyan.overlay.group.status.DurableReport;
 import dev.banyan.overlay.topic.TopicSettings;
 import dev.banyan.server.admin.json.TopicReport;
 import java.nio.file.Path;
@@ -83,7 +83,7 @@ public interface TopicBackend {
     /** Completes with the number of stores that have synced the messages from {@code first} to the number {@code last}, once they are enough. */
     CompletionStage<Integer> awaitStored(Receipt first, long last, int copies, Duration timeout);
 
-    /** See {@link dev.banyan.overlay.topicstore.DurableTopics#claim}. */
+    /** See {@link dev.banyan.overlay.topic.store.DurableTopics#claim}. */
     CompletionStage<List<Receipt>> claim(String topic, String key, int count, Duration timeout, Future<?> ended);
 
     /** Saves the position of a durable name, with all acknowledgements so far. */

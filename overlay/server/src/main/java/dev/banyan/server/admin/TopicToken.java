@@ -1,6 +1,6 @@
 package dev.banyan.server.admin;
 
-import dev.banyan.overlay.live.core.TopicFilter;
+import dev.banyan.overlay.engine.live.core.TopicFilter;
 import java.util.List;
 
 /**

@@ -3,7 +3,7 @@ package dev.banyan.server.admin;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
-import dev.banyan.overlay.live.core.TopicFilter;
+import dev.banyan.overlay.engine.live.core.TopicFilter;
 import dev.banyan.tree.config.Section;
 import java.io.IOException;
 import java.nio.file.Files;

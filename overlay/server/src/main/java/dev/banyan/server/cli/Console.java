@@ -1,8 +1,8 @@
 package dev.banyan.server.cli;
 
-import dev.banyan.overlay.platform.Encodings;
-import dev.banyan.overlay.platform.Permissions;
-import dev.banyan.overlay.platform.UnixAttributes;
+import dev.banyan.overlay.base.platform.Encodings;
+import dev.banyan.overlay.base.platform.Permissions;
+import dev.banyan.overlay.base.platform.UnixAttributes;
 import dev.banyan.server.cli.text.Format;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;

@@ -1,7 +1,7 @@
 package dev.banyan.server.cli;
 
 import com.typesafe.config.ConfigException;
-import dev.banyan.overlay.fetch.origin.core.HttpUrl;
+import dev.banyan.overlay.net.url.HttpUrl;
 import dev.banyan.server.cli.text.ShellWord;
 import java.io.File;
 import java.util.Arrays;

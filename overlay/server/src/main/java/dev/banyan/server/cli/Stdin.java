@@ -1,7 +1,7 @@
 package dev.banyan.server.cli;
 
-import dev.banyan.overlay.platform.FileModes;
-import dev.banyan.overlay.platform.UnixAttributes;
+import dev.banyan.overlay.base.platform.FileModes;
+import dev.banyan.overlay.base.platform.UnixAttributes;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;

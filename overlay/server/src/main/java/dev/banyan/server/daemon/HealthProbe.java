@@ -1,8 +1,8 @@
 package dev.banyan.server.daemon;
 
 import dev.banyan.overlay.ClusterView;
-import dev.banyan.overlay.member.GroupMember;
 import dev.banyan.overlay.node.OverlayNode;
+import dev.banyan.overlay.node.member.GroupMember;
 import dev.banyan.server.admin.json.Health;
 import dev.banyan.tree.protocol.NodeId;
 import java.util.List;

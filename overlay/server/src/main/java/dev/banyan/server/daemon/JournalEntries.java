@@ -3,7 +3,7 @@ package dev.banyan.server.daemon;
 import dev.banyan.overlay.OverlayEvent;
 import dev.banyan.overlay.PlaceReason;
 import dev.banyan.overlay.RolloutTakeover;
-import dev.banyan.overlay.status.JsonNumbers;
+import dev.banyan.overlay.group.status.JsonNumbers;
 import dev.banyan.server.admin.json.JournalEntry;
 import dev.banyan.tree.config.Durations;
 import java.time.Duration;

@@ -1,13 +1,13 @@
 package dev.banyan.server.daemon;
 
 import dev.banyan.overlay.Selector;
-import dev.banyan.overlay.fetch.Preloads;
-import dev.banyan.overlay.fetch.cache.Pins;
+import dev.banyan.overlay.base.storage.PruneReport;
+import dev.banyan.overlay.base.storage.StorageKind;
+import dev.banyan.overlay.files.fetch.Preloads;
+import dev.banyan.overlay.files.fetch.cache.Pins;
 import dev.banyan.overlay.group.Callbacks;
-import dev.banyan.overlay.member.GroupMember;
 import dev.banyan.overlay.node.OverlayNode;
-import dev.banyan.overlay.storage.PruneReport;
-import dev.banyan.overlay.storage.StorageKind;
+import dev.banyan.overlay.node.member.GroupMember;
 import dev.banyan.server.admin.StorageBackend;
 import dev.banyan.server.admin.json.PinReport;
 import dev.banyan.server.admin.json.StorageReport;

@@ -1,18 +1,18 @@
 package dev.banyan.server.daemon;
 
 import dev.banyan.overlay.SendOptions;
-import dev.banyan.overlay.bulk.disk.SourceContent;
-import dev.banyan.overlay.bulk.transfer.DirectoryHeader;
-import dev.banyan.overlay.listener.ListenerThreads;
-import dev.banyan.overlay.member.GroupMember;
+import dev.banyan.overlay.base.threads.ListenerThreads;
+import dev.banyan.overlay.engine.bulk.disk.SourceContent;
+import dev.banyan.overlay.engine.bulk.transfer.DirectoryHeader;
 import dev.banyan.overlay.node.OverlayNode;
+import dev.banyan.overlay.node.member.GroupMember;
+import dev.banyan.server.admin.image.NodeImages;
 import dev.banyan.server.admin.json.ImageRequest;
 import dev.banyan.server.admin.json.PushReport;
 import dev.banyan.server.admin.json.SendReport;
-import dev.banyan.server.image.NodeImages;
-import dev.banyan.server.upload.UploadCommands;
-import dev.banyan.server.upload.UploadLimits;
-import dev.banyan.server.upload.UploadStore;
+import dev.banyan.server.admin.upload.UploadCommands;
+import dev.banyan.server.admin.upload.UploadLimits;
+import dev.banyan.server.admin.upload.UploadStore;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;

@@ -1,12 +1,12 @@
 package dev.banyan.server.daemon;
 
 import dev.banyan.overlay.OverlaySettings;
-import dev.banyan.overlay.enrol.Enrolment;
+import dev.banyan.overlay.group.enrol.Enrolment;
 import dev.banyan.overlay.node.config.NodeConfig;
 import dev.banyan.server.access.RemoteSettings;
 import dev.banyan.server.admin.AdminSettings;
 import dev.banyan.server.admin.MetricsSettings;
-import dev.banyan.server.issuer.IssuerSettings;
+import dev.banyan.server.identity.issuer.IssuerSettings;
 import dev.banyan.server.mirror.config.MirrorSettings;
 import dev.banyan.tree.config.Section;
 import java.util.Optional;

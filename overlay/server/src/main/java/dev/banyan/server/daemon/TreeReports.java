@@ -2,8 +2,8 @@ package dev.banyan.server.daemon;
 
 import dev.banyan.overlay.NodeRole;
 import dev.banyan.overlay.TreeSurvey;
-import dev.banyan.overlay.member.GroupMember;
-import dev.banyan.overlay.status.JsonNumbers;
+import dev.banyan.overlay.group.status.JsonNumbers;
+import dev.banyan.overlay.node.member.GroupMember;
 import dev.banyan.server.admin.json.Reachability;
 import dev.banyan.server.admin.json.TreeReport;
 import dev.banyan.tree.protocol.Connectivity;

@@ -1,6 +1,6 @@
 package dev.banyan.server.http;
 
-import dev.banyan.overlay.platform.ProcFiles;
+import dev.banyan.overlay.base.platform.ProcFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;

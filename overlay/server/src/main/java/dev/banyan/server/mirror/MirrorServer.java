@@ -2,8 +2,8 @@ package dev.banyan.server.mirror;
 
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.deploy.MemberImages;
-import dev.banyan.overlay.fetch.FetchRequests;
-import dev.banyan.overlay.fetch.FetchResources;
+import dev.banyan.overlay.files.fetch.FetchRequests;
+import dev.banyan.overlay.files.fetch.FetchResources;
 import dev.banyan.server.http.HttpHandler;
 import dev.banyan.server.http.HttpLimits;
 import dev.banyan.server.http.HttpServer;

@@ -1,10 +1,10 @@
 package dev.banyan.server.service;
 
 import dev.banyan.overlay.OverlayException;
-import dev.banyan.overlay.platform.AtomicFile;
-import dev.banyan.overlay.platform.RootAccess;
-import dev.banyan.overlay.platform.Scratch;
-import dev.banyan.overlay.platform.UnixAttributes;
+import dev.banyan.overlay.base.platform.AtomicFile;
+import dev.banyan.overlay.base.platform.RootAccess;
+import dev.banyan.overlay.base.platform.Scratch;
+import dev.banyan.overlay.base.platform.UnixAttributes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

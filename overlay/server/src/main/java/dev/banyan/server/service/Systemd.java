@@ -1,6 +1,6 @@
 package dev.banyan.server.service;
 
-import dev.banyan.overlay.platform.Programs;
+import dev.banyan.overlay.base.platform.Programs;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.banyan.overlay.digest.Sha256;
+import dev.banyan.overlay.base.digest.Sha256;
 import dev.banyan.server.Main;
 import dev.banyan.server.access.RemoteCluster.Response;
 import dev.banyan.server.access.RemoteSamples.Outsider;
 import dev.banyan.server.access.RemoteSamples.Sample;
+import dev.banyan.server.admin.image.TestArchive;
 import dev.banyan.server.cli.RecordedConsole;
 import dev.banyan.server.cli.identity.TokenCluster.Run;
-import dev.banyan.server.image.TestArchive;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -6,8 +6,8 @@ import static dev.banyan.server.access.RemoteSamples.Outsider.SELECTOR;
 import static dev.banyan.server.access.RemoteSamples.Outsider.VERB;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.banyan.overlay.digest.Sha256;
-import dev.banyan.server.image.TestArchive;
+import dev.banyan.overlay.base.digest.Sha256;
+import dev.banyan.server.admin.image.TestArchive;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.EnumMap;

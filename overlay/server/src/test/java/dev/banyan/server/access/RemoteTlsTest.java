@@ -3,11 +3,11 @@ package dev.banyan.server.access;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.banyan.overlay.security.Certificates;
-import dev.banyan.overlay.security.SecretFiles;
-import dev.banyan.overlay.security.Signer;
+import dev.banyan.overlay.net.security.Certificates;
+import dev.banyan.overlay.net.security.SecretFiles;
+import dev.banyan.overlay.net.security.Signer;
 import dev.banyan.server.access.RemoteCertificates.NodeIdentity;
-import dev.banyan.server.ca.CertificateAuthority;
+import dev.banyan.server.identity.ca.CertificateAuthority;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
-import dev.banyan.overlay.live.core.TopicFilter;
+import dev.banyan.overlay.engine.live.core.TopicFilter;
 import dev.banyan.tree.config.Section;
 import java.io.IOException;
 import java.nio.file.Files;

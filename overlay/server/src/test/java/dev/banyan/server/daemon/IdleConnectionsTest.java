@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.banyan.overlay.OverlaySettings;
-import dev.banyan.overlay.admission.PendingConnections;
 import dev.banyan.overlay.group.DataAddress;
+import dev.banyan.overlay.net.admission.PendingConnections;
+import dev.banyan.overlay.net.security.TestAuthority;
 import dev.banyan.overlay.node.Nodes;
-import dev.banyan.overlay.security.TestAuthority;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;

@@ -3,9 +3,9 @@ package dev.banyan.server.daemon;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.banyan.overlay.member.CoreFault;
-import dev.banyan.overlay.member.GroupMember;
 import dev.banyan.overlay.node.OverlayNode;
+import dev.banyan.overlay.node.member.CoreFault;
+import dev.banyan.overlay.node.member.GroupMember;
 import dev.banyan.server.admin.json.JournalEntry;
 import dev.banyan.testkit.BanyanCluster;
 import org.junit.jupiter.api.Tag;

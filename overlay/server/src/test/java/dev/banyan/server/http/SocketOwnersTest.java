@@ -2,7 +2,7 @@ package dev.banyan.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.banyan.overlay.platform.UnixAttributes;
+import dev.banyan.overlay.base.platform.UnixAttributes;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -3,7 +3,7 @@ package dev.banyan.server.mirror;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.banyan.overlay.FreePorts;
-import dev.banyan.overlay.fetch.origin.WebServer;
+import dev.banyan.overlay.files.fetch.origin.WebServer;
 import dev.banyan.overlay.node.config.NodeConfig;
 import dev.banyan.server.daemon.StandaloneNode;
 import java.io.IOException;

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.banyan.overlay.FreePorts;
-import dev.banyan.overlay.digest.Sha256;
-import dev.banyan.overlay.fetch.origin.WebServer;
-import dev.banyan.overlay.platform.RootAccess;
+import dev.banyan.overlay.base.digest.Sha256;
+import dev.banyan.overlay.base.platform.RootAccess;
+import dev.banyan.overlay.files.fetch.origin.WebServer;
 import dev.banyan.server.CommandProcess;
+import dev.banyan.server.admin.image.TestArchive;
 import dev.banyan.server.cli.identity.TokenCluster;
-import dev.banyan.server.image.TestArchive;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package dev.banyan.overlay.deploy.core;
 
-import dev.banyan.overlay.digest.FieldWriter;
+import dev.banyan.overlay.base.digest.FieldWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.Collections;

@@ -1,6 +1,6 @@
 package dev.banyan.overlay.deploy.core;
 
-import dev.banyan.overlay.text.NameList;
+import dev.banyan.overlay.base.text.NameList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;

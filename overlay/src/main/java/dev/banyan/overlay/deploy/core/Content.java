@@ -1,7 +1,7 @@
 package dev.banyan.overlay.deploy.core;
 
-import dev.banyan.overlay.digest.FieldWriter;
-import dev.banyan.overlay.digest.Sha256;
+import dev.banyan.overlay.base.digest.FieldWriter;
+import dev.banyan.overlay.base.digest.Sha256;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;

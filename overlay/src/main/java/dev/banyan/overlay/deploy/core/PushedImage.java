@@ -1,6 +1,6 @@
 package dev.banyan.overlay.deploy.core;
 
-import dev.banyan.overlay.digest.Sha256;
+import dev.banyan.overlay.base.digest.Sha256;
 import java.util.Comparator;
 import java.util.HexFormat;
 

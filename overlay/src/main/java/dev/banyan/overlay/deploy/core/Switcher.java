@@ -1,6 +1,6 @@
 package dev.banyan.overlay.deploy.core;
 
-import dev.banyan.overlay.digest.Sha256;
+import dev.banyan.overlay.base.digest.Sha256;
 import dev.banyan.tree.backoff.Backoff;
 import dev.banyan.tree.protocol.TreeProtocol;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.banyan.overlay.group.core;
 
-import dev.banyan.overlay.state.core.Entry;
+import dev.banyan.overlay.engine.state.core.Entry;
 import dev.banyan.tree.attach.Attachment;
 import dev.banyan.tree.protocol.Member;
 import dev.banyan.tree.protocol.NodeId;

@@ -1,7 +1,7 @@
 package dev.banyan.overlay.group.core;
 
-import dev.banyan.overlay.bulk.transfer.TransferId;
-import dev.banyan.overlay.live.core.LiveCore;
+import dev.banyan.overlay.engine.bulk.transfer.TransferId;
+import dev.banyan.overlay.engine.live.core.LiveCore;
 import dev.banyan.tree.protocol.Input;
 import dev.banyan.tree.protocol.TreeProtocol;
 import java.util.List;

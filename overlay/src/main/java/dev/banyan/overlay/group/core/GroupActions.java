@@ -1,7 +1,7 @@
 package dev.banyan.overlay.group.core;
 
-import dev.banyan.overlay.bulk.coordinator.TransferMessage;
-import dev.banyan.overlay.bulk.transfer.TransferId;
+import dev.banyan.overlay.engine.bulk.coordinator.TransferMessage;
+import dev.banyan.overlay.engine.bulk.transfer.TransferId;
 import dev.banyan.tree.protocol.Input;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeEvent;

@@ -1,8 +1,8 @@
 package dev.banyan.overlay.group.core;
 
-import dev.banyan.overlay.state.core.Entry;
-import dev.banyan.overlay.state.core.StateCore;
-import dev.banyan.overlay.state.core.Value;
+import dev.banyan.overlay.engine.state.core.Entry;
+import dev.banyan.overlay.engine.state.core.StateCore;
+import dev.banyan.overlay.engine.state.core.Value;
 import dev.banyan.tree.protocol.Connectivity;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.Site;

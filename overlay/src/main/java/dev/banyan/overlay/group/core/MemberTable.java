@@ -1,7 +1,7 @@
 package dev.banyan.overlay.group.core;
 
-import dev.banyan.overlay.state.core.Entry;
-import dev.banyan.overlay.state.core.StateCore;
+import dev.banyan.overlay.engine.state.core.Entry;
+import dev.banyan.overlay.engine.state.core.StateCore;
 import dev.banyan.tree.protocol.Member;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.Site;

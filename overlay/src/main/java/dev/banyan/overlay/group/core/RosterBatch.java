@@ -1,6 +1,6 @@
 package dev.banyan.overlay.group.core;
 
-import dev.banyan.overlay.bulk.plan.RosterMember;
+import dev.banyan.overlay.engine.bulk.plan.RosterMember;
 import dev.banyan.tree.protocol.TreeEvent;
 import java.util.ArrayList;
 import java.util.List;

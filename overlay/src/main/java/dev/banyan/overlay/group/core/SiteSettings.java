@@ -1,6 +1,6 @@
 package dev.banyan.overlay.group.core;
 
-import dev.banyan.overlay.state.core.Value;
+import dev.banyan.overlay.engine.state.core.Value;
 import dev.banyan.tree.config.Section;
 import dev.banyan.tree.protocol.Site;
 import java.nio.charset.StandardCharsets;

@@ -1,7 +1,7 @@
 package dev.banyan.overlay.group.core;
 
-import dev.banyan.overlay.bulk.coordinator.CoordinatorEffect;
-import dev.banyan.overlay.bulk.transfer.TransferId;
+import dev.banyan.overlay.engine.bulk.coordinator.CoordinatorEffect;
+import dev.banyan.overlay.engine.bulk.transfer.TransferId;
 import dev.banyan.tree.protocol.NodeId;
 
 /** The transfer effects of a {@link GroupCore}. The ordering rules of {@link GroupActions} apply. */

@@ -1,6 +1,6 @@
 package dev.banyan.overlay.group.core;
 
-import dev.banyan.overlay.bulk.coordinator.CoordinatorEffect;
+import dev.banyan.overlay.engine.bulk.coordinator.CoordinatorEffect;
 import dev.banyan.overlay.group.core.TreeLinks.TreeLink;
 import dev.banyan.tree.protocol.LinkRole;
 import java.util.Optional;

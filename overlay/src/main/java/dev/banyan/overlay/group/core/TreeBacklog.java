@@ -1,8 +1,8 @@
 package dev.banyan.overlay.group.core;
 
-import dev.banyan.overlay.bulk.coordinator.PlanPiece;
-import dev.banyan.overlay.bulk.coordinator.TransferMessage;
-import dev.banyan.overlay.state.core.StateMessage;
+import dev.banyan.overlay.engine.bulk.coordinator.PlanPiece;
+import dev.banyan.overlay.engine.bulk.coordinator.TransferMessage;
+import dev.banyan.overlay.engine.state.core.StateMessage;
 import java.util.ArrayDeque;
 import java.util.Collection;
 

@@ -1,8 +1,8 @@
 package dev.banyan.overlay.group.events;
 
 import dev.banyan.overlay.Subscription;
-import dev.banyan.overlay.listener.Feed;
-import dev.banyan.overlay.listener.FeedSubscription;
+import dev.banyan.overlay.base.threads.Feed;
+import dev.banyan.overlay.base.threads.FeedSubscription;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;

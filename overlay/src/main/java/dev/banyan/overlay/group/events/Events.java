@@ -2,8 +2,8 @@ package dev.banyan.overlay.group.events;
 
 import dev.banyan.overlay.OverlayEvent;
 import dev.banyan.overlay.PlaceReason;
-import dev.banyan.overlay.live.core.LiveEffect;
-import dev.banyan.overlay.live.core.StreamId;
+import dev.banyan.overlay.engine.live.core.LiveEffect;
+import dev.banyan.overlay.engine.live.core.StreamId;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeEvent;
 import java.time.Duration;

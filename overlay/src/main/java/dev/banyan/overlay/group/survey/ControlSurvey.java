@@ -2,8 +2,8 @@ package dev.banyan.overlay.group.survey;
 
 import dev.banyan.overlay.OverlayEvent;
 import dev.banyan.overlay.TreeSurvey;
-import dev.banyan.overlay.membership.ControlSystem;
-import dev.banyan.overlay.membership.GroupAddress;
+import dev.banyan.overlay.group.membership.ControlSystem;
+import dev.banyan.overlay.group.membership.GroupAddress;
 import dev.banyan.tree.protocol.NodeId;
 import java.time.Duration;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package dev.banyan.overlay.group.survey;
 
 import dev.banyan.overlay.TreeSurvey;
-import dev.banyan.overlay.link.LinkCounters;
+import dev.banyan.overlay.net.link.LinkCounters;
 import dev.banyan.tree.attach.Attachment;
 import dev.banyan.tree.protocol.NodeId;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package dev.banyan.overlay.node.config;
 
 import dev.banyan.overlay.group.DataAddress;
-import dev.banyan.overlay.link.ListenSettings;
-import dev.banyan.overlay.security.SecuritySettings;
+import dev.banyan.overlay.net.link.ListenSettings;
+import dev.banyan.overlay.net.security.SecuritySettings;
 import dev.banyan.tree.config.Section;
 import io.netty.util.NetUtil;
 import java.net.InetAddress;

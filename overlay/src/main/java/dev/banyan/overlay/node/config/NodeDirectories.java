@@ -1,7 +1,7 @@
 package dev.banyan.overlay.node.config;
 
 import com.typesafe.config.ConfigException;
-import dev.banyan.overlay.platform.AtomicFile;
+import dev.banyan.overlay.base.platform.AtomicFile;
 import dev.banyan.tree.config.Section;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import com.fasterxml.jackson.module.paramnames.ParameterNamesModule;
 import dev.banyan.overlay.OverlayException;
-import dev.banyan.overlay.link.NettySelfTest;
+import dev.banyan.overlay.net.link.NettySelfTest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.module.ModuleDescriptor;

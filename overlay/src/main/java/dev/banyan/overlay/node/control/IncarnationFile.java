@@ -1,7 +1,7 @@
 package dev.banyan.overlay.node.control;
 
-import dev.banyan.overlay.digest.Checksum;
-import dev.banyan.overlay.platform.AtomicFile;
+import dev.banyan.overlay.base.digest.Checksum;
+import dev.banyan.overlay.base.platform.AtomicFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

@@ -1,14 +1,14 @@
 package dev.banyan.overlay.node.control;
 
 import com.typesafe.config.Config;
-import dev.banyan.overlay.link.LinkService;
-import dev.banyan.overlay.link.emulation.EmulatedNetwork;
-import dev.banyan.overlay.link.handshake.Identity;
-import dev.banyan.overlay.mail.EdgeSeedCheck;
-import dev.banyan.overlay.membership.SeedCheck;
+import dev.banyan.overlay.group.mail.EdgeSeedCheck;
+import dev.banyan.overlay.group.membership.SeedCheck;
+import dev.banyan.overlay.net.link.LinkService;
+import dev.banyan.overlay.net.link.emulation.EmulatedNetwork;
+import dev.banyan.overlay.net.link.handshake.Identity;
+import dev.banyan.overlay.net.security.NodeTls;
 import dev.banyan.overlay.node.config.NodeSettings;
 import dev.banyan.overlay.node.config.PekkoConfig;
-import dev.banyan.overlay.security.NodeTls;
 import dev.banyan.tree.config.Section;
 import dev.banyan.tree.protocol.NodeId;
 import java.time.Duration;

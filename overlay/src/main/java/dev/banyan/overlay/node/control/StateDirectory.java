@@ -1,14 +1,14 @@
 package dev.banyan.overlay.node.control;
 
 import dev.banyan.overlay.OverlayException;
-import dev.banyan.overlay.digest.Checksum;
+import dev.banyan.overlay.base.digest.Checksum;
+import dev.banyan.overlay.base.platform.AtomicFile;
+import dev.banyan.overlay.base.platform.FileLocks;
+import dev.banyan.overlay.base.platform.RootAccess;
+import dev.banyan.overlay.base.storage.FreeSpace;
 import dev.banyan.overlay.group.DataAddress;
-import dev.banyan.overlay.membership.core.CoreGreeting;
-import dev.banyan.overlay.platform.AtomicFile;
-import dev.banyan.overlay.platform.FileLocks;
-import dev.banyan.overlay.platform.RootAccess;
-import dev.banyan.overlay.seed.core.RememberedNetwork;
-import dev.banyan.overlay.storage.FreeSpace;
+import dev.banyan.overlay.group.membership.core.CoreGreeting;
+import dev.banyan.overlay.group.seed.core.RememberedNetwork;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -1,6 +1,6 @@
 package dev.banyan.overlay.node.time;
 
-import dev.banyan.overlay.link.LinkService;
+import dev.banyan.overlay.net.link.LinkService;
 import io.netty.channel.EventLoop;
 import java.time.Duration;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 package dev.banyan.overlay.node.time;
 
-import dev.banyan.overlay.threads.LibraryThreads;
-import dev.banyan.overlay.threads.Shared;
+import dev.banyan.overlay.base.threads.LibraryThreads;
+import dev.banyan.overlay.base.threads.Shared;
 import java.util.List;
 import java.util.concurrent.AbstractExecutorService;
 import java.util.concurrent.Callable;

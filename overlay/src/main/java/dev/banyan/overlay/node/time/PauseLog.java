@@ -1,6 +1,6 @@
 package dev.banyan.overlay.node.time;
 
-import dev.banyan.overlay.warning.WarningBackoff;
+import dev.banyan.overlay.base.text.WarningBackoff;
 import dev.banyan.tree.config.Durations;
 import java.time.Duration;
 import org.slf4j.Logger;

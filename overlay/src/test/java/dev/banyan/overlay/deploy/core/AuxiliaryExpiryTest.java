@@ -2,7 +2,7 @@ package dev.banyan.overlay.deploy.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.banyan.overlay.digest.Sha256;
+import dev.banyan.overlay.base.digest.Sha256;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;

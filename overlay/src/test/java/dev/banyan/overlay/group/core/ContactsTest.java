@@ -3,7 +3,7 @@ package dev.banyan.overlay.group.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
-import dev.banyan.overlay.state.core.Entry;
+import dev.banyan.overlay.engine.state.core.Entry;
 import dev.banyan.tree.attach.AttachSettings;
 import dev.banyan.tree.attach.Attachment;
 import dev.banyan.tree.config.Section;

@@ -3,7 +3,7 @@ package dev.banyan.overlay.group.core;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.banyan.overlay.state.core.Value;
+import dev.banyan.overlay.engine.state.core.Value;
 import dev.banyan.tree.protocol.Connectivity;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.Site;

@@ -2,7 +2,7 @@ package dev.banyan.overlay.node.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.banyan.overlay.link.ListenSettings;
+import dev.banyan.overlay.net.link.ListenSettings;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import org.junit.jupiter.api.Test;

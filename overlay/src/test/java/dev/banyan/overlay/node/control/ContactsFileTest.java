@@ -2,8 +2,8 @@ package dev.banyan.overlay.node.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.banyan.overlay.seed.core.RememberedNetwork;
-import dev.banyan.overlay.seed.core.SeedAddress;
+import dev.banyan.overlay.group.seed.core.RememberedNetwork;
+import dev.banyan.overlay.group.seed.core.SeedAddress;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package dev.banyan.overlay.node.time;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.banyan.overlay.warning.CapturedLog;
+import dev.banyan.overlay.base.text.CapturedLog;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;

@@ -1,6 +1,6 @@
 package dev.banyan.server.admin.console;
 
-import dev.banyan.overlay.digest.Sha256;
+import dev.banyan.overlay.base.digest.Sha256;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.HexFormat;

@@ -1,6 +1,6 @@
 package dev.banyan.server.admin.json;
 
-import dev.banyan.overlay.status.Bottleneck;
+import dev.banyan.overlay.group.status.Bottleneck;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 

@@ -17,7 +17,7 @@ public final class FetchHeaders {
     /** Present if the content is too large for the cache, so that only the client can keep an interrupted download. */
     public static final String SEGMENTED = "Banyan-Segmented";
 
-    /** The cache entry that has the content. If present, the body consists of {@link dev.banyan.overlay.fetch.BlockChecksums}. */
+    /** The cache entry that has the content. If present, the body consists of {@link dev.banyan.overlay.files.fetch.BlockChecksums}. */
     public static final String CACHE_ENTRY = "Banyan-Cache-Entry";
 
     /** Where the content comes from: a {@link dev.banyan.overlay.FetchedContent.From}. */

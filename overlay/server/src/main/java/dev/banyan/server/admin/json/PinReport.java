@@ -1,6 +1,6 @@
 package dev.banyan.server.admin.json;
 
-import dev.banyan.overlay.fetch.cache.Pins;
+import dev.banyan.overlay.files.fetch.cache.Pins;
 import java.util.List;
 import java.util.SortedMap;
 

@@ -1,6 +1,6 @@
 package dev.banyan.server.admin.json;
 
-import dev.banyan.overlay.status.NodeStatus;
+import dev.banyan.overlay.group.status.NodeStatus;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 package dev.banyan.server.admin.json;
 
-import dev.banyan.overlay.storage.StorageUsage;
+import dev.banyan.overlay.base.storage.StorageUsage;
 import java.util.List;
 import java.util.SortedMap;
 

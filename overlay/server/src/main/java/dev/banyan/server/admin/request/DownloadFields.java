@@ -4,7 +4,7 @@ import static dev.banyan.server.admin.request.RequestReader.invalid;
 import static dev.banyan.server.admin.request.RequestValues.onlyIf;
 
 import dev.banyan.overlay.FetchOptions;
-import dev.banyan.overlay.fetch.origin.Origin;
+import dev.banyan.overlay.files.fetch.origin.Origin;
 import java.net.URI;
 import java.util.Map;
 import java.util.Optional;

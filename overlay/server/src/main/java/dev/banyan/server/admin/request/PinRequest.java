@@ -3,8 +3,8 @@ package dev.banyan.server.admin.request;
 import static dev.banyan.server.admin.request.RequestReader.invalid;
 
 import dev.banyan.overlay.FetchOptions;
-import dev.banyan.overlay.fetch.Preloads;
-import dev.banyan.overlay.fetch.cache.Pins;
+import dev.banyan.overlay.files.fetch.Preloads;
+import dev.banyan.overlay.files.fetch.cache.Pins;
 import java.net.URI;
 import java.util.List;
 import java.util.Map;

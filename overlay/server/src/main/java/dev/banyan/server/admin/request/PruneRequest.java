@@ -1,6 +1,6 @@
 package dev.banyan.server.admin.request;
 
-import dev.banyan.overlay.storage.StorageKind;
+import dev.banyan.overlay.base.storage.StorageKind;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;

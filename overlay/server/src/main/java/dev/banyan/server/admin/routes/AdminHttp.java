@@ -1,6 +1,6 @@
 package dev.banyan.server.admin.routes;
 
-import dev.banyan.overlay.admission.PortGate;
+import dev.banyan.overlay.net.admission.PortGate;
 import dev.banyan.server.admin.AdminSettings;
 import java.net.InetSocketAddress;
 import java.time.Duration;

@@ -2,8 +2,8 @@ package dev.banyan.server.admin.routes;
 
 import com.fasterxml.jackson.databind.util.ClassUtil;
 import dev.banyan.overlay.OverlayException;
-import dev.banyan.overlay.admission.PendingConnections;
-import dev.banyan.overlay.admission.PortGate;
+import dev.banyan.overlay.net.admission.PendingConnections;
+import dev.banyan.overlay.net.admission.PortGate;
 import dev.banyan.server.access.RemoteSettings;
 import dev.banyan.server.admin.AdminBackend;
 import dev.banyan.server.admin.AdminSettings;

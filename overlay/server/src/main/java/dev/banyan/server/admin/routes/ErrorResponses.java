@@ -7,7 +7,7 @@ import dev.banyan.server.access.ForbiddenException;
 import dev.banyan.server.admin.AdminFiles;
 import dev.banyan.server.admin.AdminSettings;
 import dev.banyan.server.admin.request.BadRequestException;
-import dev.banyan.server.upload.UploadException;
+import dev.banyan.server.admin.upload.UploadException;
 import dev.banyan.tree.config.Durations;
 import java.util.Map;
 import java.util.TreeMap;

@@ -3,7 +3,7 @@ package dev.banyan.server.admin.routes;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
-import dev.banyan.overlay.admission.PendingConnections;
+import dev.banyan.overlay.net.admission.PendingConnections;
 import dev.banyan.server.admin.AdminSettings;
 import java.time.Duration;
 import java.util.Map;

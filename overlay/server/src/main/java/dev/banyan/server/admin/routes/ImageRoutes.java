@@ -2,8 +2,8 @@ package dev.banyan.server.admin.routes;
 
 import dev.banyan.overlay.DeployOptions;
 import dev.banyan.overlay.Selector;
+import dev.banyan.overlay.base.threads.ListenerThreads;
 import dev.banyan.overlay.deploy.core.ImageCatalog;
-import dev.banyan.overlay.listener.ListenerThreads;
 import dev.banyan.server.admin.AdminBackend;
 import dev.banyan.server.admin.ImageBackend;
 import dev.banyan.server.admin.json.ImageRequest;

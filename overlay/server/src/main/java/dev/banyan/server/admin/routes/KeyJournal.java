@@ -2,7 +2,7 @@ package dev.banyan.server.admin.routes;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import dev.banyan.overlay.platform.AtomicFile;
+import dev.banyan.overlay.base.platform.AtomicFile;
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package dev.banyan.server.admin.routes;
 
 import dev.banyan.overlay.Headers;
-import dev.banyan.overlay.live.MessageFormat;
+import dev.banyan.overlay.engine.live.MessageFormat;
 import dev.banyan.server.admin.request.BadRequestException;
 import dev.banyan.server.admin.request.BatchRequest;
 import dev.banyan.server.admin.request.RequestReader;

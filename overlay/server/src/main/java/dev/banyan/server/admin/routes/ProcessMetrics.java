@@ -1,7 +1,7 @@
 package dev.banyan.server.admin.routes;
 
 import com.sun.management.UnixOperatingSystemMXBean;
-import dev.banyan.overlay.status.BuildVersion;
+import dev.banyan.overlay.group.status.BuildVersion;
 import io.prometheus.metrics.model.snapshots.Labels;
 import java.lang.management.BufferPoolMXBean;
 import java.lang.management.GarbageCollectorMXBean;

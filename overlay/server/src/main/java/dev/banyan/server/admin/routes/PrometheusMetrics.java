@@ -1,7 +1,7 @@
 package dev.banyan.server.admin.routes;
 
-import dev.banyan.overlay.status.NodeMetrics;
-import dev.banyan.overlay.status.NodeStatus;
+import dev.banyan.overlay.group.status.NodeMetrics;
+import dev.banyan.overlay.group.status.NodeStatus;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import org.apache.pekko.http.javadsl.model.ContentType;
 import org.apache.pekko.http.javadsl.model.ContentTypes;

@@ -1,7 +1,7 @@
 package dev.banyan.server.admin.routes;
 
 import dev.banyan.overlay.Receipt;
-import dev.banyan.overlay.digest.Sha256;
+import dev.banyan.overlay.base.digest.Sha256;
 import dev.banyan.server.admin.AdminSettings;
 import dev.banyan.server.admin.TopicBackend;
 import dev.banyan.server.admin.json.PostReceipt;

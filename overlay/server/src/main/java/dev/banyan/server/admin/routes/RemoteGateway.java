@@ -5,7 +5,7 @@ import dev.banyan.server.access.Authenticator;
 import dev.banyan.server.access.RemoteSettings;
 import dev.banyan.server.access.RemoteTls;
 import dev.banyan.server.access.http.RemoteRoute;
-import dev.banyan.server.upload.UploadCommands;
+import dev.banyan.server.admin.upload.UploadCommands;
 import java.util.List;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;

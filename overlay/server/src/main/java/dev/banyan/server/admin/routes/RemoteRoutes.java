@@ -1,7 +1,7 @@
 package dev.banyan.server.admin.routes;
 
-import dev.banyan.overlay.admission.PortGate;
-import dev.banyan.overlay.storage.NoSpaceException;
+import dev.banyan.overlay.base.storage.NoSpaceException;
+import dev.banyan.overlay.net.admission.PortGate;
 import dev.banyan.server.access.Caller;
 import dev.banyan.server.access.PlainText;
 import dev.banyan.server.access.UnauthenticatedException;

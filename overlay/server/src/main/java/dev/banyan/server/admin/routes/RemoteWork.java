@@ -1,9 +1,9 @@
 package dev.banyan.server.admin.routes;
 
 import dev.banyan.overlay.OverlayException;
-import dev.banyan.overlay.storage.NoSpaceException;
+import dev.banyan.overlay.base.storage.NoSpaceException;
 import dev.banyan.server.access.http.RemoteRequest;
-import dev.banyan.server.upload.UploadLimits;
+import dev.banyan.server.admin.upload.UploadLimits;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

@@ -1,7 +1,7 @@
 package dev.banyan.server.admin.routes;
 
 import dev.banyan.overlay.Selector;
-import dev.banyan.overlay.storage.StorageKind;
+import dev.banyan.overlay.base.storage.StorageKind;
 import dev.banyan.server.admin.AdminBackend;
 import dev.banyan.server.admin.request.BackupRequest;
 import dev.banyan.server.admin.request.PinRequest;

@@ -4,7 +4,7 @@ import dev.banyan.overlay.ListenOptions;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.SlowPolicy;
 import dev.banyan.overlay.Subscription;
-import dev.banyan.overlay.live.core.TopicFilter;
+import dev.banyan.overlay.engine.live.core.TopicFilter;
 import dev.banyan.server.admin.AdminSettings;
 import dev.banyan.server.admin.StartPositions;
 import dev.banyan.server.admin.TopicBackend;

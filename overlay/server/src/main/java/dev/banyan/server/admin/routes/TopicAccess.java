@@ -1,7 +1,7 @@
 package dev.banyan.server.admin.routes;
 
 import dev.banyan.overlay.OverlayException;
-import dev.banyan.overlay.live.core.TopicFilter;
+import dev.banyan.overlay.engine.live.core.TopicFilter;
 import dev.banyan.server.admin.TopicBackend;
 import dev.banyan.server.admin.TopicToken;
 import dev.banyan.server.admin.request.BadRequestException;

@@ -17,7 +17,7 @@ import dev.banyan.server.admin.request.PushUploadRequest;
 import dev.banyan.server.admin.request.RequestReader;
 import dev.banyan.server.admin.request.RequestValues;
 import dev.banyan.server.admin.request.SendUploadRequest;
-import dev.banyan.server.upload.UploadCommands;
+import dev.banyan.server.admin.upload.UploadCommands;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,12 +1,12 @@
 package dev.banyan.server.cli.access;
 
 import com.typesafe.config.Config;
-import dev.banyan.overlay.digest.Sha256;
-import dev.banyan.overlay.enrol.Enrolment;
-import dev.banyan.overlay.security.PemFile;
-import dev.banyan.overlay.security.SecretFiles;
-import dev.banyan.overlay.security.SecuritySettings;
-import dev.banyan.overlay.security.Signer;
+import dev.banyan.overlay.base.digest.Sha256;
+import dev.banyan.overlay.group.enrol.Enrolment;
+import dev.banyan.overlay.net.security.PemFile;
+import dev.banyan.overlay.net.security.SecretFiles;
+import dev.banyan.overlay.net.security.SecuritySettings;
+import dev.banyan.overlay.net.security.Signer;
 import dev.banyan.server.access.AccessDirectory;
 import dev.banyan.server.access.AccessToken;
 import dev.banyan.server.access.AuditEntry;

@@ -1,8 +1,8 @@
 package dev.banyan.server.cli.client;
 
-import dev.banyan.overlay.status.DurableReport;
-import dev.banyan.overlay.status.NodeStatus;
-import dev.banyan.overlay.storage.DurableBackup;
+import dev.banyan.overlay.base.storage.DurableBackup;
+import dev.banyan.overlay.group.status.DurableReport;
+import dev.banyan.overlay.group.status.NodeStatus;
 import dev.banyan.server.admin.json.ConsoleCode;
 import dev.banyan.server.admin.json.JournalEntry;
 import dev.banyan.server.admin.json.LimitsReport;

@@ -1,11 +1,11 @@
 package dev.banyan.server.cli.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.banyan.overlay.bulk.disk.SourceContent;
+import dev.banyan.overlay.engine.bulk.disk.SourceContent;
+import dev.banyan.server.admin.upload.ContentStream;
+import dev.banyan.server.admin.upload.UploadDescription;
 import dev.banyan.server.cli.Json;
 import dev.banyan.server.mirror.pushed.PushedName;
-import dev.banyan.server.upload.ContentStream;
-import dev.banyan.server.upload.UploadDescription;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -2,12 +2,12 @@ package dev.banyan.server.cli.client;
 
 import dev.banyan.server.access.AccessToken;
 import dev.banyan.server.admin.request.RequestWriter;
+import dev.banyan.server.admin.upload.UploadException;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.Json;
 import dev.banyan.server.cli.Waiting;
 import dev.banyan.server.mirror.pushed.PushedName;
-import dev.banyan.server.upload.UploadException;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.nio.charset.StandardCharsets;

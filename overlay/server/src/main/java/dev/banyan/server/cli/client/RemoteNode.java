@@ -1,6 +1,6 @@
 package dev.banyan.server.cli.client;
 
-import dev.banyan.overlay.enrol.JoinToken;
+import dev.banyan.overlay.group.enrol.JoinToken;
 import dev.banyan.server.access.AccessToken;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;

@@ -1,7 +1,7 @@
 package dev.banyan.server.cli.client;
 
 import dev.banyan.overlay.Selector;
-import dev.banyan.overlay.storage.PruneReport;
+import dev.banyan.overlay.base.storage.PruneReport;
 import dev.banyan.server.admin.json.PinReport;
 import dev.banyan.server.admin.json.StorageReport;
 import dev.banyan.server.admin.request.PinRequest;

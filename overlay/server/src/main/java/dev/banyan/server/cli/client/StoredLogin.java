@@ -1,6 +1,6 @@
 package dev.banyan.server.cli.client;
 
-import dev.banyan.overlay.platform.AtomicFile;
+import dev.banyan.overlay.base.platform.AtomicFile;
 import dev.banyan.server.access.AccessToken;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Json;

@@ -1,8 +1,8 @@
 package dev.banyan.server.cli.client;
 
-import dev.banyan.overlay.proxy.ConnectExchange;
-import dev.banyan.overlay.proxy.HttpProxy;
-import dev.banyan.overlay.proxy.ProxyException;
+import dev.banyan.overlay.net.proxy.ConnectExchange;
+import dev.banyan.overlay.net.proxy.HttpProxy;
+import dev.banyan.overlay.net.proxy.ProxyException;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,14 +1,14 @@
 package dev.banyan.server.cli.client;
 
 import dev.banyan.overlay.DirectoryOptions;
-import dev.banyan.overlay.bulk.disk.FileOpener;
-import dev.banyan.overlay.bulk.disk.SourceContent;
-import dev.banyan.overlay.bulk.disk.SourceFile;
-import dev.banyan.overlay.platform.Scratch;
-import dev.banyan.overlay.release.scan.AttributeCheck;
-import dev.banyan.overlay.release.scan.SentDirectory;
-import dev.banyan.overlay.release.scan.SentFile;
-import dev.banyan.server.upload.ContentStream;
+import dev.banyan.overlay.base.platform.Scratch;
+import dev.banyan.overlay.engine.bulk.disk.FileOpener;
+import dev.banyan.overlay.engine.bulk.disk.SourceContent;
+import dev.banyan.overlay.engine.bulk.disk.SourceFile;
+import dev.banyan.overlay.files.release.scan.AttributeCheck;
+import dev.banyan.overlay.files.release.scan.SentDirectory;
+import dev.banyan.overlay.files.release.scan.SentFile;
+import dev.banyan.server.admin.upload.ContentStream;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.Closeable;

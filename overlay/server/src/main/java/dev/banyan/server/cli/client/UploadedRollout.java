@@ -4,7 +4,7 @@ import dev.banyan.overlay.DeployOptions;
 import dev.banyan.overlay.DeploymentPlan;
 import dev.banyan.server.admin.json.DeploymentReport;
 import dev.banyan.server.admin.request.DeployUploadRequest;
-import dev.banyan.server.upload.UploadDescription;
+import dev.banyan.server.admin.upload.UploadDescription;
 import java.nio.file.Path;
 import java.util.List;
 

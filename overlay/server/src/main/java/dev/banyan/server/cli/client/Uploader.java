@@ -1,16 +1,16 @@
 package dev.banyan.server.cli.client;
 
-import dev.banyan.overlay.bulk.disk.SourceContent;
-import dev.banyan.overlay.bulk.transfer.FileMetadata;
+import dev.banyan.overlay.engine.bulk.disk.SourceContent;
+import dev.banyan.overlay.engine.bulk.transfer.FileMetadata;
 import dev.banyan.server.admin.json.UploadState;
 import dev.banyan.server.admin.request.UploadRequest;
+import dev.banyan.server.admin.upload.ChunkBatch;
+import dev.banyan.server.admin.upload.ChunkIndex;
+import dev.banyan.server.admin.upload.UploadDescription.Purpose;
+import dev.banyan.server.admin.upload.UploadException;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Progress;
 import dev.banyan.server.cli.text.Format;
-import dev.banyan.server.upload.ChunkBatch;
-import dev.banyan.server.upload.ChunkIndex;
-import dev.banyan.server.upload.UploadDescription.Purpose;
-import dev.banyan.server.upload.UploadException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.HttpURLConnection;

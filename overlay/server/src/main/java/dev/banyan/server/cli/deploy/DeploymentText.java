@@ -2,8 +2,8 @@ package dev.banyan.server.cli.deploy;
 
 import dev.banyan.overlay.DeploymentPlan;
 import dev.banyan.overlay.DeploymentStatus.MemberState;
-import dev.banyan.overlay.release.core.VersionId;
-import dev.banyan.overlay.text.ProgramOutput;
+import dev.banyan.overlay.base.text.ProgramOutput;
+import dev.banyan.overlay.files.release.core.VersionId;
 import dev.banyan.server.admin.json.DeploymentHistory;
 import dev.banyan.server.admin.json.DeploymentReport;
 import dev.banyan.server.admin.json.DeploymentReport.Member;

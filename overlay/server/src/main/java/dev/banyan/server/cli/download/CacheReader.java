@@ -1,6 +1,6 @@
 package dev.banyan.server.cli.download;
 
-import dev.banyan.overlay.fetch.BlockChecksums;
+import dev.banyan.overlay.files.fetch.BlockChecksums;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;

@@ -10,7 +10,7 @@ interface ContentSource {
     /**
      * The content from an offset to its end.
      *
-     * @param bytes the size of the whole content, or {@link dev.banyan.overlay.fetch.origin.OriginContent#UNKNOWN}
+     * @param bytes the size of the whole content, or {@link dev.banyan.overlay.files.fetch.origin.OriginContent#UNKNOWN}
      * @param from the name of a {@link dev.banyan.overlay.FetchedContent.From}
      * @param version equal only for parts of the same content
      * @param isSegmented whether the content is too large for the node's cache

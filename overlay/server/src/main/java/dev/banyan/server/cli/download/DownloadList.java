@@ -1,7 +1,7 @@
 package dev.banyan.server.cli.download;
 
 import dev.banyan.overlay.FetchOptions;
-import dev.banyan.overlay.fetch.origin.core.HttpUrl;
+import dev.banyan.overlay.net.url.HttpUrl;
 import java.text.Normalizer;
 import java.util.AbstractList;
 import java.util.ArrayList;

@@ -2,9 +2,9 @@ package dev.banyan.server.cli.download;
 
 import com.typesafe.config.ConfigException;
 import dev.banyan.overlay.FetchOptions;
-import dev.banyan.overlay.fetch.origin.Origin;
-import dev.banyan.overlay.fetch.origin.core.HttpUrl;
-import dev.banyan.overlay.lazy.Lazy;
+import dev.banyan.overlay.base.threads.Lazy;
+import dev.banyan.overlay.files.fetch.origin.Origin;
+import dev.banyan.overlay.net.url.HttpUrl;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.Progress;

@@ -1,8 +1,8 @@
 package dev.banyan.server.cli.download;
 
-import dev.banyan.overlay.digest.Sha256;
-import dev.banyan.overlay.platform.AtomicFile;
-import dev.banyan.overlay.platform.Replacement;
+import dev.banyan.overlay.base.digest.Sha256;
+import dev.banyan.overlay.base.platform.AtomicFile;
+import dev.banyan.overlay.base.platform.Replacement;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.Json;

@@ -2,7 +2,7 @@ package dev.banyan.server.cli.download;
 
 import com.typesafe.config.ConfigException;
 import dev.banyan.overlay.FetchOptions;
-import dev.banyan.overlay.fetch.origin.core.HttpUrl;
+import dev.banyan.overlay.net.url.HttpUrl;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.options.NodeOptions;
 import dev.banyan.server.mirror.config.MirroredOrigin;

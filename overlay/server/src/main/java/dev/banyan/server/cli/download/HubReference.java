@@ -1,6 +1,6 @@
 package dev.banyan.server.cli.download;
 
-import dev.banyan.overlay.fetch.origin.core.HttpUrl;
+import dev.banyan.overlay.net.url.HttpUrl;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;

@@ -1,6 +1,6 @@
 package dev.banyan.server.cli.download;
 
-import dev.banyan.overlay.fetch.origin.core.HttpUrl;
+import dev.banyan.overlay.net.url.HttpUrl;
 import dev.banyan.server.cli.transfer.FileNames;
 import java.util.Objects;
 import java.util.Optional;

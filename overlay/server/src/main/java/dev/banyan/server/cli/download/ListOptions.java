@@ -1,7 +1,7 @@
 package dev.banyan.server.cli.download;
 
 import dev.banyan.overlay.FetchOptions;
-import dev.banyan.overlay.fetch.origin.Origin;
+import dev.banyan.overlay.files.fetch.origin.Origin;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.ExitCode;

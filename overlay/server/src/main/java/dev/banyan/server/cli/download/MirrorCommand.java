@@ -1,6 +1,6 @@
 package dev.banyan.server.cli.download;
 
-import dev.banyan.overlay.fetch.origin.OriginSettings;
+import dev.banyan.overlay.files.fetch.origin.OriginSettings;
 import dev.banyan.overlay.node.config.NodeConfig;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;

@@ -1,9 +1,9 @@
 package dev.banyan.server.cli.download;
 
 import dev.banyan.overlay.FetchOptions;
-import dev.banyan.overlay.fetch.origin.Origin;
-import dev.banyan.overlay.fetch.origin.OriginSettings;
-import dev.banyan.overlay.fetch.origin.core.HttpUrl;
+import dev.banyan.overlay.files.fetch.origin.Origin;
+import dev.banyan.overlay.files.fetch.origin.OriginSettings;
+import dev.banyan.overlay.net.url.HttpUrl;
 import dev.banyan.server.cli.Console;
 import java.io.IOException;
 import java.net.URI;

@@ -1,7 +1,7 @@
 package dev.banyan.server.cli.download;
 
 import dev.banyan.overlay.FetchOptions;
-import dev.banyan.overlay.fetch.NotSharedException;
+import dev.banyan.overlay.files.fetch.NotSharedException;
 import dev.banyan.server.admin.json.FetchHeaders;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.Json;

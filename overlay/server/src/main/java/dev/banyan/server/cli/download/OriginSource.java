@@ -1,10 +1,10 @@
 package dev.banyan.server.cli.download;
 
-import dev.banyan.overlay.digest.Sha256;
-import dev.banyan.overlay.fetch.origin.Origin;
-import dev.banyan.overlay.fetch.origin.OriginContent;
-import dev.banyan.overlay.fetch.origin.OriginException;
-import dev.banyan.overlay.fetch.origin.core.OriginRequest;
+import dev.banyan.overlay.base.digest.Sha256;
+import dev.banyan.overlay.files.fetch.origin.Origin;
+import dev.banyan.overlay.files.fetch.origin.OriginContent;
+import dev.banyan.overlay.files.fetch.origin.OriginException;
+import dev.banyan.overlay.files.fetch.origin.core.OriginRequest;
 import dev.banyan.server.cli.CommandFailedException;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,6 +1,6 @@
 package dev.banyan.server.cli.download;
 
-import dev.banyan.overlay.digest.Sha256;
+import dev.banyan.overlay.base.digest.Sha256;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.transfer.FileNames;
 import java.io.IOException;

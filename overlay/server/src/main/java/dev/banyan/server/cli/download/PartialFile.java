@@ -1,7 +1,7 @@
 package dev.banyan.server.cli.download;
 
-import dev.banyan.overlay.digest.Sha256;
-import dev.banyan.overlay.platform.AtomicFile;
+import dev.banyan.overlay.base.digest.Sha256;
+import dev.banyan.overlay.base.platform.AtomicFile;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;

@@ -1,6 +1,6 @@
 package dev.banyan.server.cli.download;
 
-import dev.banyan.overlay.fetch.cache.Pins;
+import dev.banyan.overlay.files.fetch.cache.Pins;
 import dev.banyan.server.admin.json.PinReport;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;

@@ -1,9 +1,9 @@
 package dev.banyan.server.cli.download;
 
-import dev.banyan.overlay.fetch.BlockChecksums;
-import dev.banyan.overlay.fetch.NotSharedException;
-import dev.banyan.overlay.fetch.origin.OriginContent;
-import dev.banyan.overlay.fetch.origin.Retries;
+import dev.banyan.overlay.files.fetch.BlockChecksums;
+import dev.banyan.overlay.files.fetch.NotSharedException;
+import dev.banyan.overlay.files.fetch.origin.OriginContent;
+import dev.banyan.overlay.files.fetch.origin.Retries;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.Progress;

@@ -1,7 +1,7 @@
 package dev.banyan.server.cli.download;
 
-import dev.banyan.overlay.storage.PruneReport;
-import dev.banyan.overlay.storage.StorageUsage;
+import dev.banyan.overlay.base.storage.PruneReport;
+import dev.banyan.overlay.base.storage.StorageUsage;
 import dev.banyan.server.cli.text.Format;
 import dev.banyan.server.cli.text.Table;
 import java.util.ArrayList;

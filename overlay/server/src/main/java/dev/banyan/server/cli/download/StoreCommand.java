@@ -1,12 +1,12 @@
 package dev.banyan.server.cli.download;
 
 import dev.banyan.overlay.Selector;
-import dev.banyan.overlay.fetch.cache.ContentCache;
-import dev.banyan.overlay.fetch.cache.ContentCache.Item;
-import dev.banyan.overlay.fetch.origin.core.HttpUrl;
-import dev.banyan.overlay.fetch.origin.core.SharingRules;
-import dev.banyan.overlay.storage.DurableBackup;
-import dev.banyan.overlay.storage.PruneReport;
+import dev.banyan.overlay.base.storage.DurableBackup;
+import dev.banyan.overlay.base.storage.PruneReport;
+import dev.banyan.overlay.files.fetch.cache.ContentCache;
+import dev.banyan.overlay.files.fetch.cache.ContentCache.Item;
+import dev.banyan.overlay.files.fetch.origin.core.SharingRules;
+import dev.banyan.overlay.net.url.HttpUrl;
 import dev.banyan.server.admin.json.StorageReport;
 import dev.banyan.server.admin.request.BadRequestException;
 import dev.banyan.server.admin.request.PruneRequest;

@@ -1,19 +1,19 @@
 package dev.banyan.server.cli.identity;
 
-import dev.banyan.overlay.enrol.IdentityDirectory;
+import dev.banyan.overlay.group.enrol.IdentityDirectory;
+import dev.banyan.overlay.net.security.Certificates;
+import dev.banyan.overlay.net.security.PemFile;
+import dev.banyan.overlay.net.security.SecretFiles;
+import dev.banyan.overlay.net.security.SecuritySettings;
 import dev.banyan.overlay.node.config.NodeSettings;
-import dev.banyan.overlay.security.Certificates;
-import dev.banyan.overlay.security.PemFile;
-import dev.banyan.overlay.security.SecretFiles;
-import dev.banyan.overlay.security.SecuritySettings;
-import dev.banyan.server.ca.CaDirectory;
-import dev.banyan.server.ca.CertificateAuthority;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.client.AdminClient;
 import dev.banyan.server.cli.options.NodeOptions;
 import dev.banyan.server.cli.text.Format;
-import dev.banyan.server.issuer.IssuerDirectory;
+import dev.banyan.server.identity.ca.CaDirectory;
+import dev.banyan.server.identity.ca.CertificateAuthority;
+import dev.banyan.server.identity.issuer.IssuerDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;

@@ -1,11 +1,11 @@
 package dev.banyan.server.cli.identity;
 
-import dev.banyan.overlay.platform.AtomicFile;
-import dev.banyan.overlay.security.SecretFiles;
+import dev.banyan.overlay.base.platform.AtomicFile;
+import dev.banyan.overlay.net.security.SecretFiles;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.options.NodeOptions;
-import dev.banyan.server.issuer.IssuerBackup;
+import dev.banyan.server.identity.issuer.IssuerBackup;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.FileSystemException;

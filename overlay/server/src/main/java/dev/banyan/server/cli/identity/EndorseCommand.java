@@ -1,19 +1,19 @@
 package dev.banyan.server.cli.identity;
 
+import dev.banyan.overlay.group.records.Endorsements;
+import dev.banyan.overlay.group.records.RecordFiles;
+import dev.banyan.overlay.group.records.core.DurableRecord;
+import dev.banyan.overlay.net.security.Certificates;
+import dev.banyan.overlay.net.security.PemFile;
+import dev.banyan.overlay.net.security.SecuritySettings;
+import dev.banyan.overlay.net.security.Signer;
 import dev.banyan.overlay.node.config.NodeSettings;
-import dev.banyan.overlay.records.Endorsements;
-import dev.banyan.overlay.records.RecordFiles;
-import dev.banyan.overlay.records.core.DurableRecord;
-import dev.banyan.overlay.security.Certificates;
-import dev.banyan.overlay.security.PemFile;
-import dev.banyan.overlay.security.SecuritySettings;
-import dev.banyan.overlay.security.Signer;
-import dev.banyan.server.ca.CaDirectory;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.client.AdminClient;
 import dev.banyan.server.cli.options.NodeOptions;
 import dev.banyan.server.cli.text.Format;
+import dev.banyan.server.identity.ca.CaDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,20 +1,20 @@
 package dev.banyan.server.cli.identity;
 
 import dev.banyan.overlay.OverlayException;
-import dev.banyan.overlay.bulk.disk.RecursiveDelete;
-import dev.banyan.overlay.enrol.IdentityDirectory;
-import dev.banyan.overlay.enrol.JoinToken;
+import dev.banyan.overlay.base.platform.AtomicFile;
+import dev.banyan.overlay.base.platform.RootAccess;
+import dev.banyan.overlay.engine.bulk.disk.RecursiveDelete;
+import dev.banyan.overlay.group.enrol.IdentityDirectory;
+import dev.banyan.overlay.group.enrol.JoinToken;
+import dev.banyan.overlay.net.security.SecretFiles;
 import dev.banyan.overlay.node.config.NodeConfig;
 import dev.banyan.overlay.node.control.StateDirectory;
-import dev.banyan.overlay.platform.AtomicFile;
-import dev.banyan.overlay.platform.RootAccess;
-import dev.banyan.overlay.security.SecretFiles;
 import dev.banyan.server.admin.AdminFiles;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.options.NodeOptions;
 import dev.banyan.server.cli.text.ShellWord;
-import dev.banyan.server.issuer.IssuerDirectory;
+import dev.banyan.server.identity.issuer.IssuerDirectory;
 import dev.banyan.tree.config.Section;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;

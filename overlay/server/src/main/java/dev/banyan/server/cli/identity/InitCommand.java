@@ -1,17 +1,17 @@
 package dev.banyan.server.cli.identity;
 
 import com.typesafe.config.Config;
-import dev.banyan.overlay.enrol.Declaration;
-import dev.banyan.overlay.enrol.EnrolResponse;
-import dev.banyan.overlay.enrol.LocalMachine;
-import dev.banyan.overlay.link.ListenSettings;
+import dev.banyan.overlay.group.enrol.Declaration;
+import dev.banyan.overlay.group.enrol.EnrolResponse;
+import dev.banyan.overlay.group.enrol.LocalMachine;
+import dev.banyan.overlay.net.link.ListenSettings;
 import dev.banyan.overlay.node.config.NodeConfig;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.DurationConverter;
 import dev.banyan.server.cli.ExitCode;
-import dev.banyan.server.issuer.IssuerDirectory;
-import dev.banyan.server.issuer.IssuerSettings;
+import dev.banyan.server.identity.issuer.IssuerDirectory;
+import dev.banyan.server.identity.issuer.IssuerSettings;
 import dev.banyan.tree.config.Durations;
 import dev.banyan.tree.config.Section;
 import java.io.Closeable;

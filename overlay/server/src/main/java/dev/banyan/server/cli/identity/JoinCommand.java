@@ -1,15 +1,15 @@
 package dev.banyan.server.cli.identity;
 
-import dev.banyan.overlay.enrol.Declaration;
-import dev.banyan.overlay.enrol.EnrolException;
-import dev.banyan.overlay.enrol.EnrolResponse;
-import dev.banyan.overlay.enrol.IdentityDirectory;
-import dev.banyan.overlay.enrol.JoinToken;
-import dev.banyan.overlay.enrol.LocalMachine;
-import dev.banyan.overlay.link.ListenSettings;
+import dev.banyan.overlay.group.enrol.Declaration;
+import dev.banyan.overlay.group.enrol.EnrolException;
+import dev.banyan.overlay.group.enrol.EnrolResponse;
+import dev.banyan.overlay.group.enrol.IdentityDirectory;
+import dev.banyan.overlay.group.enrol.JoinToken;
+import dev.banyan.overlay.group.enrol.LocalMachine;
+import dev.banyan.overlay.net.link.ListenSettings;
+import dev.banyan.overlay.net.proxy.ProxySettings;
+import dev.banyan.overlay.net.security.SecretFiles;
 import dev.banyan.overlay.node.config.NodeConfig;
-import dev.banyan.overlay.proxy.ProxySettings;
-import dev.banyan.overlay.security.SecretFiles;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.DurationConverter;

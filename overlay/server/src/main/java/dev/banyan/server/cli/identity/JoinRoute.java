@@ -1,11 +1,11 @@
 package dev.banyan.server.cli.identity;
 
-import dev.banyan.overlay.enrol.IdentityDirectory;
-import dev.banyan.overlay.enrol.IssuerLocation;
-import dev.banyan.overlay.enrol.RouteSearch;
 import dev.banyan.overlay.group.DataAddress;
-import dev.banyan.overlay.proxy.ProxySettings;
-import dev.banyan.overlay.proxy.ProxyVariables;
+import dev.banyan.overlay.group.enrol.IdentityDirectory;
+import dev.banyan.overlay.group.enrol.IssuerLocation;
+import dev.banyan.overlay.group.enrol.RouteSearch;
+import dev.banyan.overlay.net.proxy.ProxySettings;
+import dev.banyan.overlay.net.proxy.ProxyVariables;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.ExitCode;
 import dev.banyan.tree.config.Durations;

@@ -1,17 +1,17 @@
 package dev.banyan.server.cli.identity;
 
-import dev.banyan.overlay.link.Hosts;
+import dev.banyan.overlay.net.link.Hosts;
+import dev.banyan.overlay.net.security.SecretFiles;
 import dev.banyan.overlay.node.config.NodeConfig;
-import dev.banyan.overlay.security.SecretFiles;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.Stdin;
 import dev.banyan.server.cli.options.NodeOptions;
 import dev.banyan.server.cli.text.Format;
 import dev.banyan.server.cli.text.ShellWord;
-import dev.banyan.server.issuer.IssuerBackup;
-import dev.banyan.server.issuer.IssuerDirectory;
-import dev.banyan.server.issuer.TokenEntry;
+import dev.banyan.server.identity.issuer.IssuerBackup;
+import dev.banyan.server.identity.issuer.IssuerDirectory;
+import dev.banyan.server.identity.issuer.TokenEntry;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

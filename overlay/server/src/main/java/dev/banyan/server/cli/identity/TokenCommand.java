@@ -1,9 +1,9 @@
 package dev.banyan.server.cli.identity;
 
-import dev.banyan.overlay.enrol.IssuerLocation;
-import dev.banyan.overlay.enrol.JoinToken;
 import dev.banyan.overlay.group.DataAddress;
-import dev.banyan.overlay.link.ListenSettings;
+import dev.banyan.overlay.group.enrol.IssuerLocation;
+import dev.banyan.overlay.group.enrol.JoinToken;
+import dev.banyan.overlay.net.link.ListenSettings;
 import dev.banyan.overlay.node.config.NodeConfig;
 import dev.banyan.overlay.node.config.NodeSettings;
 import dev.banyan.server.cli.CommandFailedException;
@@ -13,9 +13,9 @@ import dev.banyan.server.cli.ExitCode;
 import dev.banyan.server.cli.options.NodeOptions;
 import dev.banyan.server.cli.text.Format;
 import dev.banyan.server.cli.text.Table;
-import dev.banyan.server.issuer.IssuerDirectory;
-import dev.banyan.server.issuer.IssuerSettings;
-import dev.banyan.server.issuer.TokenEntry;
+import dev.banyan.server.identity.issuer.IssuerDirectory;
+import dev.banyan.server.identity.issuer.IssuerSettings;
+import dev.banyan.server.identity.issuer.TokenEntry;
 import dev.banyan.tree.config.Section;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,6 +2,7 @@ package dev.banyan.server.cli.image;
 
 import dev.banyan.overlay.Selector;
 import dev.banyan.overlay.deploy.core.ImageCatalog;
+import dev.banyan.server.admin.image.PushProgress;
 import dev.banyan.server.admin.json.ImageRequest;
 import dev.banyan.server.admin.json.PushReport;
 import dev.banyan.server.cli.CommandFailedException;
@@ -15,7 +16,6 @@ import dev.banyan.server.cli.options.TargetOptions;
 import dev.banyan.server.cli.options.WaitArguments;
 import dev.banyan.server.cli.text.Format;
 import dev.banyan.server.cli.transfer.SavingsText;
-import dev.banyan.server.image.PushProgress;
 import dev.banyan.server.mirror.pushed.PushedName;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package dev.banyan.server.cli.inspect;
 
-import dev.banyan.overlay.platform.OperatingSystem;
-import dev.banyan.overlay.platform.Permissions;
-import dev.banyan.overlay.platform.Programs;
+import dev.banyan.overlay.base.platform.OperatingSystem;
+import dev.banyan.overlay.base.platform.Permissions;
+import dev.banyan.overlay.base.platform.Programs;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.Channels;

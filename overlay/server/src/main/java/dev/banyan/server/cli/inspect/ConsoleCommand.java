@@ -1,6 +1,6 @@
 package dev.banyan.server.cli.inspect;
 
-import dev.banyan.overlay.platform.OperatingSystem;
+import dev.banyan.overlay.base.platform.OperatingSystem;
 import dev.banyan.server.admin.json.ConsoleCode;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.client.AdminClient;

@@ -7,7 +7,7 @@ import java.util.SortedMap;
 import java.util.stream.Collectors;
 
 /**
- * Describes why links ended or were rejected. JSON output has the names of {@link dev.banyan.overlay.link.frame.LinkReason}
+ * Describes why links ended or were rejected. JSON output has the names of {@link dev.banyan.overlay.net.link.frame.LinkReason}
  * instead.
  */
 final class LinkReasonText {

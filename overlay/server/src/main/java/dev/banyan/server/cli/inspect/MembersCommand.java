@@ -14,7 +14,7 @@ import dev.banyan.server.cli.options.TargetOptions;
 import dev.banyan.server.cli.text.Format;
 import dev.banyan.server.cli.text.Listing;
 import dev.banyan.server.cli.text.Table;
-import dev.banyan.server.doctor.MemberVersions;
+import dev.banyan.server.daemon.doctor.MemberVersions;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;

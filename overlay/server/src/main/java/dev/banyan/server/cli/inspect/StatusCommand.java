@@ -1,6 +1,6 @@
 package dev.banyan.server.cli.inspect;
 
-import dev.banyan.overlay.status.NodeStatus;
+import dev.banyan.overlay.group.status.NodeStatus;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.options.NodeOptions;
 import dev.banyan.server.cli.text.Listing;

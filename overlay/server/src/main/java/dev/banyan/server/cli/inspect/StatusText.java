@@ -2,7 +2,7 @@ package dev.banyan.server.cli.inspect;
 
 import dev.banyan.overlay.NodeRole;
 import dev.banyan.overlay.TopicStats;
-import dev.banyan.overlay.status.NodeStatus;
+import dev.banyan.overlay.group.status.NodeStatus;
 import dev.banyan.server.admin.json.LimitsReport;
 import dev.banyan.server.cli.text.Columns;
 import dev.banyan.server.cli.text.Format;

@@ -1,6 +1,6 @@
 package dev.banyan.server.cli.inspect;
 
-import dev.banyan.overlay.status.DurableReport;
+import dev.banyan.overlay.group.status.DurableReport;
 import dev.banyan.server.admin.json.TopicReport;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.client.AdminClient;

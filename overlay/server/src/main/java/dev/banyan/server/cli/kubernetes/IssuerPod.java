@@ -1,18 +1,18 @@
 package dev.banyan.server.cli.kubernetes;
 
 import dev.banyan.overlay.OverlayException;
-import dev.banyan.overlay.enrol.JoinToken;
-import dev.banyan.overlay.link.ListenSettings;
+import dev.banyan.overlay.group.enrol.JoinToken;
+import dev.banyan.overlay.net.link.ListenSettings;
+import dev.banyan.overlay.net.security.Certificates;
 import dev.banyan.overlay.node.config.NodeConfig;
 import dev.banyan.overlay.node.config.NodeSettings;
 import dev.banyan.overlay.node.control.StateDirectory;
-import dev.banyan.overlay.security.Certificates;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.ConsoleFactory;
 import dev.banyan.server.cli.identity.InitCommand;
-import dev.banyan.server.issuer.IssuerDirectory;
-import dev.banyan.server.issuer.TokenEntry;
-import dev.banyan.server.kubernetes.KubernetesApi;
+import dev.banyan.server.identity.issuer.IssuerDirectory;
+import dev.banyan.server.identity.issuer.TokenEntry;
+import dev.banyan.server.identity.kubernetes.KubernetesApi;
 import dev.banyan.tree.config.Section;
 import java.io.IOException;
 import java.time.Instant;

@@ -1,9 +1,9 @@
 package dev.banyan.server.cli.kubernetes;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.banyan.overlay.enrol.JoinToken;
+import dev.banyan.overlay.group.enrol.JoinToken;
 import dev.banyan.server.cli.CommandFailedException;
-import dev.banyan.server.kubernetes.KubernetesApi;
+import dev.banyan.server.identity.kubernetes.KubernetesApi;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;

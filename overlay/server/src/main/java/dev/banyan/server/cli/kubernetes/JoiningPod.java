@@ -1,13 +1,13 @@
 package dev.banyan.server.cli.kubernetes;
 
-import dev.banyan.overlay.enrol.IdentityDirectory;
-import dev.banyan.overlay.enrol.JoinToken;
-import dev.banyan.overlay.security.Certificates;
-import dev.banyan.overlay.security.PemFile;
-import dev.banyan.overlay.security.SecretFiles;
+import dev.banyan.overlay.group.enrol.IdentityDirectory;
+import dev.banyan.overlay.group.enrol.JoinToken;
+import dev.banyan.overlay.net.security.Certificates;
+import dev.banyan.overlay.net.security.PemFile;
+import dev.banyan.overlay.net.security.SecretFiles;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.identity.IdentityReset;
-import dev.banyan.server.kubernetes.KubernetesApi;
+import dev.banyan.server.identity.kubernetes.KubernetesApi;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Proxy;

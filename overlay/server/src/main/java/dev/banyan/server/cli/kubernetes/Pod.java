@@ -1,7 +1,7 @@
 package dev.banyan.server.cli.kubernetes;
 
 import com.typesafe.config.ConfigFactory;
-import dev.banyan.overlay.enrol.IdentityDirectory;
+import dev.banyan.overlay.group.enrol.IdentityDirectory;
 import dev.banyan.overlay.node.config.NodeConfig;
 import dev.banyan.tree.config.Section;
 import java.nio.file.Path;

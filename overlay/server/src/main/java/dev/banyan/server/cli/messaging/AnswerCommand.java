@@ -1,6 +1,6 @@
 package dev.banyan.server.cli.messaging;
 
-import dev.banyan.overlay.platform.Programs;
+import dev.banyan.overlay.base.platform.Programs;
 import dev.banyan.server.admin.json.QuestionLine;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;

@@ -1,7 +1,7 @@
 package dev.banyan.server.cli.messaging;
 
-import dev.banyan.overlay.platform.CommandShell;
-import dev.banyan.overlay.platform.Programs;
+import dev.banyan.overlay.base.platform.CommandShell;
+import dev.banyan.overlay.base.platform.Programs;
 import dev.banyan.server.admin.json.TopicLine;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.ExitCode;

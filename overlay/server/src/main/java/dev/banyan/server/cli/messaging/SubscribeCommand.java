@@ -2,7 +2,7 @@ package dev.banyan.server.cli.messaging;
 
 import dev.banyan.overlay.Delivery;
 import dev.banyan.overlay.DeliveryLimit;
-import dev.banyan.overlay.status.DurableReport;
+import dev.banyan.overlay.group.status.DurableReport;
 import dev.banyan.server.admin.StartPositions;
 import dev.banyan.server.admin.json.TopicLine;
 import dev.banyan.server.cli.CommandFailedException;

@@ -1,9 +1,8 @@
 package dev.banyan.server.cli.node;
 
 import com.typesafe.config.ConfigUtil;
+import dev.banyan.overlay.net.security.SecuritySettings;
 import dev.banyan.overlay.node.config.NodeConfig;
-import dev.banyan.overlay.security.SecuritySettings;
-import dev.banyan.server.ca.CaDirectory;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.ExitCode;
@@ -12,6 +11,7 @@ import dev.banyan.server.cli.identity.BackupCommand;
 import dev.banyan.server.cli.identity.EndorseCommand;
 import dev.banyan.server.cli.identity.RestoreCommand;
 import dev.banyan.server.cli.text.ShellWord;
+import dev.banyan.server.identity.ca.CaDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -4,7 +4,7 @@ import com.typesafe.config.ConfigUtil;
 import dev.banyan.overlay.NodeRole;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.OverlaySettings;
-import dev.banyan.overlay.enrol.JoinToken;
+import dev.banyan.overlay.group.enrol.JoinToken;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.ExitCode;

@@ -1,7 +1,7 @@
 package dev.banyan.server.cli.node;
 
-import dev.banyan.overlay.platform.OperatingSystem;
-import dev.banyan.overlay.status.BuildVersion;
+import dev.banyan.overlay.base.platform.OperatingSystem;
+import dev.banyan.overlay.group.status.BuildVersion;
 import dev.banyan.server.cli.Console;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;

@@ -2,8 +2,8 @@ package dev.banyan.server.cli.options;
 
 import com.typesafe.config.ConfigException;
 import dev.banyan.overlay.OverlaySettings;
-import dev.banyan.overlay.fetch.cache.ContentCache;
-import dev.banyan.overlay.fetch.origin.OriginSettings;
+import dev.banyan.overlay.files.fetch.cache.ContentCache;
+import dev.banyan.overlay.files.fetch.origin.OriginSettings;
 import dev.banyan.overlay.node.config.NodeConfig;
 import dev.banyan.server.access.AccessToken;
 import dev.banyan.server.cli.CommandFailedException;

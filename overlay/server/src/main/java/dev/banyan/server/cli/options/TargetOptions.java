@@ -2,7 +2,7 @@ package dev.banyan.server.cli.options;
 
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.Selector;
-import dev.banyan.overlay.recipients.Recipients;
+import dev.banyan.overlay.group.Recipients;
 import dev.banyan.server.admin.json.MemberLine;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;

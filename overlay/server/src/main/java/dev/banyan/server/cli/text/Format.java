@@ -1,6 +1,6 @@
 package dev.banyan.server.cli.text;
 
-import dev.banyan.overlay.text.NameList;
+import dev.banyan.overlay.base.text.NameList;
 import dev.banyan.tree.config.Durations;
 import java.time.Duration;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.banyan.server.cli.text;
 
-import dev.banyan.overlay.platform.CommandShell;
+import dev.banyan.overlay.base.platform.CommandShell;
 
 /** Quotes arguments of the commands that messages suggest. */
 public final class ShellWord {

@@ -1,6 +1,6 @@
 package dev.banyan.server.cli.transfer;
 
-import dev.banyan.overlay.platform.NameRules;
+import dev.banyan.overlay.base.platform.NameRules;
 import dev.banyan.server.cli.CommandFailedException;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;

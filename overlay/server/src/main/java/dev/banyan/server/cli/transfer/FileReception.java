@@ -4,7 +4,7 @@ import dev.banyan.overlay.ClusterView;
 import dev.banyan.overlay.Group;
 import dev.banyan.overlay.Overlay;
 import dev.banyan.overlay.TransferStatus;
-import dev.banyan.overlay.platform.AtomicFile;
+import dev.banyan.overlay.base.platform.AtomicFile;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.ExitCode;

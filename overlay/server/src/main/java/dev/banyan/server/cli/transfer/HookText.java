@@ -1,6 +1,6 @@
 package dev.banyan.server.cli.transfer;
 
-import dev.banyan.overlay.text.ProgramOutput;
+import dev.banyan.overlay.base.text.ProgramOutput;
 import dev.banyan.server.admin.json.HookLine;
 
 /** Formats the state of a member's hook. */

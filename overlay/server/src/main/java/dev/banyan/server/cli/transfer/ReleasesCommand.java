@@ -1,6 +1,6 @@
 package dev.banyan.server.cli.transfer;
 
-import dev.banyan.overlay.release.core.VersionId;
+import dev.banyan.overlay.files.release.core.VersionId;
 import dev.banyan.server.admin.json.ReleasesReport;
 import dev.banyan.server.admin.json.ReleasesReport.Version;
 import dev.banyan.server.cli.Console;

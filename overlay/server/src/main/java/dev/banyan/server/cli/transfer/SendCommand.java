@@ -3,7 +3,7 @@ package dev.banyan.server.cli.transfer;
 import dev.banyan.overlay.DirectoryOptions;
 import dev.banyan.overlay.SendOptions;
 import dev.banyan.overlay.SendOptions.Allow;
-import dev.banyan.overlay.fetch.origin.core.HttpUrl;
+import dev.banyan.overlay.net.url.HttpUrl;
 import dev.banyan.server.admin.json.SendReport;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;

@@ -1,6 +1,6 @@
 package dev.banyan.server.mirror.common;
 
-import dev.banyan.overlay.fetch.origin.core.ResponseHead;
+import dev.banyan.overlay.files.fetch.origin.core.ResponseHead;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

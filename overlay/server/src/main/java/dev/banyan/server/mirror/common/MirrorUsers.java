@@ -1,6 +1,6 @@
 package dev.banyan.server.mirror.common;
 
-import dev.banyan.overlay.platform.ProcFiles;
+import dev.banyan.overlay.base.platform.ProcFiles;
 import dev.banyan.server.http.HttpExchange;
 import java.io.IOException;
 import java.nio.file.FileSystems;

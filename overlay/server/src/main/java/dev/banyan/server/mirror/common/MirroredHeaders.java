@@ -1,8 +1,8 @@
 package dev.banyan.server.mirror.common;
 
-import dev.banyan.overlay.fetch.origin.OriginAnswer;
-import dev.banyan.overlay.fetch.origin.core.HttpUrl;
-import dev.banyan.overlay.fetch.origin.core.ResponseHead;
+import dev.banyan.overlay.files.fetch.origin.OriginAnswer;
+import dev.banyan.overlay.files.fetch.origin.core.ResponseHead;
+import dev.banyan.overlay.net.url.HttpUrl;
 import dev.banyan.server.http.HttpExchange;
 import java.util.List;
 import java.util.Locale;

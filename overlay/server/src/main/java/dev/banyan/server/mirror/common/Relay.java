@@ -1,6 +1,6 @@
 package dev.banyan.server.mirror.common;
 
-import dev.banyan.overlay.fetch.origin.OriginAnswer;
+import dev.banyan.overlay.files.fetch.origin.OriginAnswer;
 import dev.banyan.server.http.HttpExchange;
 import java.io.IOException;
 import java.io.InputStream;

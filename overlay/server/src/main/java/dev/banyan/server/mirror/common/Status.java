@@ -1,6 +1,6 @@
 package dev.banyan.server.mirror.common;
 
-import dev.banyan.overlay.fetch.origin.core.ResponseHead;
+import dev.banyan.overlay.files.fetch.origin.core.ResponseHead;
 
 /** The HTTP status codes that the mirror sends or acts on. */
 public final class Status {

@@ -1,10 +1,10 @@
 package dev.banyan.server.mirror.common;
 
 import dev.banyan.overlay.OverlayException;
-import dev.banyan.overlay.digest.Sha256;
-import dev.banyan.overlay.fetch.CacheEntries;
-import dev.banyan.overlay.fetch.FetchRequests;
-import dev.banyan.overlay.fetch.origin.core.OriginRequest;
+import dev.banyan.overlay.base.digest.Sha256;
+import dev.banyan.overlay.files.fetch.CacheEntries;
+import dev.banyan.overlay.files.fetch.FetchRequests;
+import dev.banyan.overlay.files.fetch.origin.core.OriginRequest;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

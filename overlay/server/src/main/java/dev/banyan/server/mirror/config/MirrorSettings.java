@@ -1,6 +1,6 @@
 package dev.banyan.server.mirror.config;
 
-import dev.banyan.overlay.fetch.origin.core.HttpUrl;
+import dev.banyan.overlay.net.url.HttpUrl;
 import dev.banyan.tree.config.Section;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package dev.banyan.server.mirror.config;
 
-import dev.banyan.overlay.fetch.origin.Origin;
-import dev.banyan.overlay.fetch.origin.core.HttpUrl;
+import dev.banyan.overlay.files.fetch.origin.Origin;
+import dev.banyan.overlay.net.url.HttpUrl;
 import java.net.URI;
 import java.util.Optional;
 import java.util.regex.Pattern;

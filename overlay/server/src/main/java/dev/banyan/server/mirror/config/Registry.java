@@ -1,6 +1,6 @@
 package dev.banyan.server.mirror.config;
 
-import dev.banyan.overlay.fetch.origin.Origin;
+import dev.banyan.overlay.files.fetch.origin.Origin;
 import java.net.URI;
 import java.util.Locale;
 import java.util.regex.Pattern;

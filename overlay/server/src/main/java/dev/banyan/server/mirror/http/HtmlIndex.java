@@ -1,6 +1,6 @@
 package dev.banyan.server.mirror.http;
 
-import dev.banyan.overlay.fetch.origin.core.HttpUrl;
+import dev.banyan.overlay.net.url.HttpUrl;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,7 +1,7 @@
 package dev.banyan.server.mirror.http;
 
-import dev.banyan.overlay.fetch.FetchRequests;
-import dev.banyan.overlay.fetch.FetchResources;
+import dev.banyan.overlay.files.fetch.FetchRequests;
+import dev.banyan.overlay.files.fetch.FetchResources;
 import dev.banyan.server.http.HttpHandler;
 import dev.banyan.server.mirror.common.MirrorUsers;
 import dev.banyan.server.mirror.common.StoredResponses;

@@ -1,8 +1,8 @@
 package dev.banyan.server.mirror.http;
 
-import dev.banyan.overlay.fetch.FetchRequests;
-import dev.banyan.overlay.fetch.FetchResources;
-import dev.banyan.overlay.fetch.origin.core.HttpUrl;
+import dev.banyan.overlay.files.fetch.FetchRequests;
+import dev.banyan.overlay.files.fetch.FetchResources;
+import dev.banyan.overlay.net.url.HttpUrl;
 import dev.banyan.server.http.HttpExchange;
 import dev.banyan.server.http.HttpHandler;
 import dev.banyan.server.mirror.common.Loopback;

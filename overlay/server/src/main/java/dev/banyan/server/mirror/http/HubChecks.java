@@ -1,10 +1,10 @@
 package dev.banyan.server.mirror.http;
 
-import dev.banyan.overlay.digest.Sha256;
-import dev.banyan.overlay.fetch.origin.OriginAnswer;
-import dev.banyan.overlay.fetch.origin.OriginException;
-import dev.banyan.overlay.fetch.origin.core.HubFiles;
-import dev.banyan.overlay.fetch.origin.core.OriginRequest;
+import dev.banyan.overlay.base.digest.Sha256;
+import dev.banyan.overlay.files.fetch.origin.OriginAnswer;
+import dev.banyan.overlay.files.fetch.origin.OriginException;
+import dev.banyan.overlay.files.fetch.origin.core.HubFiles;
+import dev.banyan.overlay.files.fetch.origin.core.OriginRequest;
 import dev.banyan.server.http.HttpExchange;
 import dev.banyan.server.mirror.common.Status;
 import java.time.Duration;

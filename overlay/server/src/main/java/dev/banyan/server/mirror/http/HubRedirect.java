@@ -1,7 +1,7 @@
 package dev.banyan.server.mirror.http;
 
-import dev.banyan.overlay.fetch.origin.OriginAnswer;
-import dev.banyan.overlay.fetch.origin.core.ResponseHead;
+import dev.banyan.overlay.files.fetch.origin.OriginAnswer;
+import dev.banyan.overlay.files.fetch.origin.core.ResponseHead;
 import dev.banyan.server.http.HttpExchange;
 import dev.banyan.server.mirror.common.MirroredHeaders;
 import dev.banyan.server.mirror.common.Status;

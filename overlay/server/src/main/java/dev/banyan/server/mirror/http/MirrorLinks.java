@@ -1,7 +1,7 @@
 package dev.banyan.server.mirror.http;
 
-import dev.banyan.overlay.digest.Sha256;
-import dev.banyan.overlay.fetch.origin.core.HttpUrl;
+import dev.banyan.overlay.base.digest.Sha256;
+import dev.banyan.overlay.net.url.HttpUrl;
 import dev.banyan.server.mirror.config.MirroredOrigin;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;

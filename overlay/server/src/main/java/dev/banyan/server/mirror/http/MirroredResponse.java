@@ -1,8 +1,8 @@
 package dev.banyan.server.mirror.http;
 
 import dev.banyan.overlay.FetchedContent;
-import dev.banyan.overlay.fetch.origin.core.HttpUrl;
-import dev.banyan.overlay.fetch.origin.core.ResponseHead;
+import dev.banyan.overlay.files.fetch.origin.core.ResponseHead;
+import dev.banyan.overlay.net.url.HttpUrl;
 import dev.banyan.server.http.HttpExchange;
 import dev.banyan.server.mirror.common.ByteRange;
 import dev.banyan.server.mirror.common.MirroredHeaders;

@@ -1,7 +1,7 @@
 package dev.banyan.server.mirror.http;
 
-import dev.banyan.overlay.fetch.origin.OriginAnswer;
-import dev.banyan.overlay.fetch.origin.OriginException;
+import dev.banyan.overlay.files.fetch.origin.OriginAnswer;
+import dev.banyan.overlay.files.fetch.origin.OriginException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;

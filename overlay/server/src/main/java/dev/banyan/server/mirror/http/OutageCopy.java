@@ -2,9 +2,9 @@ package dev.banyan.server.mirror.http;
 
 import dev.banyan.overlay.FetchedContent;
 import dev.banyan.overlay.OverlayException;
-import dev.banyan.overlay.fetch.origin.OriginAnswer;
-import dev.banyan.overlay.fetch.origin.core.OriginRequest;
-import dev.banyan.overlay.fetch.origin.core.ResponseHead;
+import dev.banyan.overlay.files.fetch.origin.OriginAnswer;
+import dev.banyan.overlay.files.fetch.origin.core.OriginRequest;
+import dev.banyan.overlay.files.fetch.origin.core.ResponseHead;
 import dev.banyan.server.http.HttpExchange;
 import dev.banyan.server.mirror.common.Freshness;
 import dev.banyan.server.mirror.common.MirroredHeaders;

@@ -1,6 +1,6 @@
 package dev.banyan.server.mirror.http;
 
-import dev.banyan.overlay.digest.Sha256;
+import dev.banyan.overlay.base.digest.Sha256;
 import dev.banyan.server.mirror.common.ByteRange;
 import java.time.Duration;
 import java.util.LinkedHashMap;

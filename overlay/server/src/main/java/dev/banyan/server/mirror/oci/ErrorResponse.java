@@ -2,7 +2,7 @@ package dev.banyan.server.mirror.oci;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import dev.banyan.overlay.fetch.origin.OriginException;
+import dev.banyan.overlay.files.fetch.origin.OriginException;
 import dev.banyan.server.http.Exchange;
 import dev.banyan.server.mirror.common.Status;
 import java.io.IOException;

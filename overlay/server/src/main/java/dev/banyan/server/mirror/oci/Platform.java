@@ -1,7 +1,7 @@
 package dev.banyan.server.mirror.oci;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.banyan.overlay.platform.OperatingSystem;
+import dev.banyan.overlay.base.platform.OperatingSystem;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.OptionalInt;

@@ -1,6 +1,6 @@
 package dev.banyan.server.mirror.registry;
 
-import dev.banyan.overlay.digest.Sha256;
+import dev.banyan.overlay.base.digest.Sha256;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;

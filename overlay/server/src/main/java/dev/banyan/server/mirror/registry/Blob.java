@@ -1,7 +1,7 @@
 package dev.banyan.server.mirror.registry;
 
 import dev.banyan.overlay.FetchedContent;
-import dev.banyan.overlay.fetch.origin.OriginAnswer;
+import dev.banyan.overlay.files.fetch.origin.OriginAnswer;
 import dev.banyan.server.http.HttpExchange;
 import dev.banyan.server.mirror.common.ByteRange;
 import dev.banyan.server.mirror.common.MirroredHeaders;

@@ -2,9 +2,9 @@ package dev.banyan.server.mirror.registry;
 
 import dev.banyan.overlay.FetchedContent;
 import dev.banyan.overlay.FetchedContent.From;
-import dev.banyan.overlay.digest.Sha256;
-import dev.banyan.overlay.fetch.origin.OriginAnswer;
-import dev.banyan.overlay.fetch.origin.OriginException;
+import dev.banyan.overlay.base.digest.Sha256;
+import dev.banyan.overlay.files.fetch.origin.OriginAnswer;
+import dev.banyan.overlay.files.fetch.origin.OriginException;
 import dev.banyan.server.mirror.common.ByteRange;
 import dev.banyan.server.mirror.common.Status;
 import dev.banyan.server.mirror.oci.RegistryPath;

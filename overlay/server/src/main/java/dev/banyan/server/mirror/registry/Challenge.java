@@ -1,6 +1,6 @@
 package dev.banyan.server.mirror.registry;
 
-import dev.banyan.overlay.fetch.origin.core.HttpUrl;
+import dev.banyan.overlay.net.url.HttpUrl;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

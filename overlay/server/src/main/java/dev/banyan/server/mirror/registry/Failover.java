@@ -1,8 +1,8 @@
 package dev.banyan.server.mirror.registry;
 
-import dev.banyan.overlay.fetch.origin.Origin;
-import dev.banyan.overlay.fetch.origin.OriginAnswer;
-import dev.banyan.overlay.fetch.origin.OriginException;
+import dev.banyan.overlay.files.fetch.origin.Origin;
+import dev.banyan.overlay.files.fetch.origin.OriginAnswer;
+import dev.banyan.overlay.files.fetch.origin.OriginException;
 import dev.banyan.server.http.HttpExchange;
 import dev.banyan.server.mirror.common.MirroredHeaders;
 import dev.banyan.server.mirror.common.Status;

@@ -2,8 +2,8 @@ package dev.banyan.server.mirror.registry;
 
 import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.FetchedContent;
-import dev.banyan.overlay.fetch.Bundles;
-import dev.banyan.overlay.fetch.origin.OriginContent;
+import dev.banyan.overlay.files.fetch.Bundles;
+import dev.banyan.overlay.files.fetch.origin.OriginContent;
 import java.net.URI;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;

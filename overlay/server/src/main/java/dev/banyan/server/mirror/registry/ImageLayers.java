@@ -1,8 +1,8 @@
 package dev.banyan.server.mirror.registry;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.banyan.overlay.bulk.coordinator.Bundle;
-import dev.banyan.overlay.digest.Sha256;
+import dev.banyan.overlay.base.digest.Sha256;
+import dev.banyan.overlay.engine.bulk.coordinator.Bundle;
 import dev.banyan.server.mirror.oci.RegistryPath;
 import java.time.Duration;
 import java.util.ArrayDeque;

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.banyan.overlay.FetchedContent;
-import dev.banyan.overlay.fetch.origin.OriginAnswer;
+import dev.banyan.overlay.files.fetch.origin.OriginAnswer;
 import dev.banyan.server.mirror.common.MirroredHeaders;
 import dev.banyan.server.mirror.common.Relay;
 import dev.banyan.server.mirror.common.Status;

@@ -1,8 +1,8 @@
 package dev.banyan.server.mirror.registry;
 
 import dev.banyan.overlay.FetchedContent;
-import dev.banyan.overlay.fetch.FetchRequests;
-import dev.banyan.overlay.fetch.FetchResources;
+import dev.banyan.overlay.files.fetch.FetchRequests;
+import dev.banyan.overlay.files.fetch.FetchResources;
 import dev.banyan.server.http.HttpExchange;
 import dev.banyan.server.http.HttpHandler;
 import dev.banyan.server.mirror.common.Loopback;

@@ -1,6 +1,6 @@
 package dev.banyan.server.mirror.registry;
 
-import dev.banyan.overlay.fetch.origin.OriginAnswer;
+import dev.banyan.overlay.files.fetch.origin.OriginAnswer;
 import dev.banyan.server.mirror.common.Relay;
 import java.io.IOException;
 import java.net.URI;

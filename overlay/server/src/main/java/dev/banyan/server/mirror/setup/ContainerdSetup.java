@@ -1,8 +1,8 @@
 package dev.banyan.server.mirror.setup;
 
-import dev.banyan.overlay.platform.AtomicFile;
-import dev.banyan.overlay.security.PemFile;
-import dev.banyan.overlay.security.SecretFiles;
+import dev.banyan.overlay.base.platform.AtomicFile;
+import dev.banyan.overlay.net.security.PemFile;
+import dev.banyan.overlay.net.security.SecretFiles;
 import dev.banyan.server.mirror.config.MirrorSettings;
 import dev.banyan.server.mirror.config.Registry;
 import java.io.IOException;

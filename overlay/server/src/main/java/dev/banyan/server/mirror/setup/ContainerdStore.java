@@ -1,9 +1,9 @@
 package dev.banyan.server.mirror.setup;
 
-import dev.banyan.overlay.fetch.FetchResources;
-import dev.banyan.overlay.storage.ContentIndex;
-import dev.banyan.overlay.storage.StorageArea;
-import dev.banyan.overlay.storage.StoredItem;
+import dev.banyan.overlay.base.storage.ContentIndex;
+import dev.banyan.overlay.base.storage.StorageArea;
+import dev.banyan.overlay.base.storage.StoredItem;
+import dev.banyan.overlay.files.fetch.FetchResources;
 import dev.banyan.server.mirror.config.MirrorSettings;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package dev.banyan.server.mirror.setup;
 
-import dev.banyan.overlay.platform.FileLocks;
+import dev.banyan.overlay.base.platform.FileLocks;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

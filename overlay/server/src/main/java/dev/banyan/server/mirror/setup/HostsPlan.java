@@ -1,8 +1,8 @@
 package dev.banyan.server.mirror.setup;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.banyan.overlay.fetch.origin.TlsFiles;
-import dev.banyan.overlay.fetch.origin.core.HttpUrl;
+import dev.banyan.overlay.files.fetch.origin.TlsFiles;
+import dev.banyan.overlay.net.url.HttpUrl;
 import dev.banyan.server.mirror.common.Loopback;
 import dev.banyan.server.mirror.common.MirroredHeaders;
 import dev.banyan.server.mirror.config.MirrorSettings;

@@ -1,7 +1,7 @@
 package dev.banyan.server.mirror.setup;
 
-import dev.banyan.overlay.platform.AtomicFile;
-import dev.banyan.overlay.platform.Permissions;
+import dev.banyan.overlay.base.platform.AtomicFile;
+import dev.banyan.overlay.base.platform.Permissions;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

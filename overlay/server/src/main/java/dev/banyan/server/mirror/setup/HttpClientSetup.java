@@ -1,6 +1,6 @@
 package dev.banyan.server.mirror.setup;
 
-import dev.banyan.overlay.fetch.origin.core.HttpUrl;
+import dev.banyan.overlay.net.url.HttpUrl;
 import dev.banyan.server.mirror.config.MirroredOrigin;
 import java.util.List;
 import java.util.regex.Pattern;

@@ -1,7 +1,7 @@
 package dev.banyan.server.mirror.setup;
 
-import dev.banyan.overlay.fetch.origin.TlsFiles;
-import dev.banyan.overlay.fetch.origin.core.HttpUrl;
+import dev.banyan.overlay.files.fetch.origin.TlsFiles;
+import dev.banyan.overlay.net.url.HttpUrl;
 import dev.banyan.server.mirror.config.MirrorSettings;
 import dev.banyan.server.mirror.config.Registry;
 import java.io.IOException;

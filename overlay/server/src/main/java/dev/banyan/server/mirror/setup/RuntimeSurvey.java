@@ -1,6 +1,6 @@
 package dev.banyan.server.mirror.setup;
 
-import dev.banyan.overlay.fetch.origin.core.HttpUrl;
+import dev.banyan.overlay.net.url.HttpUrl;
 import dev.banyan.server.mirror.common.Loopback;
 import dev.banyan.server.mirror.config.MirrorSettings;
 import dev.banyan.server.mirror.config.Registry;

@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.banyan.overlay.FetchedContent;
 import dev.banyan.overlay.OverlayException;
-import dev.banyan.overlay.warning.CapturedLog;
+import dev.banyan.overlay.base.text.CapturedLog;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.net.http.HttpClient;

@@ -77,7 +77,7 @@ final class AdminNode implements AutoCloseable {
                           # A node's timeout is long too. Pekko's default would hide streams that are never read.
                           stream.materializer.subscription-timeout.timeout = 1h
                           actor.http-subscriber-dispatcher.throughput = 1
-                          io.tcp.gate-mailbox.mailbox-type = "dev.banyan.overlay.admission.GateMailbox"
+                          io.tcp.gate-mailbox.mailbox-type = "dev.banyan.overlay.net.admission.GateMailbox"
                           actor.deployment."/IO-TCP".mailbox = "pekko.io.tcp.gate-mailbox"
                         }
                         """).withFallback(ConfigFactory.load());

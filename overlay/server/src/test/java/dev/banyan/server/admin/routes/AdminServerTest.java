@@ -9,7 +9,7 @@ import static org.awaitility.Awaitility.await;
 import dev.banyan.overlay.Delivery;
 import dev.banyan.overlay.FreePorts;
 import dev.banyan.overlay.OverlayException;
-import dev.banyan.overlay.status.NodeStatus;
+import dev.banyan.overlay.group.status.NodeStatus;
 import dev.banyan.server.admin.AdminSettings;
 import java.net.ConnectException;
 import java.net.InetAddress;

@@ -2,8 +2,8 @@ package dev.banyan.server.admin.routes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.banyan.overlay.state.core.Entry;
-import dev.banyan.overlay.state.core.Value;
+import dev.banyan.overlay.engine.state.core.Entry;
+import dev.banyan.overlay.engine.state.core.Value;
 import java.net.http.HttpResponse;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;

@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.banyan.overlay.FreePorts;
-import dev.banyan.overlay.bulk.disk.RecursiveDelete;
+import dev.banyan.overlay.engine.bulk.disk.RecursiveDelete;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.ExitCode;
 import dev.banyan.server.cli.FakeSignals;

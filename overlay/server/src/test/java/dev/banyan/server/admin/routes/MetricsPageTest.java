@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.banyan.overlay.GeneratedPage;
 import dev.banyan.overlay.Metric;
 import dev.banyan.overlay.Recording;
-import dev.banyan.overlay.status.NodeMetrics;
+import dev.banyan.overlay.group.status.NodeMetrics;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.banyan.overlay.FreePorts;
+import dev.banyan.server.admin.image.TestArchive;
 import dev.banyan.server.cli.identity.TokenCluster.Run;
-import dev.banyan.server.image.TestArchive;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -8,7 +8,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.banyan.overlay.DeployOptions;
 import dev.banyan.overlay.OverlayException;
-import dev.banyan.overlay.member.GroupMember;
+import dev.banyan.overlay.node.member.GroupMember;
 import dev.banyan.server.cli.identity.TokenCluster.Run;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.banyan.overlay.Group;
-import dev.banyan.overlay.enrol.IdentityDirectory;
+import dev.banyan.overlay.group.enrol.IdentityDirectory;
 import dev.banyan.server.cli.identity.TokenCluster;
 import dev.banyan.server.cli.identity.TokenCluster.Run;
 import java.io.IOException;

@@ -3,8 +3,8 @@ package dev.banyan.server.cli.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.banyan.overlay.bulk.disk.RecursiveDelete;
-import dev.banyan.overlay.member.GroupMember;
+import dev.banyan.overlay.engine.bulk.disk.RecursiveDelete;
+import dev.banyan.overlay.node.member.GroupMember;
 import dev.banyan.server.cli.identity.TokenCluster.Run;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -8,7 +8,7 @@ import dev.banyan.overlay.DeploymentGeneration;
 import dev.banyan.overlay.DeploymentState;
 import dev.banyan.overlay.DeploymentStatus;
 import dev.banyan.overlay.Requester;
-import dev.banyan.overlay.text.ProgramOutput;
+import dev.banyan.overlay.base.text.ProgramOutput;
 import dev.banyan.server.admin.json.DeploymentReport;
 import java.time.Instant;
 import java.util.Collections;

@@ -7,7 +7,7 @@ import dev.banyan.overlay.DeployOptions;
 import dev.banyan.overlay.DeploymentStatus;
 import dev.banyan.overlay.Deployments;
 import dev.banyan.overlay.Selector;
-import dev.banyan.overlay.records.core.RecordTable;
+import dev.banyan.overlay.group.records.core.RecordTable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -3,7 +3,7 @@ package dev.banyan.server.cli.download;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.banyan.overlay.fetch.BlockChecksums;
+import dev.banyan.overlay.files.fetch.BlockChecksums;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.FreePorts;
-import dev.banyan.overlay.fetch.origin.WebServer;
+import dev.banyan.overlay.files.fetch.origin.WebServer;
 import dev.banyan.overlay.node.config.NodeConfig;
 import dev.banyan.server.cli.ExitCode;
 import dev.banyan.server.cli.TestConsole;

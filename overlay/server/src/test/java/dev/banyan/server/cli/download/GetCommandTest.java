@@ -4,12 +4,12 @@ import static dev.banyan.overlay.Patience.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.banyan.overlay.digest.Sha256;
-import dev.banyan.overlay.fetch.cache.ContentCache;
-import dev.banyan.overlay.fetch.origin.Origin;
-import dev.banyan.overlay.fetch.origin.WebServer;
+import dev.banyan.overlay.base.digest.Sha256;
+import dev.banyan.overlay.base.platform.Permissions;
+import dev.banyan.overlay.files.fetch.cache.ContentCache;
+import dev.banyan.overlay.files.fetch.origin.Origin;
+import dev.banyan.overlay.files.fetch.origin.WebServer;
 import dev.banyan.overlay.node.config.NodeConfig;
-import dev.banyan.overlay.platform.Permissions;
 import dev.banyan.server.cli.ExitCode;
 import dev.banyan.server.cli.TestConsole;
 import dev.banyan.server.daemon.StandaloneNode;

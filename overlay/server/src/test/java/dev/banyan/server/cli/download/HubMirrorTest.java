@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.banyan.overlay.FreePorts;
-import dev.banyan.overlay.bulk.disk.StoredName;
-import dev.banyan.overlay.digest.Sha256;
+import dev.banyan.overlay.base.digest.Sha256;
+import dev.banyan.overlay.base.platform.RootAccess;
+import dev.banyan.overlay.engine.bulk.disk.StoredName;
 import dev.banyan.overlay.node.config.NodeConfig;
-import dev.banyan.overlay.platform.RootAccess;
 import dev.banyan.server.CommandProcess;
 import dev.banyan.server.cli.ExitCode;
 import dev.banyan.server.cli.TestConsole;

@@ -4,8 +4,8 @@ import static dev.banyan.overlay.Patience.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.banyan.overlay.digest.Sha256;
-import dev.banyan.overlay.fetch.origin.WebServer;
+import dev.banyan.overlay.base.digest.Sha256;
+import dev.banyan.overlay.files.fetch.origin.WebServer;
 import dev.banyan.overlay.node.config.NodeConfig;
 import dev.banyan.server.admin.json.TransferReport;
 import dev.banyan.server.cli.ExitCode;

@@ -3,8 +3,8 @@ package dev.banyan.server.cli.download;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpExchange;
-import dev.banyan.overlay.digest.Sha256;
-import dev.banyan.overlay.fetch.origin.WebServer;
+import dev.banyan.overlay.base.digest.Sha256;
+import dev.banyan.overlay.files.fetch.origin.WebServer;
 import dev.banyan.server.cli.Json;
 import java.io.IOException;
 import java.security.MessageDigest;

@@ -2,7 +2,7 @@ package dev.banyan.server.cli.download;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.banyan.overlay.digest.Sha256;
+import dev.banyan.overlay.base.digest.Sha256;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

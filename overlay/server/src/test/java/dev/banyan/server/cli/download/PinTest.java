@@ -5,8 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.FreePorts;
-import dev.banyan.overlay.digest.Sha256;
-import dev.banyan.overlay.fetch.origin.WebServer;
+import dev.banyan.overlay.base.digest.Sha256;
+import dev.banyan.overlay.files.fetch.origin.WebServer;
 import dev.banyan.overlay.node.config.NodeConfig;
 import dev.banyan.server.admin.request.PinRequest;
 import dev.banyan.server.admin.request.RecipientFields;

@@ -2,7 +2,7 @@ package dev.banyan.server.cli.download;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.banyan.overlay.fetch.cache.ContentCache;
+import dev.banyan.overlay.files.fetch.cache.ContentCache;
 import dev.banyan.server.cli.ExitCode;
 import dev.banyan.server.cli.TestConsole;
 import java.io.IOException;

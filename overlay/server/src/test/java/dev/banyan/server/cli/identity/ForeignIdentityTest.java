@@ -5,8 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.Config;
 import dev.banyan.overlay.Patience;
-import dev.banyan.overlay.enrol.Enrolment;
-import dev.banyan.overlay.enrol.JoinToken;
+import dev.banyan.overlay.group.enrol.Enrolment;
+import dev.banyan.overlay.group.enrol.JoinToken;
 import dev.banyan.overlay.node.OverlayNode;
 import java.io.IOException;
 import java.nio.file.Path;

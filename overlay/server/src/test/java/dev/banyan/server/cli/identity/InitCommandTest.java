@@ -3,7 +3,7 @@ package dev.banyan.server.cli.identity;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.Config;
-import dev.banyan.overlay.enrol.LocalMachine;
+import dev.banyan.overlay.group.enrol.LocalMachine;
 import dev.banyan.overlay.node.config.NodeConfig;
 import java.nio.file.Path;
 import java.util.stream.Stream;

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.banyan.overlay.FreePorts;
+import dev.banyan.overlay.net.security.Certificates;
+import dev.banyan.overlay.net.security.SecretFiles;
 import dev.banyan.overlay.node.OverlayNode;
-import dev.banyan.overlay.security.Certificates;
-import dev.banyan.overlay.security.SecretFiles;
-import dev.banyan.server.ca.CertificateAuthority;
-import dev.banyan.server.issuer.IssuerDirectory;
+import dev.banyan.server.identity.ca.CertificateAuthority;
+import dev.banyan.server.identity.issuer.IssuerDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,8 +3,8 @@ package dev.banyan.server.cli.identity;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.banyan.overlay.bulk.disk.RecursiveDelete;
-import dev.banyan.server.doctor.ServiceCheck;
+import dev.banyan.overlay.engine.bulk.disk.RecursiveDelete;
+import dev.banyan.server.daemon.doctor.ServiceCheck;
 import dev.banyan.server.service.ServiceFiles;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,8 +2,8 @@ package dev.banyan.server.cli.identity;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.banyan.overlay.enrol.JoinToken;
-import dev.banyan.overlay.platform.Permissions;
+import dev.banyan.overlay.base.platform.Permissions;
+import dev.banyan.overlay.group.enrol.JoinToken;
 import dev.banyan.server.CommandProcess;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -7,7 +7,7 @@ import dev.banyan.overlay.FreePorts;
 import dev.banyan.overlay.Group;
 import dev.banyan.overlay.Overlay;
 import dev.banyan.overlay.OverlaySettings;
-import dev.banyan.overlay.enrol.IdentityDirectory;
+import dev.banyan.overlay.group.enrol.IdentityDirectory;
 import dev.banyan.overlay.node.Nodes;
 import dev.banyan.overlay.node.OverlayNode;
 import dev.banyan.overlay.node.config.NodeConfig;

@@ -2,7 +2,7 @@ package dev.banyan.server.cli.inspect;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.banyan.overlay.platform.OperatingSystem;
+import dev.banyan.overlay.base.platform.OperatingSystem;
 import dev.banyan.server.cli.AdminCommandTest;
 import dev.banyan.server.cli.ExitCode;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package dev.banyan.server.cli.inspect;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.banyan.overlay.link.frame.LinkReason;
+import dev.banyan.overlay.net.link.frame.LinkReason;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.banyan.overlay.TopicStats;
-import dev.banyan.overlay.status.DurableStatus;
-import dev.banyan.overlay.status.NodeStatus;
-import dev.banyan.overlay.status.NodeStatus.Member;
-import dev.banyan.overlay.status.NodeStatus.Membership;
-import dev.banyan.overlay.status.NodeStatus.Place;
-import dev.banyan.overlay.status.NodeStatus.Traffic;
+import dev.banyan.overlay.group.status.DurableStatus;
+import dev.banyan.overlay.group.status.NodeStatus;
+import dev.banyan.overlay.group.status.NodeStatus.Member;
+import dev.banyan.overlay.group.status.NodeStatus.Membership;
+import dev.banyan.overlay.group.status.NodeStatus.Place;
+import dev.banyan.overlay.group.status.NodeStatus.Traffic;
 import dev.banyan.server.cli.AdminCommandTest;
 import dev.banyan.server.cli.Console.Features;
 import dev.banyan.server.cli.ExitCode;

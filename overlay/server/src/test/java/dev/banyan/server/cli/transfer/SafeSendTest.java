@@ -3,7 +3,7 @@ package dev.banyan.server.cli.transfer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.banyan.overlay.platform.FileModes;
+import dev.banyan.overlay.base.platform.FileModes;
 import dev.banyan.server.Main;
 import dev.banyan.server.cli.JvmSignals;
 import dev.banyan.server.cli.TestConsole;

@@ -3,8 +3,8 @@ package dev.banyan.server.cli.transfer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.banyan.overlay.Savings;
-import dev.banyan.overlay.bulk.transfer.SavedBytes;
-import dev.banyan.overlay.transfers.SavingsSum;
+import dev.banyan.overlay.engine.bulk.transfer.SavedBytes;
+import dev.banyan.overlay.files.transfers.SavingsSum;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

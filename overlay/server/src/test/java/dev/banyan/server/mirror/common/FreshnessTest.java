@@ -2,8 +2,8 @@ package dev.banyan.server.mirror.common;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.banyan.overlay.fetch.origin.core.HttpUrl;
-import dev.banyan.overlay.fetch.origin.core.ResponseHead;
+import dev.banyan.overlay.files.fetch.origin.core.ResponseHead;
+import dev.banyan.overlay.net.url.HttpUrl;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

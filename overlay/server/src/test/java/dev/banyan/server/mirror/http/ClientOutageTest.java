@@ -2,7 +2,7 @@ package dev.banyan.server.mirror.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.banyan.overlay.fetch.origin.WebServer;
+import dev.banyan.overlay.files.fetch.origin.WebServer;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

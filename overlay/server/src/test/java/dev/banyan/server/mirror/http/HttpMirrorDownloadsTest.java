@@ -2,7 +2,7 @@ package dev.banyan.server.mirror.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.banyan.overlay.fetch.origin.PartialForm;
+import dev.banyan.overlay.files.fetch.origin.PartialForm;
 import dev.banyan.server.mirror.common.MirroredHeaders;
 import java.net.http.HttpResponse;
 import org.junit.jupiter.api.Tag;

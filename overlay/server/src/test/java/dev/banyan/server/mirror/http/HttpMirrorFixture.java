@@ -1,8 +1,8 @@
 package dev.banyan.server.mirror.http;
 
 import dev.banyan.overlay.FreePorts;
-import dev.banyan.overlay.fetch.cache.ContentCache;
-import dev.banyan.overlay.fetch.origin.WebServer;
+import dev.banyan.overlay.files.fetch.cache.ContentCache;
+import dev.banyan.overlay.files.fetch.origin.WebServer;
 import dev.banyan.overlay.node.config.NodeConfig;
 import dev.banyan.server.daemon.StandaloneNode;
 import java.io.ByteArrayOutputStream;

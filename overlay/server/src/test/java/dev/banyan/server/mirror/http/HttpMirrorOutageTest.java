@@ -3,11 +3,11 @@ package dev.banyan.server.mirror.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.banyan.overlay.fetch.origin.WebServer;
-import dev.banyan.overlay.fetch.origin.core.CacheKeys;
-import dev.banyan.overlay.fetch.origin.core.HttpUrl;
-import dev.banyan.overlay.fetch.origin.core.OriginRequest;
-import dev.banyan.overlay.fetch.origin.core.ResponseHead;
+import dev.banyan.overlay.files.fetch.origin.WebServer;
+import dev.banyan.overlay.files.fetch.origin.core.CacheKeys;
+import dev.banyan.overlay.files.fetch.origin.core.OriginRequest;
+import dev.banyan.overlay.files.fetch.origin.core.ResponseHead;
+import dev.banyan.overlay.net.url.HttpUrl;
 import dev.banyan.server.mirror.common.Freshness;
 import dev.banyan.server.mirror.common.StoredResponse;
 import dev.banyan.server.mirror.common.StoredResponses;

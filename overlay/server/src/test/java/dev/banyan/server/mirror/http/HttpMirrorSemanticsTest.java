@@ -3,7 +3,7 @@ package dev.banyan.server.mirror.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.banyan.overlay.digest.Sha256;
+import dev.banyan.overlay.base.digest.Sha256;
 import dev.banyan.server.http.HttpExchange;
 import dev.banyan.server.mirror.common.MirroredHeaders;
 import java.io.IOException;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
-import dev.banyan.overlay.fetch.origin.WebServer;
+import dev.banyan.overlay.files.fetch.origin.WebServer;
 import dev.banyan.server.mirror.common.MirroredHeaders;
 import dev.banyan.server.mirror.config.MirrorSettings;
 import dev.banyan.server.mirror.config.MirroredOrigin;

@@ -3,10 +3,10 @@ package dev.banyan.server.mirror.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.banyan.overlay.FetchOptions;
-import dev.banyan.overlay.fetch.origin.Origin;
-import dev.banyan.overlay.fetch.origin.OriginSettings;
-import dev.banyan.overlay.fetch.origin.WebServer;
-import dev.banyan.overlay.fetch.origin.core.OriginRequest;
+import dev.banyan.overlay.files.fetch.origin.Origin;
+import dev.banyan.overlay.files.fetch.origin.OriginSettings;
+import dev.banyan.overlay.files.fetch.origin.WebServer;
+import dev.banyan.overlay.files.fetch.origin.core.OriginRequest;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;

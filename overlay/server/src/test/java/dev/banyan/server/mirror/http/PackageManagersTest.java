@@ -4,8 +4,8 @@ import static dev.banyan.server.mirror.http.HttpMirrorFixture.TAG;
 import static dev.banyan.server.mirror.http.HttpMirrorFixture.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.banyan.overlay.digest.Sha256;
-import dev.banyan.overlay.fetch.origin.WebServer;
+import dev.banyan.overlay.base.digest.Sha256;
+import dev.banyan.overlay.files.fetch.origin.WebServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package dev.banyan.server.mirror.pushed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.banyan.overlay.OverlayException;
-import dev.banyan.overlay.digest.Sha256;
+import dev.banyan.overlay.base.digest.Sha256;
 import dev.banyan.server.mirror.oci.ManifestTypes;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.banyan.overlay.bulk.coordinator.Bundle;
-import dev.banyan.overlay.bulk.transfer.TransferHeader;
-import dev.banyan.overlay.digest.Sha256;
+import dev.banyan.overlay.base.digest.Sha256;
+import dev.banyan.overlay.engine.bulk.coordinator.Bundle;
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
 import dev.banyan.server.mirror.oci.RegistryPath;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
-import dev.banyan.overlay.fetch.origin.TlsFiles;
-import dev.banyan.overlay.fetch.origin.core.HttpUrl;
-import dev.banyan.overlay.platform.AtomicFile;
+import dev.banyan.overlay.base.platform.AtomicFile;
+import dev.banyan.overlay.files.fetch.origin.TlsFiles;
+import dev.banyan.overlay.net.url.HttpUrl;
 import dev.banyan.server.mirror.config.MirrorSettings;
 import dev.banyan.server.mirror.config.Registry;
 import dev.banyan.tree.config.Section;

@@ -6,9 +6,9 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.banyan.overlay.FreePorts;
-import dev.banyan.overlay.digest.Sha256;
-import dev.banyan.overlay.fetch.cache.ContentCache;
-import dev.banyan.overlay.fetch.origin.WebServer;
+import dev.banyan.overlay.base.digest.Sha256;
+import dev.banyan.overlay.files.fetch.cache.ContentCache;
+import dev.banyan.overlay.files.fetch.origin.WebServer;
 import dev.banyan.server.cli.identity.TokenCluster;
 import dev.banyan.server.mirror.common.MirroredHeaders;
 import java.io.IOException;

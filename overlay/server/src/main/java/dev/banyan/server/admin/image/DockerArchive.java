@@ -1,0 +1,129 @@
+package dev.banyan.server.admin.image;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.banyan.overlay.base.digest.Sha256;
+import dev.banyan.server.mirror.oci.ManifestTypes;
+import java.io.BufferedInputStream;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/**
+ * Reads the images that podman, Jib and Docker before version 25 save. They have no manifest, so each gets one that names its configuration and layers as
+ * they are. One thread.
+ */
+final class DockerArchive {
+    private static final Pattern DIGITS = Pattern.compile("[0-9a-f]{64}");
+    private static final String LAYER = "application/vnd.oci.image.layer.v1.tar";
+
+    private final ArchiveFiles files;
+
+    /** The uncompressed digests of gzipped layers, which images share. */
+    private final Map<String, String> diffIds = new HashMap<>();
+
+    DockerArchive(ArchiveFiles files) {
+        this.files = files;
+    }
+
+    /** Empty if the archive has no {@code manifest.json}. */
+    List<ListedImage> images() throws IOException {
+        Optional<ArchiveFiles.Stored> contents = files.find("manifest.json");
+        List<ListedImage> images = new ArrayList<>();
+        if (contents.isPresent()) {
+            for (JsonNode entry : contents.get().json()) {
+                List<String> names = new ArrayList<>();
+                entry.path("RepoTags").forEach(name -> names.add(name.asText()));
+                if (entry.has("Config")) {
+                    images.add(new ListedImage(entry.path("Config").asText(), names, "", () -> read(entry)));
+                }
+            }
+        }
+        return images;
+    }
+
+    private VerifiedImage read(JsonNode entry) throws IOException {
+        String configName = entry.path("Config").asText();
+        ArchiveFiles.Stored config = file(configName);
+        JsonNode expected = config.json().at("/rootfs/diff_ids");
+        JsonNode names = entry.path("Layers");
+        if ((DIGITS.matcher(configName).find() && !isNamedAfter(configName, config))
+                || expected.size() != names.size()) {
+            throw damaged(configName);
+        }
+        Set<ArchiveFiles.Stored> blobs = new LinkedHashSet<>(List.of(config));
+        ObjectNode manifest = JsonNodeFactory.instance
+                .objectNode()
+                .put("schemaVersion", 2)
+                .put("mediaType", ManifestTypes.OCI_MANIFEST);
+        manifest.set("config", VerifiedImage.descriptor("application/vnd.oci.image.config.v1+json", config));
+        ArrayNode layers = manifest.putArray("layers");
+        for (int index = 0; index < names.size(); index++) {
+            String name = names.path(index).asText();
+            ArchiveFiles.Stored layer = file(name);
+            layers.add(VerifiedImage.descriptor(
+                    verifiedType(name, layer, expected.path(index).asText()), layer));
+            blobs.add(layer);
+        }
+        ArchiveFiles.Stored stored =
+                files.store(new ByteArrayInputStream(manifest.toString().getBytes(StandardCharsets.UTF_8)));
+        blobs.add(stored);
+        return new VerifiedImage(stored, blobs, Set.of());
+    }
+
+    /** Returns the media type of a layer that matches the configuration. */
+    private String verifiedType(String name, ArchiveFiles.Stored layer, String diffId) throws IOException {
+        if (layer.digest().equals(diffId)) {
+            return LAYER;
+        }
+        try (InputStream in = new BufferedInputStream(Files.newInputStream(layer.path()))) {
+            String compression = ArchiveFiles.compression(in);
+            if ((compression.equals("gzip") && diffId(layer, in).equals(diffId))
+                    || (compression.equals("zstd") && isNamedAfter(name, layer))) {
+                return LAYER + "+" + compression;
+            }
+        }
+        throw damaged(name);
+    }
+
+    private String diffId(ArchiveFiles.Stored layer, InputStream gzip) throws IOException {
+        String known = diffIds.get(layer.digest());
+        if (known == null) {
+            MessageDigest digest = Sha256.create();
+            try (InputStream plain = files.uncompressed(gzip)) {
+                plain.transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), digest));
+            }
+            known = Sha256.text(digest.digest());
+            diffIds.put(layer.digest(), known);
+        }
+        return known;
+    }
+
+    private static boolean isNamedAfter(String name, ArchiveFiles.Stored file) {
+        return name.contains(file.digest().substring(Sha256.PREFIX.length()));
+    }
+
+    private ArchiveFiles.Stored file(String name) throws IOException {
+        return files.find(name)
+                .orElseThrow(() -> new IOException("it lacks the file " + name + "; save the image again"));
+    }
+
+    private static IOException damaged(String name) {
+        return new IOException(name + " does not match its digest or the image's configuration; save the image again");
+    }
+}

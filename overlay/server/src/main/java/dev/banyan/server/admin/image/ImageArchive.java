@@ -1,0 +1,140 @@
+package dev.banyan.server.admin.image;
+
+import dev.banyan.overlay.base.digest.Sha256;
+import dev.banyan.overlay.base.text.NameList;
+import dev.banyan.overlay.deploy.ImageCommands;
+import dev.banyan.server.mirror.pushed.PushedName;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * The tags to push from an archive, each with a verified layout.
+ *
+ * @param notes warnings for the user
+ */
+record ImageArchive(List<ImageCommands.Source> sources, List<String> notes) {
+    private static final int TAGS_MAX = 500;
+    private static final int NAMES_MAX = 10;
+
+    /**
+     * Chooses, verifies and names the images.
+     *
+     * @param directory receives the layouts; on the file system of the files
+     * @param only the name or label of the image to push; empty for all
+     * @param tags replace the names in the archive, unless there are none
+     * @param addresses see {@link PushedName#onPort}; empty for a local push
+     */
+    static ImageArchive of(ArchiveFiles files, Path directory, String only, List<String> tags, List<String> addresses)
+            throws IOException {
+        Set<String> notes = new LinkedHashSet<>();
+        List<ListedImage> listed = new OciLayout(files).images(notes::add);
+        if (listed.isEmpty()) {
+            listed = new DockerArchive(files).images();
+        }
+        if (listed.isEmpty()) {
+            throw new IOException(
+                    "it lists no image in index.json or manifest.json; use 'docker save', not 'docker export'");
+        }
+        Map<String, String> digests = new HashMap<>();
+        List<ImageCommands.Source> sources = new ArrayList<>();
+        for (Map.Entry<PushedName, ListedImage> tag :
+                named(chosen(listed, only), tags, addresses).entrySet()) {
+            String digest = digests.get(tag.getValue().id());
+            if (digest == null) {
+                VerifiedImage image = tag.getValue().reader().read();
+                digest = image.manifest().digest();
+                digests.put(tag.getValue().id(), digest);
+                image.writeLayout(layout(directory, digest));
+                if (!image.absentPlatforms().isEmpty()) {
+                    notes.add(tag.getKey() + " cannot be pulled for platforms that the archive lacks: "
+                            + NameList.abbreviated(List.copyOf(image.absentPlatforms()), NAMES_MAX));
+                }
+            }
+            sources.add(new ImageCommands.Source(
+                    tag.getKey().repository(), tag.getKey().reference(), digest, layout(directory, digest)));
+        }
+        return new ImageArchive(sources, List.copyOf(notes));
+    }
+
+    private static Path layout(Path directory, String digest) {
+        return directory.resolve(digest.substring(Sha256.PREFIX.length()));
+    }
+
+    private static List<ListedImage> chosen(List<ListedImage> listed, String only) throws IOException {
+        List<ListedImage> chosen = listed.stream()
+                .filter(image -> only.isEmpty()
+                        || image.label().equals(only)
+                        || image.id().equals(only)
+                        || image.names().stream().anyMatch(name -> isSame(name, only)))
+                .toList();
+        if (chosen.isEmpty()) {
+            throw new IOException("it has no image " + only + ", but " + described(listed));
+        }
+        return chosen;
+    }
+
+    private static boolean isSame(String name, String other) {
+        try {
+            return PushedName.parse(name).equals(PushedName.parse(other));
+        } catch (IllegalArgumentException e) {
+            return name.equals(other);
+        }
+    }
+
+    private static Map<PushedName, ListedImage> named(
+            List<ListedImage> images, List<String> tags, List<String> addresses) throws IOException {
+        boolean isSingle = images.stream().map(ListedImage::id).distinct().count() == 1;
+        if (!tags.isEmpty() && !isSingle) {
+            throw new IOException(
+                    "--tag names one image, but it has " + described(images) + "; choose one with --image");
+        }
+        Map<PushedName, ListedImage> named = new LinkedHashMap<>();
+        for (ListedImage image : images) {
+            for (String name : tags.isEmpty() ? image.names() : tags) {
+                if (!named.computeIfAbsent(tag(name).onPort(addresses), absent -> image)
+                        .id()
+                        .equals(image.id())) {
+                    throw new IOException(
+                            "it has several images named " + name + "; choose one with --image, such as " + image.id());
+                }
+            }
+        }
+        if (named.size() > TAGS_MAX) {
+            throw new IOException("it has more than " + TAGS_MAX + " tags; push them in parts");
+        }
+        Set<String> ids = named.values().stream().map(ListedImage::id).collect(Collectors.toSet());
+        List<ListedImage> unnamed =
+                images.stream().filter(image -> !ids.contains(image.id())).toList();
+        if (!unnamed.isEmpty()) {
+            throw new IOException("it names no repository for " + described(unnamed) + "; add --tag NAME:TAG"
+                    + (isSingle ? "" : " and --image"));
+        }
+        return named;
+    }
+
+    private static PushedName tag(String name) throws IOException {
+        try {
+            return PushedName.parseTag(name);
+        } catch (IllegalArgumentException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    private static String described(List<ListedImage> images) {
+        return NameList.abbreviated(
+                images.stream()
+                        .map(image -> image.names().stream()
+                                .findFirst()
+                                .orElse(image.label().isEmpty() ? image.id() : image.label()))
+                        .toList(),
+                NAMES_MAX);
+    }
+}

@@ -1,0 +1,43 @@
+package dev.banyan.server.admin.image;
+
+import java.io.IOException;
+import java.io.InputStream;
+
+/** A stream that fails once more than an allowed number of bytes have been read. */
+final class LimitedInput extends InputStream {
+    private final InputStream in;
+    private final String failure;
+    private long remainingBytes;
+
+    LimitedInput(InputStream in, long allowedBytes, String failure) {
+        this.in = in;
+        this.remainingBytes = allowedBytes;
+        this.failure = failure;
+    }
+
+    /** Sets the number of bytes that may be read from now on. */
+    void allow(long bytes) {
+        remainingBytes = bytes;
+    }
+
+    @Override
+    public int read() throws IOException {
+        byte[] one = new byte[1];
+        return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
+    }
+
+    @Override
+    public int read(byte[] into, int offset, int length) throws IOException {
+        int count = in.read(into, offset, length);
+        remainingBytes -= Math.max(0, count);
+        if (remainingBytes < 0) {
+            throw new IOException(failure);
+        }
+        return count;
+    }
+
+    @Override
+    public void close() throws IOException {
+        in.close();
+    }
+}

@@ -1,0 +1,19 @@
+package dev.banyan.server.admin.image;
+
+import java.io.IOException;
+import java.util.List;
+
+/**
+ * An entry in the table of contents of an archive. Only those that are pushed are verified.
+ *
+ * @param id equal for entries of the same image
+ * @param names with a repository
+ * @param label the reference of an OCI layout, which is often only a tag; may be empty
+ */
+record ListedImage(String id, List<String> names, String label, Reader reader) {
+    /** Verifies the image. */
+    @FunctionalInterface
+    interface Reader {
+        VerifiedImage read() throws IOException;
+    }
+}

@@ -1,0 +1,145 @@
+package dev.banyan.server.admin.image;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.banyan.server.mirror.oci.ManifestTypes;
+import dev.banyan.server.mirror.oci.RegistryPath;
+import java.io.IOException;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Verifies a manifest or index and everything that it refers to. One thread. */
+final class ManifestReader {
+
+    private static final int DEPTH_MAX = 8;
+
+    /** For all that one reader reads, because indexes can refer to the same manifest any number of times. */
+    private static final int MANIFESTS_MAX = 4096;
+
+    /** Finds a blob by the digest that it is said to have. */
+    @FunctionalInterface
+    interface Blobs {
+        Optional<ArchiveFiles.Stored> find(String digest) throws IOException;
+    }
+
+    /** A blob is absent. The index of an archive tolerates that for some of its platforms. */
+    private static final class AbsentException extends IOException {
+        private static final long serialVersionUID = 1;
+
+        AbsentException(String what) {
+            super("it lacks " + what + "; pull or build the image again, and then save it");
+        }
+    }
+
+    private final Blobs blobs;
+    private final boolean isArchive;
+    private int manifestCount;
+
+    private ManifestReader(Blobs blobs, boolean isArchive) {
+        this.blobs = blobs;
+        this.isArchive = isArchive;
+    }
+
+    static ManifestReader ofArchive(ArchiveFiles files) {
+        return new ManifestReader(digest -> files.find("blobs/" + digest.replace(':', '/')), true);
+    }
+
+    /** Requires all entries of an index, and throws {@link MissingBlobException} for the first blob that is absent. */
+    static ManifestReader ofRegistry(Blobs blobs) {
+        return new ManifestReader(blobs, false);
+    }
+
+    VerifiedImage read(ArchiveFiles.Stored manifest) throws IOException {
+        return read(manifest, 1);
+    }
+
+    private VerifiedImage read(ArchiveFiles.Stored manifest, int depth) throws IOException {
+        if (depth > DEPTH_MAX || ++manifestCount > MANIFESTS_MAX) {
+            throw new IOException(
+                    "it has more than " + MANIFESTS_MAX + " manifests or " + DEPTH_MAX + " levels of them");
+        }
+        JsonNode json = manifest.json();
+        if (ManifestTypes.of(json).isEmpty()) {
+            throw new IOException(manifest.digest() + " is not an OCI or Docker manifest of schema 2");
+        }
+        VerifiedImage image = new VerifiedImage(manifest, new LinkedHashSet<>(List.of(manifest)), new TreeSet<>());
+        if (json.has("manifests")) {
+            addPlatforms(json, image, depth);
+        } else {
+            addBlob(json.path("config"), image);
+            for (JsonNode layer : json.path("layers")) {
+                addBlob(layer, image);
+            }
+        }
+        return image;
+    }
+
+    /** Docker saves the whole index, but only the platforms and attestations that it has pulled. */
+    private void addPlatforms(JsonNode index, VerifiedImage image, int depth) throws IOException {
+        boolean isRunnable = false;
+        for (JsonNode entry : index.path("manifests")) {
+            boolean isAttestation = entry.at("/platform/os").asText().equals("unknown");
+            try {
+                if (ManifestTypes.isOther(entry)) {
+                    addBlob(entry, image);
+                } else {
+                    VerifiedImage part = read(blob(entry), depth + 1);
+                    image.blobs().addAll(part.blobs());
+                    image.absentPlatforms().addAll(part.absentPlatforms());
+                }
+                isRunnable |= !isAttestation;
+            } catch (AbsentException e) {
+                if (!isAttestation) {
+                    image.absentPlatforms()
+                            .add(platformOf(entry.path("platform"))
+                                    .orElse(entry.path("digest").asText()));
+                }
+            }
+        }
+        if (isArchive && !isRunnable) {
+            throw new AbsentException(
+                    "the content of every platform of " + image.manifest().digest());
+        }
+    }
+
+    /** The platform in a configuration or in an entry of an index, such as {@code linux/arm/v7}. */
+    static Optional<String> platformOf(JsonNode fields) {
+        String name = Stream.of("os", "architecture", "variant")
+                .map(field -> fields.path(field).asText())
+                .filter(part -> part.matches("[\\w.-]{1,32}"))
+                .collect(Collectors.joining("/"));
+        return Optional.of(name).filter(any -> !name.isEmpty());
+    }
+
+    private void addBlob(JsonNode descriptor, VerifiedImage image) throws IOException {
+        try {
+            image.blobs().add(blob(descriptor));
+        } catch (AbsentException | MissingBlobException e) {
+            // Runtimes download a foreign layer from its own URL, and clients upload no layer that is not
+            // distributable.
+            if (descriptor.path("urls").isEmpty()
+                    && !descriptor.path("mediaType").asText().contains(".layer.nondistributable.")) {
+                throw e;
+            }
+        }
+    }
+
+    ArchiveFiles.Stored blob(JsonNode descriptor) throws IOException {
+        String digest = descriptor.path("digest").asText();
+        if (!RegistryPath.isDigest(digest)) {
+            throw new IOException("a manifest has a digest that is not SHA-256");
+        }
+        ArchiveFiles.Stored blob = blobs.find(digest)
+                .orElseThrow(
+                        () -> isArchive ? new AbsentException("the blob " + digest) : new MissingBlobException(digest));
+        if (!blob.digest().equals(digest)
+                || blob.bytes() != descriptor.path("size").asLong(-1)) {
+            throw new IOException("the blob " + digest + " does not match its digest or size"
+                    + (isArchive ? "; save the image again" : ""));
+        }
+        return blob;
+    }
+}

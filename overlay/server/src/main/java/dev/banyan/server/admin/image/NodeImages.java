@@ -1,0 +1,203 @@
+package dev.banyan.server.admin.image;
+
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.base.storage.Claim;
+import dev.banyan.overlay.base.storage.DiskBudget;
+import dev.banyan.overlay.base.text.UnreachableNote;
+import dev.banyan.overlay.deploy.DeploymentService;
+import dev.banyan.overlay.deploy.ImageCommands;
+import dev.banyan.overlay.deploy.ImageState;
+import dev.banyan.overlay.deploy.core.AuxiliaryImages;
+import dev.banyan.overlay.deploy.core.ImageCatalog;
+import dev.banyan.overlay.deploy.core.PushedImage;
+import dev.banyan.overlay.engine.bulk.disk.RecursiveDelete;
+import dev.banyan.server.admin.ImageBackend;
+import dev.banyan.server.admin.OptionalSavings;
+import dev.banyan.server.admin.json.ImageLine;
+import dev.banyan.server.admin.json.ImageRequest;
+import dev.banyan.server.admin.json.PushReport;
+import dev.banyan.server.mirror.pushed.PushedName;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** Executes the admin API's requests about pushed images. Thread-safe. */
+public final class NodeImages implements ImageBackend {
+
+    private static final int MESSAGE_CHARS_MAX = 1000;
+
+    private final ImageCommands commands;
+    private final Supplier<List<String>> unreachable;
+    private final Path uploads;
+    private final DiskBudget budget;
+
+    /**
+     * Deletes the uploads that an earlier run has left in the state directory.
+     *
+     * @param unreachable the names of the members that have failed and not returned
+     */
+    public NodeImages(
+            ImageCommands commands, Path stateDirectory, DiskBudget budget, Supplier<List<String>> unreachable) {
+        this.budget = budget;
+        this.unreachable = unreachable;
+        this.commands = commands;
+        this.uploads = stateDirectory.resolve("image-uploads");
+        RecursiveDelete.deleteOrWarn(uploads);
+        // Also if the remote port has been disabled since.
+        RecursiveDelete.deleteOrWarn(stateDirectory.resolve(DeploymentService.REGISTRY_UPLOADS));
+    }
+
+    @Override
+    public PushReport push(
+            InputStream archive,
+            long unpackedBytesMax,
+            List<String> addresses,
+            ImageRequest request,
+            String limit,
+            Consumer<String> permit) {
+        Path directory = uploads.resolve(UUID.randomUUID().toString());
+        try (archive;
+                Claim room = budget.claim(directory, "the upload")) {
+            ArchiveFiles files = ArchiveFiles.read(archive, Files.createDirectories(directory), unpackedBytesMax, room);
+            ImageArchive images = ImageArchive.of(files, directory, request.image(), request.tags(), addresses);
+            room.require(0);
+            return record(images, request, limit, permit);
+        } catch (IOException e) {
+            // It may quote the archive.
+            String cause = String.valueOf(e.getMessage()).replaceAll("\\p{Cc}", " ");
+            throw new OverlayException(cause.substring(0, Math.min(cause.length(), MESSAGE_CHARS_MAX)), e);
+        } finally {
+            RecursiveDelete.deleteOrWarn(directory);
+        }
+    }
+
+    private PushReport record(ImageArchive archive, ImageRequest request, String limit, Consumer<String> permit) {
+        archive.sources().forEach(source -> permit.accept(source.repository()));
+        boolean omitsSelector = request.selector().isEmpty() && !request.allMembers();
+        String selector = omitsSelector
+                ? commands.inheritedSelector(archive.sources(), limit).join()
+                : request.selector();
+        ImageCommands.Options options = new ImageCommands.Options(
+                selector,
+                request.keep().stream()
+                        .map(count -> count == ImageRequest.KEEP_ALL ? ImageCatalog.KEEP_ALL : count)
+                        .findFirst(),
+                request.pin(),
+                request.maxFailures());
+        ImageCommands.Result result = commands.push(archive.sources(), options).join();
+        List<String> notes = new ArrayList<>(archive.notes());
+        if (omitsSelector && !selector.equals(limit)) {
+            notes.add("using the selector of the last push: --where " + selector);
+        }
+        result.previous()
+                .forEach(previous -> result.added().stream()
+                        .filter(image -> image.overrides(previous))
+                        .forEach(image ->
+                                comparison(previous, image, result.repeated()).ifPresent(notes::add)));
+        return new PushReport(lines(result.added()), lines(result.expired()), notes, List.of(), null);
+    }
+
+    /** Returns a note if a push widens its tag to all members, or repeats an earlier push. */
+    private static Optional<String> comparison(PushedImage previous, PushedImage pushed, List<PushedImage> repeated) {
+        String name = pushed.name();
+        if (pushed.selector().isEmpty() && !previous.selector().isEmpty()) {
+            return Optional.of(name + " now targets all members; its last push had --where " + previous.selector());
+        }
+        String change = pushed.repeats(previous) ? " is unchanged" : " returns to an image that was pushed before";
+        return repeated.stream().anyMatch(pushed::repeats)
+                ? Optional.of(name + change + "; any savings shown include its earlier push")
+                : Optional.empty();
+    }
+
+    @Override
+    public List<ImageLine> list() {
+        return lines(commands.catalog().all());
+    }
+
+    @Override
+    public CompletionStage<PushReport> status(String push, boolean byDigest) {
+        List<PushedImage> images = push.matches("[0-9a-f]{16}")
+                ? commands.catalog().ofPush(HexFormat.fromHexDigitsToLong(push))
+                : List.of();
+        if (images.isEmpty()) {
+            throw new OverlayException(
+                    "the push is unknown, or another command has repeated or removed it; see 'banyan image list'");
+        }
+        return commands.states(images, byDigest).thenCompose(states -> report(images, states));
+    }
+
+    /** Describes the states of members, which are given by name. */
+    public static List<PushReport.Member> members(Map<String, ImageState> states) {
+        return states.entrySet().stream()
+                .map(one -> new PushReport.Member(
+                        one.getKey(),
+                        one.getValue().kind().name(),
+                        one.getValue().detail()))
+                .toList();
+    }
+
+    private CompletionStage<PushReport> report(List<PushedImage> images, Map<String, ImageState> states) {
+        List<PushReport.Member> members = members(states);
+        PushReport plain = new PushReport(
+                lines(images),
+                List.of(),
+                UnreachableNote.CATCH_UP.appendTo(List.of(), unreachable.get(), states.keySet()),
+                members,
+                null);
+        if (states.values().stream().anyMatch(state -> state.kind() == ImageState.Kind.FETCHING)) {
+            return CompletableFuture.completedStage(plain);
+        }
+        List<String> ready = states.entrySet().stream()
+                .filter(one -> one.getValue().kind() == ImageState.Kind.READY)
+                .map(Map.Entry::getKey)
+                .toList();
+        return OptionalSavings.orElse(
+                commands.savings(images, ready)
+                        .thenApply(
+                                savings -> new PushReport(plain.images(), List.of(), plain.notes(), members, savings)),
+                plain);
+    }
+
+    @Override
+    public CompletionStage<List<ImageLine>> remove(String image, boolean allTags, String limit) {
+        try {
+            PushedName name = PushedName.parse(image);
+            ImageCatalog before = commands.catalog();
+            return commands.remove(name.repository(), allTags ? "" : name.reference(), limit)
+                    .thenApply(removed -> lines(removed, before));
+        } catch (IllegalArgumentException e) {
+            throw new OverlayException(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    private List<ImageLine> lines(List<PushedImage> images) {
+        return lines(images, commands.catalog());
+    }
+
+    private static List<ImageLine> lines(List<PushedImage> images, ImageCatalog catalog) {
+        return images.stream()
+                .map(image -> new ImageLine(
+                        AuxiliaryImages.ownerOf(image.repository()),
+                        AuxiliaryImages.isGenerated(image.tag()) ? "" : image.tag(),
+                        image.digest(),
+                        image.content().streamBytes(),
+                        image.selector(),
+                        image.pinned(),
+                        catalog.isSuperseded(image),
+                        HexFormat.of().toHexDigits(image.push().id()),
+                        image.push().author(),
+                        image.push().millis()))
+                .toList();
+    }
+}

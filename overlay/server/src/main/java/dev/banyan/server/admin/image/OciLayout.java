@@ -1,0 +1,104 @@
+package dev.banyan.server.admin.image;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.banyan.server.mirror.oci.ManifestTypes;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** Reads the images of an OCI layout, which Docker 25 and later also save. Manifests and blobs stay as they are. One thread. */
+final class OciLayout {
+    private final ArchiveFiles files;
+    private final ManifestReader manifests;
+
+    OciLayout(ArchiveFiles files) {
+        this.files = files;
+        this.manifests = ManifestReader.ofArchive(files);
+    }
+
+    /** Empty if the archive has no layout. */
+    List<ListedImage> images(Consumer<String> notes) throws IOException {
+        ArchiveFiles.Stored index = files.find("index.json").orElse(null);
+        if (index == null) {
+            return List.of();
+        }
+        List<List<JsonNode>> groups = new ArrayList<>();
+        Map<List<String>, List<JsonNode>> platforms = new HashMap<>();
+        for (JsonNode entry : index.json().path("manifests")) {
+            if (ManifestTypes.isOther(entry)) {
+                notes.accept("entries of the archive that are neither manifests nor indexes are not pushed");
+                continue;
+            }
+            if (name(entry).isEmpty() && entry.path("annotations").has("io.containerd.manifest.subject")) {
+                notes.accept("signatures and other artifacts that refer to an image are not pushed");
+                continue;
+            }
+            // Some tools list the platforms of one image at the top, all with the same name or with none.
+            List<JsonNode> group = entry.has("platform")
+                    ? platforms.computeIfAbsent(List.of(name(entry), label(entry)), key -> new ArrayList<>())
+                    : new ArrayList<>();
+            if (group.isEmpty()) {
+                groups.add(group);
+            }
+            group.add(entry);
+        }
+        List<ListedImage> images = new ArrayList<>();
+        for (List<JsonNode> group : groups) {
+            boolean isUnnamed =
+                    name(group.get(0)).isEmpty() && label(group.get(0)).isEmpty();
+            if (group.size() > 1 && isUnnamed && groups.size() == 1) {
+                images.add(new ListedImage(index.digest(), List.of(), "", () -> manifests.read(index)));
+            } else if (group.size() > 1 && !isUnnamed && arePlatforms(group)) {
+                ArchiveFiles.Stored own = files.store(new ByteArrayInputStream(indexOf(group)));
+                images.add(listed(own.digest(), group.get(0), () -> manifests.read(own)));
+            } else {
+                group.forEach(entry -> images.add(
+                        listed(entry.path("digest").asText(), entry, () -> manifests.read(manifests.blob(entry)))));
+            }
+        }
+        return images;
+    }
+
+    private static String label(JsonNode entry) {
+        return entry.path("annotations")
+                .path("org.opencontainers.image.ref.name")
+                .asText();
+    }
+
+    private static String name(JsonNode entry) {
+        String label = label(entry);
+        return entry.path("annotations")
+                .path("io.containerd.image.name")
+                .asText(label.contains("/") || label.contains(":") ? label : "");
+    }
+
+    private static ListedImage listed(String id, JsonNode entry, ListedImage.Reader reader) {
+        String name = name(entry);
+        return new ListedImage(
+                id, name.isEmpty() || name.contains("@") ? List.of() : List.of(name), label(entry), reader);
+    }
+
+    /** Two entries for one platform are different images, unless they are attestations. */
+    private static boolean arePlatforms(List<JsonNode> entries) {
+        List<JsonNode> platforms = entries.stream()
+                .map(entry -> entry.path("platform"))
+                .filter(platform -> !platform.path("os").asText().equals("unknown"))
+                .toList();
+        return Set.copyOf(platforms).size() == platforms.size();
+    }
+
+    private static byte[] indexOf(List<JsonNode> entries) {
+        ObjectNode index =
+                JsonNodeFactory.instance.objectNode().put("schemaVersion", 2).put("mediaType", ManifestTypes.OCI_INDEX);
+        index.putArray("manifests").addAll(entries);
+        return index.toString().getBytes(StandardCharsets.UTF_8);
+    }
+}

@@ -1,0 +1,90 @@
+package dev.banyan.server.admin.image;
+
+import dev.banyan.server.admin.json.PushReport;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** Decides from the members' states when a push has ended, and how. A pure state machine; not thread-safe. */
+public final class PushProgress {
+    /** How long a member may be silent or lack the record. */
+    static final Duration PATIENCE = Duration.ofSeconds(30);
+
+    private final SortedMap<String, PushReport.Member> members = new TreeMap<>();
+    private final Map<String, Long> stalledSinceNanos = new HashMap<>();
+    private final Set<String> responded = new HashSet<>();
+
+    /** Takes the result of a survey. */
+    public void update(long nowNanos, List<PushReport.Member> reported) {
+        Map<String, PushReport.Member> next = new TreeMap<>();
+        members.keySet().forEach(name -> next.put(name, new PushReport.Member(name, "OFFLINE", "")));
+        reported.forEach(member -> next.put(member.name(), member));
+        next.forEach((name, member) -> members.put(name, judged(nowNanos, member)));
+    }
+
+    /** A member that is lost during its download has failed; one that has never responded is offline, and catches up. */
+    private PushReport.Member judged(long nowNanos, PushReport.Member member) {
+        String name = member.name();
+        boolean isAbsent = is(member, "SILENT", "OFFLINE");
+        PushReport.Member last = members.getOrDefault(name, member);
+        if (!isAbsent) {
+            responded.add(name);
+        } else if (is(last, "READY", "FAILED", "REFUSED", "OFFLINE")) {
+            return last;
+        }
+        if (!isAbsent && !is(member, "BEHIND")) {
+            stalledSinceNanos.remove(name);
+            return member;
+        }
+        if (nowNanos - stalledSinceNanos.computeIfAbsent(name, key -> nowNanos) < PATIENCE.toNanos()) {
+            return isAbsent ? new PushReport.Member(name, "SILENT", "") : member;
+        }
+        return responded.contains(name)
+                ? new PushReport.Member(
+                        name,
+                        "FAILED",
+                        isAbsent ? "it has stopped responding" : "the record of the push has not reached it")
+                : new PushReport.Member(name, "OFFLINE", "");
+    }
+
+    private static boolean is(PushReport.Member member, String... states) {
+        return List.of(states).contains(member.state());
+    }
+
+    private long count(String... states) {
+        return members.values().stream().filter(member -> is(member, states)).count();
+    }
+
+    public List<PushReport.Member> members() {
+        return List.copyOf(members.values());
+    }
+
+    /** Whether this member has the image and no other does. Certificates ignore the case of names. */
+    public boolean isOnlyOn(String name) {
+        return count("READY") == 1
+                && members.values().stream()
+                        .anyMatch(member -> is(member, "READY") && member.name().equalsIgnoreCase(name));
+    }
+
+    public boolean hasEnded() {
+        return count("READY", "FAILED", "REFUSED", "OFFLINE") == members.size();
+    }
+
+    /** The reason why the push has not succeeded so far. */
+    public Optional<String> failure(int maxFailures) {
+        long failed = count("FAILED", "REFUSED");
+        if (!hasEnded()) {
+            return Optional.of("timed out before all members had the image");
+        }
+        if (failed > maxFailures) {
+            return Optional.of("the push has failed on " + failed + (failed == 1 ? " member" : " members"));
+        }
+        return count("READY") == 0 ? Optional.of("no member has the image") : Optional.empty();
+    }
+}

@@ -1,0 +1,115 @@
+package dev.banyan.server.admin.image;
+
+import com.fasterxml.jackson.core.JacksonException;
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.banyan.overlay.base.digest.Sha256;
+import dev.banyan.overlay.base.storage.Claim;
+import dev.banyan.server.mirror.oci.ManifestTypes;
+import dev.banyan.server.mirror.oci.RegistryPath;
+import java.io.IOException;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** A manifest that a registry client has uploaded, verified together with its blobs. Blocking; one thread. */
+public final class UploadedImage {
+    /** The content that the client may refer to. */
+    @FunctionalInterface
+    public interface Blobs {
+        /** Returns a file whose content is known to have this digest. */
+        Optional<Path> find(String digest) throws IOException;
+    }
+
+    private final VerifiedImage image;
+    private final JsonNode manifest;
+
+    private UploadedImage(VerifiedImage image, JsonNode manifest) {
+        this.image = image;
+        this.manifest = manifest;
+    }
+
+    /**
+     * Verifies a manifest or index.
+     *
+     * @throws MissingBlobException if it refers to content that is not found
+     * @throws IOException if it is invalid
+     */
+    public static UploadedImage verify(Path manifest, Blobs blobs) throws IOException {
+        ArchiveFiles.Stored stored =
+                new ArchiveFiles.Stored(Sha256.of(Files.readAllBytes(manifest)), Files.size(manifest), manifest);
+        Map<String, ArchiveFiles.Stored> found = new HashMap<>();
+        ManifestReader reader = ManifestReader.ofRegistry(digest -> {
+            Optional<Path> file = found.containsKey(digest) ? Optional.empty() : blobs.find(digest);
+            if (file.isPresent()) {
+                found.put(digest, new ArchiveFiles.Stored(digest, Files.size(file.get()), file.get()));
+            }
+            return Optional.ofNullable(found.get(digest));
+        });
+        try {
+            UploadedImage image = new UploadedImage(reader.read(stored), stored.json());
+            if (!image.subject().stream().allMatch(RegistryPath::isDigest)) {
+                throw new IOException("the digest of its subject is not SHA-256");
+            }
+            return image;
+        } catch (JacksonException e) {
+            throw new IOException("it cannot be read as JSON: " + e.getOriginalMessage(), e);
+        }
+    }
+
+    public String digest() {
+        return image.manifest().digest();
+    }
+
+    public String mediaType() {
+        return ManifestTypes.of(manifest).orElseThrow();
+    }
+
+    /** The digest of the manifest that this one describes. */
+    public Optional<String> subject() {
+        return Optional.of(manifest.path("subject"))
+                .filter(JsonNode::isObject)
+                .map(subject -> subject.path("digest").asText());
+    }
+
+    /** The digests of all its blobs and manifests. */
+    public List<String> digests() {
+        return image.blobs().stream().map(ArchiveFiles.Stored::digest).toList();
+    }
+
+    /** The platform that its configuration states, such as {@code linux-arm-v7}; {@code other} for an index or an artifact. */
+    public String platform() {
+        String config = manifest.at("/config/digest").asText();
+        for (ArchiveFiles.Stored blob : image.blobs()) {
+            if (blob.digest().equals(config)) {
+                try {
+                    return ManifestReader.platformOf(blob.json())
+                            .orElse("other")
+                            .replace('/', '-');
+                } catch (IOException e) {
+                    // The configuration of an artifact can have any format.
+                    break;
+                }
+            }
+        }
+        return "other";
+    }
+
+    /**
+     * Writes an OCI layout with only this image into a new directory.
+     *
+     * @param room is charged for the blobs on other file systems, which cannot be linked
+     */
+    public void writeLayout(Path directory, Claim room) throws IOException {
+        FileStore target = Files.getFileStore(Files.createDirectories(directory));
+        long copiedBytes = 0;
+        for (ArchiveFiles.Stored blob : image.blobs()) {
+            copiedBytes += Files.getFileStore(blob.path()).equals(target) ? 0 : blob.bytes();
+        }
+        room.require(copiedBytes);
+        image.writeLayout(directory);
+    }
+}

@@ -1,0 +1,148 @@
+package dev.banyan.server.admin.registry;
+
+import dev.banyan.server.admin.registry.RegistryException.Code;
+import dev.banyan.server.mirror.common.Status;
+import dev.banyan.server.mirror.oci.RegistryPath;
+import dev.banyan.server.mirror.oci.RegistryQuery;
+import dev.banyan.server.mirror.pushed.PushedPull;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Handles the requests below {@code /v2/NAME/blobs/}. Blocking; thread-safe. */
+record BlobRequests(StagingArea staging) {
+    /** The specification's form, and that of HTTP, which some clients send. */
+    private static final Pattern CONTENT_RANGE =
+            Pattern.compile("(?:bytes[ =])?(\\d{1,18})-(\\d{1,18})(?:/(?:\\d+|\\*))?");
+
+    void pull(RegistryCall call) throws IOException {
+        VisibleContent.Blob blob = call.content().blob(call.reference()).orElseThrow(() -> unknown(call));
+        new PushedPull(call.exchange(), call.path(RegistryPath.BLOBS), List.of()).serveBlob(blob.file(), blob.repair());
+    }
+
+    void delete(RegistryCall call) throws IOException {
+        if (call.content().storedBlob(call.reference()).isPresent()) {
+            throw call.undeletable(
+                    "GET, HEAD", "the blob is part of an image, and is deleted with it; delete the manifest instead");
+        }
+        call.content()
+                .blob(call.reference())
+                .ifPresent(any -> call.requirePreconditions(Optional.of(call.reference())));
+        if (!staging.remove(call.content().owner(), call.reference())) {
+            throw unknown(call);
+        }
+        call.exchange().respond(Status.ACCEPTED, 0);
+    }
+
+    private static RegistryException unknown(RegistryCall call) {
+        return Code.BLOB_UNKNOWN.because(call.name() + " has no blob " + call.reference());
+    }
+
+    /** Mounts a blob, takes a whole one, or starts an upload. A mount searches all repositories that share their blobs, whichever it names. */
+    void start(RegistryCall call) throws IOException {
+        String algorithm =
+                RegistryQuery.value(call.exchange(), "digest-algorithm").orElse("sha256");
+        if (!algorithm.equals("sha256")) {
+            throw Code.DIGEST_INVALID.because("'" + algorithm + "' is not a supported digest algorithm; use sha256");
+        }
+        Optional<String> mounted = RegistryQuery.value(call.exchange(), "mount")
+                .filter(digest -> !digest.isEmpty())
+                .map(RegistryCall::requireDigest);
+        if (mounted.isPresent() && mount(call.content(), mounted.get())) {
+            call.created(RegistryPath.BLOBS, mounted.get());
+            return;
+        }
+        Optional<String> digest = RegistryQuery.value(call.exchange(), "digest").map(RegistryCall::requireDigest);
+        BlobUpload upload = staging.start(call.content().owner());
+        if (digest.isEmpty()) {
+            respond(call, upload, Status.ACCEPTED);
+            return;
+        }
+        try {
+            staging.append(upload, OptionalLong.empty(), call.body());
+            staging.complete(upload, digest.get());
+        } finally {
+            // The client does not know the upload, so it cannot resume it.
+            staging.cancel(upload);
+        }
+        call.created(RegistryPath.BLOBS, digest.get());
+    }
+
+    private boolean mount(VisibleContent content, String digest) throws IOException {
+        return content.blob(digest).isPresent()
+                || content.intactBlob(digest)
+                        .filter(file -> staging.mount(content.owner(), digest, file))
+                        .isPresent();
+    }
+
+    void status(RegistryCall call) throws IOException {
+        respond(call, upload(call), Status.NO_CONTENT);
+    }
+
+    void append(RegistryCall call) throws IOException {
+        BlobUpload upload = upload(call);
+        write(call, upload);
+        respond(call, upload, Status.ACCEPTED);
+    }
+
+    void complete(RegistryCall call) throws IOException {
+        BlobUpload upload = upload(call);
+        String digest = RegistryCall.requireDigest(
+                RegistryQuery.value(call.exchange(), "digest").orElse(""));
+        write(call, upload);
+        staging.complete(upload, digest);
+        call.created(RegistryPath.BLOBS, digest);
+    }
+
+    void cancel(RegistryCall call) throws IOException {
+        staging.cancel(upload(call));
+        call.exchange().respond(Status.NO_CONTENT, 0);
+    }
+
+    private BlobUpload upload(RegistryCall call) {
+        return staging.upload(call.content().owner(), call.reference());
+    }
+
+    private void write(RegistryCall call, BlobUpload upload) throws IOException {
+        try {
+            staging.append(upload, offset(call), call.body());
+        } catch (RegistryException e) {
+            if (e.status() == Status.RANGE_NOT_SATISFIABLE) {
+                describe(call, upload);
+            }
+            throw e;
+        }
+    }
+
+    private static OptionalLong offset(RegistryCall call) {
+        String header =
+                call.exchange().header("Content-Range").map(String::strip).orElse(null);
+        OptionalLong length = call.body().length();
+        if (header == null || length.equals(OptionalLong.of(0))) {
+            return OptionalLong.empty();
+        }
+        Matcher range = CONTENT_RANGE.matcher(header);
+        long bytes = range.matches() ? Long.parseLong(range.group(2)) - Long.parseLong(range.group(1)) + 1 : 0;
+        if (bytes <= 0 || length.orElse(bytes) != bytes) {
+            throw Code.BLOB_UPLOAD_INVALID.because(
+                    "the Content-Range '" + header + "' does not name the first and the last byte of the chunk");
+        }
+        return OptionalLong.of(Long.parseLong(range.group(1)));
+    }
+
+    private static void respond(RegistryCall call, BlobUpload upload, int status) throws IOException {
+        describe(call, upload);
+        call.exchange().respond(status, 0);
+    }
+
+    private static void describe(RegistryCall call, BlobUpload upload) {
+        call.exchange()
+                .responseHeaders()
+                .set("Location", "/v2/" + call.name() + "/blobs/uploads/" + upload.id())
+                .set("Docker-Upload-UUID", upload.id())
+                .set("Range", "0-" + Math.max(0, upload.bytes() - 1));
+    }
+}

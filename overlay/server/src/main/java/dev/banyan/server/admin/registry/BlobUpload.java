@@ -1,0 +1,143 @@
+package dev.banyan.server.admin.registry;
+
+import dev.banyan.overlay.base.digest.Sha256;
+import dev.banyan.overlay.base.storage.Claim;
+import dev.banyan.overlay.base.storage.DiskBudget;
+import dev.banyan.server.admin.registry.RegistryException.Code;
+import dev.banyan.server.admin.upload.UploadLimits;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.security.MessageDigest;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.LongSupplier;
+
+/** One blob on its way into a file. One request writes at a time; any thread may ask for its state or end it. Blocking. */
+final class BlobUpload {
+    private final StagingArea.Owner owner;
+    private final Path file;
+    private final LongSupplier nanoClock;
+    private final MessageDigest digest = Sha256.create();
+    private volatile long bytes;
+    private volatile long activeNanos;
+    private volatile boolean hasEnded;
+
+    /** Guarded by this object. */
+    private boolean isWriting;
+
+    /** @param file exists and is empty */
+    BlobUpload(StagingArea.Owner owner, Path file, LongSupplier nanoClock) {
+        this.owner = owner;
+        this.file = file;
+        this.nanoClock = nanoClock;
+        this.activeNanos = nanoClock.getAsLong();
+    }
+
+    String id() {
+        return String.valueOf(file.getFileName());
+    }
+
+    StagingArea.Owner owner() {
+        return owner;
+    }
+
+    Path file() {
+        return file;
+    }
+
+    long bytes() {
+        return bytes;
+    }
+
+    long idleNanos() {
+        return nanoClock.getAsLong() - activeNanos;
+    }
+
+    boolean isExpired() {
+        return idleNanos() > UploadLimits.IDLE_TIMEOUT.toNanos();
+    }
+
+    /**
+     * Appends a body. If the client stalls or disconnects, the bytes that have arrived stay, and it can resume.
+     *
+     * @param offset at which the client means to write
+     * @throws IOException if the file cannot be written, which leaves it unusable
+     */
+    void append(OptionalLong offset, RequestBody body, UploadLimits limits, DiskBudget budget) throws IOException {
+        startWriting(offset);
+        try (Claim room = budget.claim(file, "the upload");
+                OutputStream out = Files.newOutputStream(file, StandardOpenOption.APPEND)) {
+            requireWithin(limits, body.length().orElse(0));
+            room.require(body.length().orElse(0));
+            for (Optional<byte[]> part = body.next(); part.isPresent(); part = body.next()) {
+                requireOpen();
+                requireWithin(limits, part.get().length);
+                room.write(part.get().length);
+                out.write(part.get());
+                written(part.get());
+            }
+        } finally {
+            stopWriting();
+        }
+    }
+
+    private synchronized void startWriting(OptionalLong offset) {
+        requireIdle();
+        if (offset.orElse(bytes) != bytes) {
+            throw Code.BLOB_UPLOAD_INVALID.because(
+                    "the chunk starts at " + offset.orElseThrow() + ", but the upload continues at " + bytes);
+        }
+        isWriting = true;
+        activeNanos = nanoClock.getAsLong();
+    }
+
+    private synchronized void written(byte[] part) {
+        digest.update(part);
+        bytes += part.length;
+        activeNanos = nanoClock.getAsLong();
+    }
+
+    private synchronized void stopWriting() {
+        isWriting = false;
+    }
+
+    private void requireWithin(UploadLimits limits, long moreBytes) {
+        if (moreBytes > limits.bytesMax() - bytes) {
+            throw Code.SIZE_INVALID.because(
+                    "the node accepts blobs of up to " + limits.bytesMax() + " bytes (" + UploadLimits.SETTING + ")");
+        }
+    }
+
+    private void requireIdle() {
+        requireOpen();
+        if (isWriting) {
+            throw Code.BLOB_UPLOAD_INVALID.because(
+                    "another request is writing to this upload; send the chunks one at a time");
+        }
+    }
+
+    private void requireOpen() {
+        if (hasEnded) {
+            throw unknown();
+        }
+    }
+
+    static RegistryException unknown() {
+        return Code.BLOB_UPLOAD_UNKNOWN.because("the upload is unknown or has ended; start it again");
+    }
+
+    /** Ends the upload, and returns the digest of its file. */
+    synchronized String complete() {
+        requireIdle();
+        hasEnded = true;
+        return Sha256.text(digest.digest());
+    }
+
+    /** Refuses all further writes, also those of a request in progress. */
+    void end() {
+        hasEnded = true;
+    }
+}

@@ -1,0 +1,87 @@
+package dev.banyan.server.admin.registry;
+
+import dev.banyan.overlay.deploy.ImageCommands;
+import dev.banyan.overlay.deploy.ServedImage;
+import dev.banyan.overlay.deploy.core.PushedImage;
+import dev.banyan.server.access.Verb;
+import dev.banyan.server.admin.registry.RegistryException.Code;
+import dev.banyan.server.mirror.common.Status;
+import dev.banyan.server.mirror.oci.RegistryPath;
+import dev.banyan.server.mirror.pushed.PushedPull;
+import java.io.IOException;
+import java.util.List;
+
+/** Handles the requests that read or delete manifests, and those that list tags and referrers. Blocking; thread-safe. */
+record ImageRequests(ImageCommands commands) {
+    void pull(RegistryCall call) throws IOException {
+        List<PushedImage> named = call.content().images().stream()
+                .filter(image -> call.isByDigest()
+                        ? contains(image, call.reference())
+                        : image.tag().equals(call.reference()))
+                .limit(call.isByDigest() ? Long.MAX_VALUE : 1)
+                .filter(image -> !needsPush(call, image))
+                .toList();
+        List<PushedImage> held = named.stream()
+                .filter(image -> commands.copyOf(image).layout().isPresent())
+                .toList();
+        if (held.isEmpty() && !named.isEmpty()) {
+            throw Code.MANIFEST_UNKNOWN.because("this node has no copy of the image; pull it from a member, or from "
+                    + named.get(0).push().author() + ", which has pushed it");
+        }
+        if (!serve(call, RegistryPath.MANIFESTS, held)) {
+            throw unknown(call);
+        }
+    }
+
+    private boolean contains(PushedImage image, String digest) {
+        return image.digest().equals(digest)
+                || commands.copyOf(image).blob(digest).isPresent();
+    }
+
+    /** Clients skip the push of a manifest that HEAD finds. They would then report success although members lack the image. */
+    private boolean needsPush(RegistryCall call, PushedImage image) {
+        return call.exchange().isHead()
+                && call.content().caller().can(Verb.PUSH)
+                && !call.content().reachesAllMembers(image);
+    }
+
+    void tags(RegistryCall call) throws IOException {
+        if (!serve(call, RegistryPath.TAGS, call.content().images())) {
+            throw Code.NAME_UNKNOWN.because("nothing has been pushed to " + call.name());
+        }
+    }
+
+    void referrers(RegistryCall call) throws IOException {
+        serve(call, RegistryPath.REFERRERS, call.content().images());
+    }
+
+    private boolean serve(RegistryCall call, String kind, List<PushedImage> images) throws IOException {
+        List<ServedImage> copies = images.stream().map(commands::copyOf).toList();
+        return new PushedPull(call.exchange(), call.path(kind), copies).serve();
+    }
+
+    void delete(RegistryCall call) throws IOException, InterruptedException {
+        VisibleContent content = call.content();
+        commands.indexOf(call.reference(), content.images()).ifPresent(index -> {
+            throw call.undeletable(
+                    "GET, HEAD, PUT", "it is part of " + index.digest() + "; delete that manifest first");
+        });
+        List<PushedImage> named = content.images().stream()
+                .filter(image -> call.reference().equals(call.isByDigest() ? image.digest() : image.tag()))
+                .toList();
+        if (named.isEmpty()) {
+            throw unknown(call);
+        }
+        if (!named.stream().allMatch(image -> content.caller().covers(image.selector()))) {
+            throw Code.DENIED.because("the image was also pushed to members outside the grant, which is limited to "
+                    + content.selector());
+        }
+        Delivery.await(commands.remove(
+                content.repository(), call.reference(), content.selector(), true, call::requireExpectedManifest));
+        call.exchange().respond(Status.ACCEPTED, 0);
+    }
+
+    private static RegistryException unknown(RegistryCall call) {
+        return Code.MANIFEST_UNKNOWN.because(call.name() + " has no manifest " + call.reference());
+    }
+}

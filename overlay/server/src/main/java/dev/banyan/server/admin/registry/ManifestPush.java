@@ -1,0 +1,138 @@
+package dev.banyan.server.admin.registry;
+
+import dev.banyan.overlay.base.storage.Claim;
+import dev.banyan.overlay.base.storage.DiskBudget;
+import dev.banyan.overlay.base.text.NameList;
+import dev.banyan.overlay.deploy.ImageCommands;
+import dev.banyan.overlay.deploy.core.AuxiliaryImages;
+import dev.banyan.overlay.deploy.core.PushedImage;
+import dev.banyan.overlay.deploy.core.Retention;
+import dev.banyan.overlay.engine.bulk.disk.RecursiveDelete;
+import dev.banyan.server.access.ImageRetention;
+import dev.banyan.server.admin.image.MissingBlobException;
+import dev.banyan.server.admin.image.UploadedImage;
+import dev.banyan.server.admin.registry.RegistryException.Code;
+import dev.banyan.server.mirror.oci.ManifestTypes;
+import dev.banyan.server.mirror.oci.RegistryPath;
+import dev.banyan.server.mirror.pushed.PushedName;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+
+/** Turns an uploaded manifest into a pushed image, and responds when the grant's members serve it. Blocking; thread-safe. */
+record ManifestPush(ImageCommands commands, StagingArea staging, Delivery delivery, DiskBudget budget) {
+    private static final int NAMES_MAX = 5;
+
+    void handle(RegistryCall call) throws IOException, InterruptedException {
+        if (call.isByDigest()) {
+            RegistryCall.requireDigest(call.reference());
+        } else if (!PushedName.isTag(call.reference())) {
+            throw Code.MANIFEST_INVALID.because(
+                    "'" + call.reference() + "' is not a valid tag; use up to 128 letters, digits and _.-");
+        }
+        Path directory = Files.createDirectory(staging.newPath());
+        UploadedImage image;
+        ImageCommands.Result result;
+        try (Claim room = budget.claim(directory, "the image")) {
+            image = verify(call, receive(call.body(), directory.resolve("manifest"), room));
+            Path layout = directory.resolve("layout");
+            image.writeLayout(layout, room);
+            room.require(0);
+            result = Delivery.await(commands.push(sources(call, image, layout), options(call)));
+        } finally {
+            RecursiveDelete.deleteOrWarn(directory);
+        }
+        staging.release(call.content().owner(), image.digests());
+        if (!result.expired().isEmpty()) {
+            List<String> names =
+                    result.expired().stream().map(ManifestPush::name).toList();
+            call.exchange()
+                    .responseHeaders()
+                    .set("Warning", "299 - \"--keep has removed " + NameList.abbreviated(names, NAMES_MAX) + '"');
+        }
+        delivery.confirm(result.added());
+        image.subject().ifPresent(subject -> call.exchange().responseHeaders().set("OCI-Subject", subject));
+        call.created(RegistryPath.MANIFESTS, image.digest());
+    }
+
+    private static ImageCommands.Options options(RegistryCall call) {
+        VisibleContent content = call.content();
+        ImageRetention own = content.caller().grant().permissions().retention();
+        Retention retention = own == null ? Retention.RECORDED : own.rules();
+        return new ImageCommands.Options(
+                content.selector(), OptionalInt.empty(), false, 0, retention, call::requireExpectedManifest);
+    }
+
+    private static String name(PushedImage image) {
+        String tag = AuxiliaryImages.isGenerated(image.tag()) ? "" : ":" + image.tag();
+        return AuxiliaryImages.ownerOf(image.repository()) + tag + "@" + image.digest();
+    }
+
+    private static Path receive(RequestBody body, Path file, Claim room) throws IOException {
+        requireWithinLimit(body.length().orElse(0));
+        long bytes = 0;
+        try (OutputStream out = Files.newOutputStream(file)) {
+            for (Optional<byte[]> part = body.next(); part.isPresent(); part = body.next()) {
+                bytes += part.get().length;
+                requireWithinLimit(bytes);
+                room.write(part.get().length);
+                out.write(part.get());
+            }
+        }
+        return file;
+    }
+
+    private static void requireWithinLimit(long bytes) {
+        if (bytes > ManifestTypes.BYTES_MAX) {
+            throw Code.SIZE_INVALID.because("a manifest can have up to " + ManifestTypes.BYTES_MAX + " bytes");
+        }
+    }
+
+    private static UploadedImage verify(RegistryCall call, Path manifest) throws IOException {
+        UploadedImage image;
+        try {
+            image = UploadedImage.verify(manifest, call.content()::intactBlob);
+        } catch (MissingBlobException e) {
+            throw Code.MANIFEST_BLOB_UNKNOWN.because(String.valueOf(e.getMessage()));
+        } catch (FileSystemException e) {
+            // A fault of the node, and its message names a path.
+            throw e;
+        } catch (IOException e) {
+            throw Code.MANIFEST_INVALID.because("the manifest is invalid: " + e.getMessage());
+        }
+        if (call.isByDigest() && !call.reference().equals(image.digest())) {
+            throw Code.DIGEST_INVALID.because(
+                    "the manifest has the digest " + image.digest() + ", not " + call.reference());
+        }
+        String declared = call.exchange().header("Content-Type").orElse("").replaceFirst("\\s*;.*", "");
+        if (declared.startsWith("application/vnd.") && !declared.equals(image.mediaType())) {
+            throw Code.MANIFEST_INVALID.because(
+                    "the manifest is of type " + image.mediaType() + ", but its Content-Type is " + declared);
+        }
+        return image;
+    }
+
+    private static List<ImageCommands.Source> sources(RegistryCall call, UploadedImage image, Path layout) {
+        List<String> tags = new ArrayList<>();
+        if (!call.isByDigest()) {
+            tags.add(call.reference());
+        }
+        image.subject().ifPresent(subject -> tags.add(AuxiliaryImages.referrerTag(subject, image.digest())));
+        if (tags.isEmpty()) {
+            tags.add(AuxiliaryImages.untaggedTag(image.digest()));
+        }
+        return tags.stream()
+                .map(tag -> new ImageCommands.Source(
+                        AuxiliaryImages.repositoryFor(call.content().repository(), tag, image.platform()),
+                        tag,
+                        image.digest(),
+                        layout))
+                .toList();
+    }
+}

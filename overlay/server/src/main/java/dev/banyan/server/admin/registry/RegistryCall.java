@@ -1,0 +1,63 @@
+package dev.banyan.server.admin.registry;
+
+import dev.banyan.server.admin.registry.RegistryException.Code;
+import dev.banyan.server.http.Exchange;
+import dev.banyan.server.mirror.common.Status;
+import dev.banyan.server.mirror.oci.Preconditions;
+import dev.banyan.server.mirror.oci.RegistryPath;
+import java.io.IOException;
+import java.util.Optional;
+
+/**
+ * One request for a repository that the caller may use.
+ *
+ * @param name the repository as the client has written it
+ * @param reference the last segment of the path: a tag, a digest or the ID of an upload; may be empty
+ */
+record RegistryCall(Exchange exchange, RequestBody body, VisibleContent content, String name, String reference) {
+
+    /** Tags cannot contain a colon. */
+    boolean isByDigest() {
+        return reference.contains(":");
+    }
+
+    RegistryPath path(String kind) {
+        return new RegistryPath(name, kind, reference);
+    }
+
+    static String requireDigest(String text) {
+        if (!RegistryPath.isDigest(text)) {
+            throw Code.DIGEST_INVALID.because(
+                    "'" + text + "' is not a supported digest; use sha256: and 64 hexadecimal digits");
+        }
+        return text;
+    }
+
+    /** @param digest of the resource that the request would change; empty if it does not exist */
+    void requirePreconditions(Optional<String> digest) {
+        if (!Preconditions.allowChange(exchange, digest)) {
+            throw new RegistryException(
+                    Status.PRECONDITION_FAILED,
+                    Code.DENIED,
+                    "If-Match or If-None-Match prevents the change; " + reference + " is " + digest.orElse("absent"));
+        }
+    }
+
+    void requireExpectedManifest() {
+        requirePreconditions(content.resolve(reference));
+    }
+
+    /** The refusal to delete a part of an image. */
+    RegistryException undeletable(String allowedMethods, String message) {
+        exchange.responseHeaders().set("Allow", allowedMethods);
+        return Code.UNSUPPORTED.because(message);
+    }
+
+    /** Responds that a blob or manifest exists now. */
+    void created(String kind, String digest) throws IOException {
+        exchange.responseHeaders()
+                .set("Location", new RegistryPath(name, kind, digest).toString())
+                .set("Docker-Content-Digest", digest);
+        exchange.respond(Status.CREATED, 0);
+    }
+}

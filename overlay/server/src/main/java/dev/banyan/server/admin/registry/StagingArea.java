@@ -1,0 +1,232 @@
+package dev.banyan.server.admin.registry;
+
+import dev.banyan.overlay.base.platform.Links;
+import dev.banyan.overlay.base.platform.Permissions;
+import dev.banyan.overlay.base.storage.DiskBudget;
+import dev.banyan.overlay.engine.bulk.disk.RecursiveDelete;
+import dev.banyan.server.admin.registry.RegistryException.Code;
+import dev.banyan.server.admin.upload.UploadLimits;
+import dev.banyan.server.mirror.common.Status;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+
+/** The unfinished uploads, and the blobs that wait for their manifest. Each belongs to one grant, and none survives a restart. Blocking; thread-safe. */
+final class StagingArea {
+    /** A blob waits this long after the last request for it, and then for as long as a push to its repository continues. */
+    static final Duration BLOB_TIMEOUT = Duration.ofHours(1);
+
+    /** A blob that has become part of an image stays this long, for the concurrent pushes that have already found it here. */
+    static final Duration RELEASE_DELAY = Duration.ofMinutes(2);
+
+    /** The unfinished uploads of one grant. Some clients start all layers at once, and an image can have 127. */
+    static final int UPLOADS_MAX = 256;
+
+    /** The waiting blobs of one grant. More than the largest manifest can list. */
+    static final int BLOBS_MAX = 50_000;
+
+    record Owner(String grant, String repository) {}
+
+    private record Key(Owner owner, String digest) {}
+
+    /** @param isReleased whether a stored image has it */
+    private record Blob(Path file, long expiresNanos, boolean isReleased) {}
+
+    private final Path directory;
+    private final UploadLimits limits;
+    private final DiskBudget budget;
+    private final LongSupplier nanoClock;
+
+    /** By ID. Guarded by this object. */
+    private final Map<String, BlobUpload> uploads = new HashMap<>();
+
+    /** Guarded by this object. */
+    private final Map<Key, Blob> blobs = new HashMap<>();
+
+    /** Deletes what an earlier run has left in the directory. */
+    StagingArea(Path directory, UploadLimits limits, DiskBudget budget, LongSupplier nanoClock) {
+        this.directory = directory;
+        this.limits = limits;
+        this.budget = budget;
+        this.nanoClock = nanoClock;
+        RecursiveDelete.deleteOrWarn(directory);
+    }
+
+    /** Returns an unused path for a temporary file or directory, which the caller deletes. */
+    Path newPath() throws IOException {
+        Permissions.createPrivateDirectories(directory);
+        return directory.resolve(UUID.randomUUID().toString());
+    }
+
+    synchronized BlobUpload start(Owner owner) throws IOException {
+        requireRoom(owner);
+        List<BlobUpload> own = uploads.values().stream()
+                .filter(upload -> isOf(owner, upload.owner()))
+                .toList();
+        if (own.size() >= UPLOADS_MAX) {
+            cancel(own.stream()
+                    .max(Comparator.comparingLong(BlobUpload::idleNanos))
+                    .filter(upload -> upload.idleNanos() >= UploadLimits.REPLACEABLE_AFTER.toNanos())
+                    .orElseThrow(() -> tooMany(owner, UPLOADS_MAX + " unfinished uploads")));
+        }
+        BlobUpload upload = new BlobUpload(owner, Files.createFile(newPath()), nanoClock);
+        uploads.put(upload.id(), upload);
+        return upload;
+    }
+
+    private void requireRoom(Owner owner) {
+        if (blobs.size() >= BLOBS_MAX
+                && blobs.keySet().stream()
+                                .filter(key -> isOf(owner, key.owner()))
+                                .count()
+                        >= BLOBS_MAX) {
+            throw tooMany(owner, BLOBS_MAX + " blobs that wait for a manifest");
+        }
+    }
+
+    private static boolean isOf(Owner one, Owner other) {
+        return one.grant().equals(other.grant());
+    }
+
+    private static RegistryException tooMany(Owner owner, String what) {
+        return Code.TOOMANYREQUESTS.because(
+                "the grant " + owner.grant() + " has " + what + ", which is the limit; retry later");
+    }
+
+    /** Fails alike for an upload that does not exist and for one of another owner. */
+    synchronized BlobUpload upload(Owner owner, String id) {
+        return Optional.ofNullable(uploads.get(id))
+                .filter(upload -> upload.owner().equals(owner) && !upload.isExpired())
+                .orElseThrow(BlobUpload::unknown);
+    }
+
+    /** As {@link BlobUpload#append}. An upload that exceeds the size limit or the disk is cancelled. */
+    void append(BlobUpload upload, OptionalLong offset, RequestBody body) throws IOException {
+        try {
+            upload.append(offset, body, limits, budget);
+        } catch (IOException e) {
+            cancel(upload);
+            throw e;
+        } catch (RegistryException e) {
+            if (e.status() == Status.CONTENT_TOO_LARGE) {
+                cancel(upload);
+            }
+            throw e;
+        }
+    }
+
+    /** Turns an upload into a waiting blob, or cancels it if it does not have this digest. */
+    synchronized void complete(BlobUpload upload, String digest) {
+        String actual = upload.complete();
+        if (!actual.equals(digest)) {
+            cancel(upload);
+            throw Code.DIGEST_INVALID.because(
+                    "the " + upload.bytes() + " uploaded bytes have the digest " + actual + ", not " + digest);
+        }
+        uploads.remove(upload.id());
+        add(new Key(upload.owner(), digest), upload.file());
+    }
+
+    /** Lets a verified file wait in a further repository. Returns false if it cannot be linked, as from another file system. */
+    synchronized boolean mount(Owner owner, String digest, Path file) {
+        requireRoom(owner);
+        try {
+            Path link = newPath();
+            Links.createHard(link, file);
+            add(new Key(owner, digest), link);
+            return true;
+        } catch (IOException | UnsupportedOperationException e) {
+            return false;
+        }
+    }
+
+    private void add(Key key, Path file) {
+        Blob earlier = blobs.get(key);
+        keep(key, earlier == null ? file : earlier.file(), false);
+        if (earlier != null) {
+            RecursiveDelete.deleteOrWarn(file);
+        }
+    }
+
+    private Path keep(Key key, Path file, boolean isReleased) {
+        long expiresNanos = nanoClock.getAsLong() + (isReleased ? RELEASE_DELAY : BLOB_TIMEOUT).toNanos();
+        blobs.put(key, new Blob(file, expiresNanos, isReleased));
+        return file;
+    }
+
+    /** Idempotent, and without effect on an upload that is complete. */
+    synchronized void cancel(BlobUpload upload) {
+        upload.end();
+        if (uploads.remove(upload.id()) != null) {
+            budget.release(upload.file());
+            RecursiveDelete.deleteOrWarn(upload.file());
+        }
+    }
+
+    /** Returns a waiting blob, and postpones its expiry. */
+    synchronized Optional<Path> find(Owner owner, String digest) {
+        Key key = new Key(owner, digest);
+        return Optional.ofNullable(blobs.get(key)).map(blob -> keep(key, blob.file(), false));
+    }
+
+    /** As {@link #find}, in any of the accepted repositories of a grant. */
+    synchronized Optional<Path> findShared(String grant, Predicate<String> repositories, String digest) {
+        return blobs.keySet().stream()
+                .filter(key -> key.digest().equals(digest)
+                        && key.owner().grant().equals(grant)
+                        && repositories.test(key.owner().repository()))
+                .findFirst()
+                .flatMap(key -> find(key.owner(), digest));
+    }
+
+    /** These blobs have become part of a stored image. */
+    synchronized void release(Owner owner, Collection<String> digests) {
+        digests.forEach(digest -> find(owner, digest).ifPresent(file -> keep(new Key(owner, digest), file, true)));
+    }
+
+    /** Deletes a waiting blob, and returns whether there was one. */
+    synchronized boolean remove(Owner owner, String digest) {
+        Optional<Blob> removed = Optional.ofNullable(blobs.remove(new Key(owner, digest)));
+        removed.ifPresent(blob -> RecursiveDelete.deleteOrWarn(blob.file()));
+        return removed.isPresent();
+    }
+
+    /** Deletes the uploads and blobs whose time is up. */
+    synchronized void expire() {
+        uploads.values().stream().filter(BlobUpload::isExpired).toList().forEach(this::cancel);
+        long nowNanos = nanoClock.getAsLong();
+        // Requests do not say to which push they belong, so any unfinished one in the repository counts.
+        Set<Owner> pushing = new HashSet<>();
+        uploads.values().forEach(upload -> pushing.add(upload.owner()));
+        blobs.forEach((key, blob) -> {
+            if (!blob.isReleased() && nowNanos - blob.expiresNanos() <= 0) {
+                pushing.add(key.owner());
+            }
+        });
+        Map.copyOf(blobs).forEach((key, blob) -> {
+            if (nowNanos - blob.expiresNanos() > 0 && (blob.isReleased() || !pushing.contains(key.owner()))) {
+                remove(key.owner(), key.digest());
+            }
+        });
+    }
+
+    /** Deletes everything. */
+    synchronized void clear() {
+        List.copyOf(uploads.values()).forEach(this::cancel);
+        blobs.clear();
+        RecursiveDelete.deleteOrWarn(directory);
+    }
+}

@@ -1,0 +1,102 @@
+package dev.banyan.server.admin.registry;
+
+import dev.banyan.overlay.base.digest.Sha256;
+import dev.banyan.overlay.base.storage.ContentIndex;
+import dev.banyan.overlay.deploy.ImageCommands;
+import dev.banyan.overlay.deploy.ServedImage;
+import dev.banyan.overlay.deploy.core.AuxiliaryImages;
+import dev.banyan.overlay.deploy.core.PushedImage;
+import dev.banyan.overlay.deploy.core.Selectors;
+import dev.banyan.server.access.Caller;
+import dev.banyan.server.access.Verb;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * The images and blobs that a request for one repository may know of. Every lookup of the registry goes through it, so no response depends on content
+ * outside the caller's grant. Blocking.
+ */
+record VisibleContent(ImageCommands commands, StagingArea staging, Caller caller, String repository) {
+    /** @param repair has the node replace the file if it is damaged */
+    record Blob(Path file, Runnable repair) {}
+
+    StagingArea.Owner owner() {
+        return new StagingArea.Owner(caller.grant().name(), repository);
+    }
+
+    /** The grant's selector; empty for all members. */
+    String selector() {
+        return caller.grant().permissions().selector();
+    }
+
+    /** Those of the repository, the newest first. */
+    List<PushedImage> images() {
+        return commands.catalog().withAuxiliary(repository).stream()
+                .filter(this::isVisible)
+                .toList();
+    }
+
+    private boolean isVisible(PushedImage image) {
+        return caller.covers(image.selector()) || reachesAllMembers(image);
+    }
+
+    /** Whether an image targets every member of the grant. */
+    boolean reachesAllMembers(PushedImage image) {
+        return Selectors.implies(selector(), image.selector());
+    }
+
+    /** A caller that may push can mount and refer to the blobs of all its repositories. */
+    private boolean sharesBlobsWith(String other) {
+        return other.equals(repository) || caller.can(Verb.PUSH, other);
+    }
+
+    /** The digest of the manifest that a tag or a digest names, if there is one. */
+    Optional<String> resolve(String reference) {
+        return images().stream()
+                .filter(image -> image.tag().equals(reference) || image.digest().equals(reference))
+                .map(PushedImage::digest)
+                .findFirst();
+    }
+
+    /** Finds a blob in a stored image of the repository, without reading it. */
+    Optional<Blob> storedBlob(String digest) {
+        return storedBlobs(repository::equals, digest).findFirst();
+    }
+
+    private Stream<Blob> storedBlobs(Predicate<String> repositories, String digest) {
+        return commands.catalog().all().stream()
+                .filter(image -> repositories.test(AuxiliaryImages.ownerOf(image.repository())) && isVisible(image))
+                .map(commands::copyOf)
+                .flatMap(copy -> blobOf(copy, digest).stream());
+    }
+
+    private static Optional<Blob> blobOf(ServedImage copy, String digest) {
+        return copy.blob(digest).map(file -> new Blob(file, copy.verify()));
+    }
+
+    /** Finds a stored or waiting blob of the repository, without reading it. */
+    Optional<Blob> blob(String digest) {
+        return storedBlob(digest)
+                .or(() -> staging.find(owner(), digest)
+                        .map(file -> new Blob(file, () -> staging.remove(owner(), digest))));
+    }
+
+    /** Finds a blob that has its digest, also in the other repositories that share theirs. A waiting one was verified when it arrived; a stored one is read, and repaired if it is damaged. */
+    Optional<Path> intactBlob(String digest) {
+        Optional<Path> staged = staging.find(owner(), digest)
+                .or(() -> staging.findShared(caller.grant().name(), this::sharesBlobsWith, digest));
+        if (staged.isPresent()) {
+            return staged;
+        }
+        for (Blob blob : storedBlobs(this::sharesBlobsWith, digest).toList()) {
+            if (ContentIndex.hasDigest(blob.file(), digest.substring(Sha256.PREFIX.length()))) {
+                return Optional.of(blob.file());
+            }
+            blob.repair().run();
+        }
+        return Optional.empty();
+    }
+}

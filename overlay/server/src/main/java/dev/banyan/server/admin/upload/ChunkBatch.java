@@ -1,0 +1,98 @@
+package dev.banyan.server.admin.upload;
+
+import dev.banyan.overlay.engine.bulk.disk.SourceContent;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.zip.Deflater;
+import java.util.zip.GZIPOutputStream;
+
+/** The body of a request that carries chunks: a gzip stream in which each chunk follows its number, as four big-endian bytes. */
+public final class ChunkBatch {
+    /** Every node accepts a batch with this many bytes of chunks, or with a single chunk. */
+    public static final int CONTENT_BYTES = 1 << 20;
+
+    /** The limit that a node may offer instead. It saves the fixed cost of most requests. */
+    static final int CONTENT_BYTES_MAX = 4 << 20;
+
+    /** For the numbers, and for content that grows when it is compressed. */
+    private static final int OVERHEAD_BYTES = 64 * 1024;
+
+    /** The limit of an encoded batch, which the largest chunk determines. */
+    public static final int BYTES_MAX = (int) (ChunkIndex.BYTES_MAX / ChunkIndex.CHUNKS_MAX) + OVERHEAD_BYTES;
+
+    /** Compressing content that does not shrink would only limit the upload rate. */
+    private static final int SAMPLE_BYTES = 4096;
+
+    private ChunkBatch() {}
+
+    /** The number of chunks in a batch with the given limit. */
+    public static int chunkCount(ChunkIndex index, int contentBytes) {
+        return Math.max(1, Math.min(contentBytes, CONTENT_BYTES_MAX) / index.chunkBytes());
+    }
+
+    /** Reads and encodes a batch. */
+    public static byte[] encode(SourceContent content, ChunkIndex index, List<Integer> chunks) throws IOException {
+        ByteBuf plain = Unpooled.buffer(chunks.size() * (Integer.BYTES + index.chunkBytes()));
+        for (int chunk : chunks) {
+            content.read(index.offset(chunk), index.length(chunk), plain.writeInt(chunk));
+        }
+        int length = plain.readableBytes();
+        int sample = Math.min(length, SAMPLE_BYTES);
+        boolean shrinks = gzip(plain.array(), (length - sample) / 2, sample, Deflater.BEST_SPEED).length < sample * 0.9;
+        return gzip(plain.array(), 0, length, shrinks ? Deflater.BEST_SPEED : Deflater.NO_COMPRESSION);
+    }
+
+    private static byte[] gzip(byte[] data, int from, int length, int level) throws IOException {
+        ByteArrayOutputStream encoded = new ByteArrayOutputStream(length + SAMPLE_BYTES);
+        try (OutputStream out = new GZIPOutputStream(encoded, OVERHEAD_BYTES) {
+            {
+                def.setLevel(level);
+            }
+        }) {
+            out.write(data, from, length);
+        }
+        return encoded.toByteArray();
+    }
+
+    /**
+     * Decodes and verifies an untrusted batch. Appends its chunks to {@code into}, and returns their numbers.
+     *
+     * @throws UploadException if it is malformed, or a chunk has another digest
+     */
+    static List<Integer> decode(InputStream body, UploadDescription upload, ByteBuf into) {
+        ChunkIndex index = upload.index();
+        List<Integer> chunks = new ArrayList<>();
+        byte[] data = new byte[index.chunkBytes()];
+        try (InputStream in = GzipMembers.open(body, OVERHEAD_BYTES)) {
+            for (byte[] head = in.readNBytes(Integer.BYTES); head.length > 0; head = in.readNBytes(Integer.BYTES)) {
+                if (chunks.size() == chunkCount(index, CONTENT_BYTES_MAX)) {
+                    throw UploadException.invalid(
+                            "the body expands to more than " + chunks.size() + " chunks; send fewer");
+                }
+                int number =
+                        head.length < Integer.BYTES ? -1 : ByteBuffer.wrap(head).getInt();
+                int length = number < 0 || number >= index.count() ? 0 : index.length(number);
+                if (length == 0 || in.readNBytes(data, 0, length) < length) {
+                    throw UploadException.invalid(
+                            "the body has a truncated chunk, or a chunk number outside 0 to " + (index.count() - 1));
+                }
+                if (!index.matches(number, data, 0)) {
+                    throw UploadException.invalid("chunk " + number + " of " + upload.label()
+                            + " does not match its digest; upload it again when it is no longer being modified");
+                }
+                into.writeBytes(data, 0, length);
+                chunks.add(number);
+            }
+            return chunks;
+        } catch (IOException e) {
+            throw UploadException.invalid("the body is not a complete gzip stream");
+        }
+    }
+}

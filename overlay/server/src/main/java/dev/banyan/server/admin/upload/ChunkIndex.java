@@ -1,0 +1,167 @@
+package dev.banyan.server.admin.upload;
+
+import dev.banyan.overlay.base.digest.Sha256;
+import dev.banyan.overlay.engine.bulk.delta.ChunkSums;
+import dev.banyan.overlay.engine.bulk.disk.SourceContent;
+import dev.banyan.overlay.engine.bulk.disk.StoreException;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.BitSet;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** The SHA-256 digest and the {@link ChunkSums} of every chunk of an upload. The chunk size follows from the total size. Immutable. */
+public final class ChunkIndex {
+    /** The most chunks of an upload, which bounds the memory of an index. */
+    public static final int CHUNKS_MAX = 32_768;
+
+    /** The largest upload that the format allows. Its chunks have 8 MiB. */
+    public static final long BYTES_MAX = 256L << 30;
+
+    private static final int CHUNK_BYTES_MIN = 16 * 1024;
+    private static final int DIGEST_BYTES = 32;
+    private static final int THREADS_MAX = 8;
+
+    /** Threads take turns at runs of this size, so that the disk still reads almost sequentially. */
+    private static final int RUN_BYTES = 8 << 20;
+
+    private static final int ENTRY_BYTES = DIGEST_BYTES + ChunkSums.BYTES;
+
+    private final long bytes;
+    private final int chunkBytes;
+    private final byte[] entries;
+
+    private ChunkIndex(long bytes) {
+        if (bytes < 0 || bytes > BYTES_MAX) {
+            throw new IllegalArgumentException("an upload must have 0 to " + BYTES_MAX + " bytes, had " + bytes);
+        }
+        int size = CHUNK_BYTES_MIN;
+        while ((long) size * CHUNKS_MAX < bytes) {
+            size *= 2;
+        }
+        this.bytes = bytes;
+        this.chunkBytes = size;
+        this.entries = new byte[(int) ((bytes + size - 1) / size) * ENTRY_BYTES];
+    }
+
+    /** Reads all of the content, on several processors. Throws {@link IllegalArgumentException} if it exceeds {@link #BYTES_MAX}. */
+    public static ChunkIndex of(SourceContent content) throws StoreException {
+        ChunkIndex index = new ChunkIndex(content.sizeBytes());
+        int run = Math.max(1, RUN_BYTES / index.chunkBytes);
+        AtomicInteger next = new AtomicInteger();
+        AtomicReference<@Nullable StoreException> failure = new AtomicReference<>();
+        IntStream.range(0, Math.min(THREADS_MAX, index.count() / run + 1))
+                .parallel()
+                .forEach(thread -> {
+                    try {
+                        for (int first; failure.get() == null && (first = next.getAndAdd(run)) < index.count(); ) {
+                            index.compute(content, first, Math.min(index.count(), first + run));
+                        }
+                    } catch (StoreException e) {
+                        failure.set(e);
+                    }
+                });
+        StoreException failed = failure.get();
+        if (failed != null) {
+            throw failed;
+        }
+        return index;
+    }
+
+    private void compute(SourceContent content, int first, int end) throws StoreException {
+        MessageDigest digest = Sha256.create();
+        ByteBuf buffer = Unpooled.buffer(chunkBytes);
+        for (int chunk = first; chunk < end; chunk++) {
+            content.read(offset(chunk), length(chunk), buffer.clear());
+            digest.update(buffer.nioBuffer());
+            ByteBuffer.wrap(entries, chunk * ENTRY_BYTES, ENTRY_BYTES)
+                    .put(digest.digest())
+                    .putLong(ChunkSums.of(buffer));
+        }
+    }
+
+    /**
+     * Checks that this index describes one version of the content, although a store through a memory mapping may move
+     * no time. Skips the chunks that are about to be uploaded, because they are read again and verified anyway.
+     */
+    public void requireUnchanged(SourceContent content, BitSet uploaded) throws StoreException {
+        IntStream skipped = IntStream.range(0, count()).filter(chunk -> !uploaded.get(chunk));
+        content.requireUnchanged(
+                skipped, chunkBytes, Unpooled.buffer(chunkBytes), (chunk, read) -> ChunkSums.of(read) == sums(chunk));
+    }
+
+    /** Parses the result of {@link #encoded}, or throws {@link IllegalArgumentException}. */
+    public static ChunkIndex decode(long bytes, String encoded) {
+        ChunkIndex index = new ChunkIndex(bytes);
+        byte[] entries = Base64.getDecoder().decode(encoded);
+        if (entries.length != index.entries.length) {
+            throw new IllegalArgumentException("the index of " + bytes + " bytes must have " + index.count()
+                    + " entries of " + ENTRY_BYTES + " bytes, had " + entries.length + " bytes");
+        }
+        System.arraycopy(entries, 0, index.entries, 0, entries.length);
+        return index;
+    }
+
+    /** The entries in Base64. */
+    public String encoded() {
+        return Base64.getEncoder().encodeToString(entries);
+    }
+
+    /** Identifies the content. */
+    String digest() {
+        return Sha256.hex(entries);
+    }
+
+    /** The size of the content. */
+    public long bytes() {
+        return bytes;
+    }
+
+    /** The size of every chunk but the last. */
+    public int chunkBytes() {
+        return chunkBytes;
+    }
+
+    /** The number of chunks. */
+    public int count() {
+        return entries.length / ENTRY_BYTES;
+    }
+
+    /** The position of a chunk in the content. */
+    public long offset(int chunk) {
+        return (long) chunk * chunkBytes;
+    }
+
+    /** The size of a chunk in bytes. */
+    public int length(int chunk) {
+        return (int) Math.min(chunkBytes, bytes - offset(chunk));
+    }
+
+    long sums(int chunk) {
+        return ByteBuffer.wrap(entries).getLong(chunk * ENTRY_BYTES + DIGEST_BYTES);
+    }
+
+    /** Whether the {@link #length} bytes at {@code from} have the digest of the chunk. */
+    boolean matches(int chunk, byte[] data, int from) {
+        MessageDigest digest = Sha256.create();
+        digest.update(data, from, length(chunk));
+        int at = chunk * ENTRY_BYTES;
+        return Arrays.equals(digest.digest(), 0, DIGEST_BYTES, entries, at, at + DIGEST_BYTES);
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof ChunkIndex index && bytes == index.bytes && Arrays.equals(entries, index.entries);
+    }
+
+    @Override
+    public int hashCode() {
+        return Arrays.hashCode(entries);
+    }
+}

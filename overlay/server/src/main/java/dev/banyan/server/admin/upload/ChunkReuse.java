@@ -1,0 +1,73 @@
+package dev.banyan.server.admin.upload;
+
+import dev.banyan.overlay.engine.bulk.delta.ChunkSearch;
+import dev.banyan.overlay.engine.bulk.disk.SourceContent;
+import io.netty.buffer.Unpooled;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Arrays;
+
+/** Copies the missing chunks of an upload from an earlier version, at whatever offset they are there. Blocking; one thread. */
+final class ChunkReuse implements ChunkSearch.Hit<IOException> {
+    /** Checksums that match without the digest are rare unless a client has made them up, and each costs a digest. The search ends after this many. */
+    private static final int FALSE_HITS_MAX = 256;
+
+    private final Upload upload;
+    private int falseHits;
+
+    /** The buffer of the search, and the position of the last hit in it. */
+    private byte[] hit = new byte[0];
+
+    private int hitAt;
+
+    private ChunkReuse(Upload upload) {
+        this.upload = upload;
+    }
+
+    /** Reads the base once. The chunks that were copied before a failure remain. */
+    static void copy(SourceContent base, Upload upload) throws IOException {
+        ChunkIndex index = upload.description().index();
+        ChunkSearch.Reading<IOException> reading = (position, into, from, length) -> base.read(
+                position, length, Unpooled.wrappedBuffer(into, from, length).clear());
+        int last = index.count() - 1;
+        // The search finds only chunks of the full size.
+        if (last >= 0 && base.sizeBytes() >= index.length(last)) {
+            byte[] tail = new byte[index.length(last)];
+            reading.read(base.sizeBytes() - tail.length, tail, 0, tail.length);
+            upload.offer(last, tail, 0);
+        }
+        int[] wanted = upload.missing().stream()
+                .filter(chunk -> index.length(chunk) == index.chunkBytes())
+                .toArray();
+        long[] sums = Arrays.stream(wanted).mapToLong(index::sums).toArray();
+        ChunkSearch search = new ChunkSearch(index.chunkBytes(), wanted, sums, base.sizeBytes());
+        ChunkReuse hits = new ChunkReuse(upload);
+        try {
+            while (search.next(reading, hits)) {
+                upload.touch();
+            }
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
+    }
+
+    @Override
+    public boolean isRight(int chunk, byte[] bytes, int from, int length) throws IOException {
+        hit = bytes;
+        hitAt = from;
+        boolean isRight = upload.offer(chunk, bytes, from);
+        if (!isRight && ++falseHits > FALSE_HITS_MAX) {
+            throw new IOException("the checksums of the upload do not belong to its digests");
+        }
+        return isRight;
+    }
+
+    @Override
+    public void alike(int right, int other) {
+        try {
+            upload.offer(other, hit, hitAt);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

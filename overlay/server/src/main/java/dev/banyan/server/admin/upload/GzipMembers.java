@@ -1,0 +1,27 @@
+package dev.banyan.server.admin.upload;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PushbackInputStream;
+import java.util.zip.GZIPInputStream;
+
+/** Decompresses gzip streams that may have several members, as those of bgzip do. */
+public final class GzipMembers {
+    private GzipMembers() {}
+
+    /** Opens all members. The JDK alone stops after one if no further byte is available without blocking. */
+    public static InputStream open(InputStream compressed, int bufferBytes) throws IOException {
+        InputStream waiting = new PushbackInputStream(compressed) {
+            @Override
+            public int available() throws IOException {
+                int next = read();
+                if (next < 0) {
+                    return 0;
+                }
+                unread(next);
+                return 1;
+            }
+        };
+        return new GZIPInputStream(waiting, bufferBytes);
+    }
+}

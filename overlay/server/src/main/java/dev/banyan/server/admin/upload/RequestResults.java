@@ -1,0 +1,45 @@
+package dev.banyan.server.admin.upload;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/**
+ * Executes a request once for each key, and gives its result to every repetition. A failure frees the key. Thread-safe.
+ *
+ * @param <R> the result of a request
+ */
+final class RequestResults<R> {
+    /** Beyond this many, the oldest result is forgotten. */
+    private static final int RESULTS_MAX = 1000;
+
+    private record Key(Upload.Owner owner, String requestKey) {}
+
+    /** Guarded by this object. */
+    private final Map<Key, CompletableFuture<R>> results = new LinkedHashMap<>();
+
+    /** @param requestKey empty for a request that is never repeated */
+    CompletionStage<R> once(Upload.Owner owner, String requestKey, Supplier<CompletionStage<R>> request) {
+        if (requestKey.isEmpty()) {
+            return request.get();
+        }
+        Key key = new Key(owner, requestKey);
+        CompletableFuture<Supplier<CompletionStage<R>>> start = new CompletableFuture<>();
+        CompletableFuture<R> result;
+        synchronized (this) {
+            CompletableFuture<R> earlier = results.get(key);
+            if (earlier != null && !earlier.isCompletedExceptionally()) {
+                return earlier.copy();
+            }
+            result = start.thenCompose(Supplier::get);
+            results.put(key, result);
+            if (results.size() > RESULTS_MAX) {
+                results.remove(results.keySet().iterator().next());
+            }
+        }
+        start.complete(request);
+        return result.copy();
+    }
+}

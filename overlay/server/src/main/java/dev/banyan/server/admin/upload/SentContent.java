@@ -1,0 +1,50 @@
+package dev.banyan.server.admin.upload;
+
+import dev.banyan.overlay.engine.bulk.disk.SourceContent;
+import dev.banyan.server.access.Caller;
+import java.io.IOException;
+import java.util.LinkedHashSet;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Remembers which grant has sent which content. The node does not record the recipients of a retained version, and a client can read a base byte by byte
+ * from the chunks that the node reports as missing. Thread-safe.
+ */
+final class SentContent {
+    /** Beyond this many, the oldest is forgotten, and its successor is uploaded completely. */
+    private static final int ENTRIES_MAX = 1000;
+
+    private record Entry(String grantId, String digest) {}
+
+    private final Set<Entry> entries = new LinkedHashSet<>();
+
+    synchronized void add(Caller caller, ChunkIndex content) {
+        entries.add(new Entry(caller.grant().id(), content.digest()));
+        if (entries.size() > ENTRIES_MAX) {
+            entries.remove(entries.iterator().next());
+        }
+    }
+
+    private synchronized boolean contains(Entry entry) {
+        return entries.contains(entry);
+    }
+
+    /** Opens a base only if the caller's grant includes all members, or has sent this content. Blocks. */
+    Optional<SourceContent> openFor(Caller caller, UploadStore.Base base) throws IOException {
+        Optional<SourceContent> content = base.open();
+        if (content.isEmpty() || caller.limit().isEmpty()) {
+            return content;
+        }
+        boolean isOwn = false;
+        try {
+            isOwn = contains(
+                    new Entry(caller.grant().id(), ChunkIndex.of(content.get()).digest()));
+            return isOwn ? content : Optional.empty();
+        } finally {
+            if (!isOwn) {
+                content.get().close();
+            }
+        }
+    }
+}

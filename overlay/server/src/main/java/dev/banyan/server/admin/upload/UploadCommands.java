@@ -1,0 +1,237 @@
+package dev.banyan.server.admin.upload;
+
+import dev.banyan.overlay.DeployOptions;
+import dev.banyan.overlay.Deployments;
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.SendOptions;
+import dev.banyan.overlay.deploy.UploadedDeployments;
+import dev.banyan.overlay.deploy.UploadedVersion;
+import dev.banyan.overlay.engine.bulk.disk.SourceContent;
+import dev.banyan.overlay.engine.bulk.disk.StoreException;
+import dev.banyan.overlay.engine.bulk.disk.VersionedName;
+import dev.banyan.overlay.engine.bulk.transfer.DirectoryHeader;
+import dev.banyan.overlay.files.release.scan.SentDirectory;
+import dev.banyan.server.access.Caller;
+import dev.banyan.server.access.Verb;
+import dev.banyan.server.admin.json.DeploymentReport;
+import dev.banyan.server.admin.json.ImageRequest;
+import dev.banyan.server.admin.json.PushReport;
+import dev.banyan.server.admin.json.SendReport;
+import dev.banyan.server.admin.upload.UploadDescription.Purpose;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Begins uploads and executes the commands that use them, within the caller's grant. A command that succeeds deletes its upload, unless it is a dry run.
+ * Thread-safe; no method blocks.
+ */
+public final class UploadCommands {
+    /** The transfers and images of the node. The methods block. */
+    public interface Node {
+        /** See {@code FileSender.sendUploaded}. */
+        SendReport send(
+                String name,
+                SourceContent content,
+                Optional<DirectoryHeader> directory,
+                List<String> notes,
+                SendOptions options);
+
+        /** The newest retained version that was sent under this name, or one that differs only in a version. */
+        Optional<SourceContent> lastSent(String name) throws IOException;
+
+        /**
+         * Pushes the images of an archive.
+         *
+         * @param limit the grant's selector
+         * @param authorise is given every repository before anything is recorded, and throws to refuse it
+         */
+        PushReport push(InputStream archive, ImageRequest request, String limit, Consumer<String> authorise);
+    }
+
+    private final UploadStore store;
+    private final UploadedDeployments deployments;
+    private final Node node;
+    private final Executor blocking;
+    private final RequestResults<SendReport> sends = new RequestResults<>();
+    private final RequestResults<PushReport> pushes = new RequestResults<>();
+    private final SentContent sent = new SentContent();
+
+    public UploadCommands(UploadStore store, UploadedDeployments deployments, Node node, Executor blocking) {
+        this.store = store;
+        this.deployments = deployments;
+        this.node = node;
+        this.blocking = blocking;
+    }
+
+    /** An upload can hold chunks of anything within its grant, so a grant that replaces that one must not inherit it. */
+    private static Upload.Owner owner(Caller caller) {
+        return new Upload.Owner(caller.grant().name(), caller.grant().id() + " " + caller.subject());
+    }
+
+    /** The verb that an upload needs for its names. */
+    public static Verb verb(Purpose purpose) {
+        return switch (purpose) {
+            case DEPLOY -> Verb.DEPLOY;
+            case SEND -> Verb.SEND;
+            case PUSH -> Verb.PUSH;
+        };
+    }
+
+    /** See {@link UploadStore#begin}. Only content within the grant is searched, so the missing chunks reveal nothing else. */
+    public CompletionStage<Upload> begin(Caller caller, UploadDescription description) {
+        Verb verb = verb(description.purpose());
+        List<UploadStore.Base> bases = description.names().stream()
+                .filter(name -> caller.can(verb, name))
+                .flatMap(name -> bases(caller, description.purpose(), name))
+                .toList();
+        return CompletableFuture.supplyAsync(() -> store.begin(owner(caller), description, bases), blocking);
+    }
+
+    private Stream<UploadStore.Base> bases(Caller caller, Purpose purpose, String name) {
+        return switch (purpose) {
+            case DEPLOY ->
+                deployments.versions(name, caller::hasEnvironment, caller::covers).stream()
+                        .map(base -> base::open);
+            case PUSH -> deployments.images(name, caller::covers).stream().map(base -> base::open);
+            // Sent versions are retained by family, as in app-*.jar. A pattern matches that text only if it matches all
+            // names of the family.
+            case SEND ->
+                caller.can(Verb.SEND, VersionedName.family(name))
+                        ? Stream.of(() -> sent.openFor(caller, () -> node.lastSent(name)))
+                        : Stream.empty();
+        };
+    }
+
+    /** See {@link UploadStore#get}. */
+    public Upload get(Caller caller, String id) {
+        return store.get(owner(caller), id);
+    }
+
+    /** See {@link Upload#append}. The result is {@link UploadStore#batchBytes}. */
+    public CompletionStage<Integer> append(Upload upload, InputStream batch) {
+        return CompletableFuture.runAsync(() -> upload.append(batch), blocking).thenApply(stored -> store.batchBytes());
+    }
+
+    /** See {@link UploadStore#remove}. */
+    public CompletionStage<Void> remove(Upload upload) {
+        return CompletableFuture.runAsync(() -> store.remove(upload), blocking);
+    }
+
+    private Upload get(Caller caller, String id, Purpose purpose) {
+        Upload upload = get(caller, id);
+        if (upload.description().purpose() != purpose) {
+            throw UploadException.invalid("the upload was made for '"
+                    + verb(upload.description().purpose()) + "', not for '" + verb(purpose) + "'");
+        }
+        return upload;
+    }
+
+    /**
+     * Starts a deployment and returns its report, or returns its plan.
+     *
+     * @param view acts on behalf of the caller, and so recognises a repeated request
+     */
+    public CompletionStage<?> deploy(
+            Caller caller, String id, Deployments view, String name, DeployOptions options, boolean isDryRun) {
+        Upload upload = get(caller, id, Purpose.DEPLOY);
+        UploadDescription description = upload.description();
+        if (!description.names().contains(name)) {
+            throw UploadException.invalid("the upload was made for " + description.label() + ", not for this name");
+        }
+        return reading(upload, !isDryRun, content -> {
+            UploadedVersion version = new UploadedVersion(
+                    content, description.manifestBytes(), description.singleFile(), description.notes());
+            return isDryRun
+                    ? deployments.plan(view, version, name, options).thenApply(Object.class::cast)
+                    : deployments.deploy(view, version, name, options).thenApply(DeploymentReport::of);
+        });
+    }
+
+    private <T> CompletionStage<T> reading(
+            Upload upload, boolean consumes, Function<Upload.Content, CompletionStage<T>> command) {
+        return CompletableFuture.supplyAsync(upload::open, blocking)
+                .thenCompose(content -> CompletableFuture.completedFuture(content)
+                        .thenComposeAsync(command, blocking)
+                        .whenCompleteAsync(
+                                (result, failure) -> {
+                                    content.close();
+                                    if (consumes && failure == null) {
+                                        store.remove(upload);
+                                    }
+                                },
+                                blocking));
+    }
+
+    /**
+     * Starts a transfer.
+     *
+     * @param options have recipients within the grant
+     * @param authorise is given the name, and throws to refuse it
+     */
+    public CompletionStage<SendReport> send(
+            Caller caller, String requestKey, String id, SendOptions options, Consumer<String> authorise) {
+        return sends.once(owner(caller), requestKey, () -> {
+            Upload upload = get(caller, id, Purpose.SEND);
+            authorise.accept(upload.description().label());
+            return CompletableFuture.supplyAsync(() -> send(caller, upload, options), blocking);
+        });
+    }
+
+    private SendReport send(Caller caller, Upload upload, SendOptions options) {
+        UploadDescription description = upload.description();
+        Upload.Content content = upload.open();
+        try {
+            Optional<DirectoryHeader> directory = description.manifestBytes() == 0
+                    ? Optional.empty()
+                    : Optional.of(SentDirectory.ofStream(
+                                    content,
+                                    description.manifestBytes(),
+                                    options.directory().withOwners(),
+                                    0, // The sender sets the retention.
+                                    List.of())
+                            .header());
+            SendReport report = node.send(description.label(), content, directory, description.notes(), options);
+            if (!options.rehearsal()) {
+                sent.add(caller, description.index());
+                store.remove(upload);
+            }
+            return report;
+        } catch (IOException e) {
+            content.close();
+            throw new OverlayException(
+                    String.valueOf(StoreException.of("send", content.path(), e).getMessage()), e);
+        } catch (RuntimeException e) {
+            content.close();
+            throw e;
+        }
+    }
+
+    /**
+     * Pushes the images of an archive.
+     *
+     * @param request has a selector within the grant, or inherits one
+     * @param authorise as in {@link Node#push}
+     */
+    public CompletionStage<PushReport> push(
+            Caller caller, String requestKey, String id, ImageRequest request, Consumer<String> authorise) {
+        return pushes.once(
+                owner(caller),
+                requestKey,
+                () -> reading(
+                        get(caller, id, Purpose.PUSH),
+                        true,
+                        content -> CompletableFuture.completedFuture(node.push(
+                                new ContentStream(content),
+                                request,
+                                caller.grant().permissions().selector(),
+                                authorise))));
+    }
+}

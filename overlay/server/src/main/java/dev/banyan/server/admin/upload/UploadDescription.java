@@ -1,0 +1,69 @@
+package dev.banyan.server.admin.upload;
+
+import dev.banyan.overlay.base.digest.Sha256;
+import dev.banyan.overlay.engine.bulk.transfer.DirectoryHeader;
+import dev.banyan.overlay.engine.bulk.transfer.FileMetadata;
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import java.util.List;
+
+/**
+ * The content of an upload and its use. The constructor throws {@link IllegalArgumentException} if they do not fit together.
+ *
+ * @param names the one name of a deployment or a transfer, or the repositories of an image archive as far as the client knows them
+ * @param manifestBytes the length of the manifest at the start of the content; 0 for a plain file
+ * @param singleFile whether the manifest of a deployment wraps one file
+ * @param metadata of a plain file
+ * @param notes the warnings of the client's scan, which the result repeats
+ */
+public record UploadDescription(
+        Purpose purpose,
+        List<String> names,
+        ChunkIndex index,
+        long manifestBytes,
+        boolean singleFile,
+        FileMetadata metadata,
+        List<String> notes) {
+    /** The most repositories of an image archive that are searched for chunks. */
+    public static final int NAMES_MAX = 8;
+
+    private static final int NOTES_CHARS_MAX = 64 * 1024;
+
+    /** The command that will use an upload. */
+    public enum Purpose {
+        DEPLOY,
+        SEND,
+        PUSH
+    }
+
+    public UploadDescription {
+        names = List.copyOf(names);
+        notes = List.copyOf(notes);
+        if (purpose == Purpose.PUSH ? names.size() > NAMES_MAX : names.size() != 1) {
+            throw new IllegalArgumentException(
+                    "an upload needs one name, or up to " + NAMES_MAX + " for a push; had " + names.size());
+        }
+        if (purpose != Purpose.PUSH) {
+            TransferHeader.requireFileName(names.get(0));
+        }
+        long least = purpose == Purpose.DEPLOY ? 1 : 0;
+        long most = purpose == Purpose.PUSH ? 0 : Math.min(index.bytes(), DirectoryHeader.MANIFEST_BYTES_MAX);
+        if (manifestBytes < least || manifestBytes > most) {
+            throw new IllegalArgumentException(
+                    "the manifest of this upload must have " + least + " to " + most + " bytes, had " + manifestBytes);
+        }
+        if (notes.stream().mapToLong(note -> note.length() + 1L).sum() > NOTES_CHARS_MAX) {
+            throw new IllegalArgumentException("the notes of an upload exceed " + NOTES_CHARS_MAX + " characters");
+        }
+    }
+
+    /** Identifies the content and its use. The notes do not count. */
+    public String digest() {
+        return Sha256.hex(List.of(purpose, names, index.digest(), manifestBytes, singleFile, metadata)
+                .toString());
+    }
+
+    /** Describes the content in messages. */
+    String label() {
+        return purpose == Purpose.PUSH ? "the image archive" : names.get(0);
+    }
+}

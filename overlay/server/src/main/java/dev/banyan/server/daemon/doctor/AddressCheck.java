@@ -1,0 +1,34 @@
+package dev.banyan.server.daemon.doctor;
+
+import dev.banyan.overlay.net.link.ListenSettings;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/** Finds a running node whose machine has moved to another address, as after a new DHCP lease. */
+final class AddressCheck {
+    private AddressCheck() {}
+
+    /**
+     * @param advertised the link address of the running node
+     * @param next where the node would listen if it started now
+     * @param isAbsent whether the machine lacks an address
+     * @param isFree whether nothing listens there; a node that advertises a forwarded port does
+     */
+    static Optional<Finding> run(
+            String advertised, ListenSettings next, Predicate<String> isAbsent, Predicate<ListenSettings> isFree) {
+        String port = ":" + next.port();
+        if (!advertised.endsWith(port) || advertised.equals(next.advertised(next.port()))) {
+            return Optional.empty();
+        }
+        String host =
+                advertised.substring(0, advertised.length() - port.length()).replaceAll("[\\[\\]]", "");
+        if (!isAbsent.test(host) || !isFree.test(next)) {
+            return Optional.empty();
+        }
+        return Optional.of(new Finding(
+                "host",
+                true,
+                "the node listens on " + host + ", which is no longer an address of this machine, so other members"
+                        + " cannot connect to it; restart the node, which then uses " + next.host()));
+    }
+}

@@ -1,0 +1,214 @@
+package dev.banyan.server.daemon.doctor;
+
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.OverlaySettings;
+import dev.banyan.overlay.group.DataAddress;
+import dev.banyan.overlay.group.membership.SeedCheck;
+import dev.banyan.overlay.group.membership.SeedCheck.Outcome;
+import dev.banyan.overlay.group.membership.SeedCheck.Seen;
+import dev.banyan.overlay.group.status.NodeStatus;
+import dev.banyan.overlay.net.link.LinkServiceException;
+import dev.banyan.overlay.node.config.NodeSettings;
+import dev.banyan.overlay.node.control.SeedProbe;
+import dev.banyan.tree.config.Durations;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Probes a node's seeds as a joining node would, and compares their clocks with the local one. */
+final class ClusterCheck {
+    private static final String SEEDS = "seeds";
+
+    /** Machines without a time server are some seconds apart, which harms nothing. */
+    private static final Duration CLOCK_SKEW_MAX = Duration.ofMinutes(1);
+
+    private final OverlaySettings configured;
+    private final NodeSettings settings;
+    private final Machine machine;
+    private final boolean isMember;
+    private final String own;
+    private final List<Finding> findings = new ArrayList<>();
+
+    ClusterCheck(OverlaySettings configured, NodeSettings settings, Optional<NodeStatus> running, Machine machine) {
+        this.configured = configured;
+        this.settings = settings;
+        this.machine = machine;
+        this.isMember = running.filter(status -> status.membership().state().equals("MEMBER"))
+                // A node that is cut off is a member too: of a cluster of its own.
+                .filter(status -> status.membership().members().stream()
+                                .filter(member -> member.reachable())
+                                .count()
+                        > 1)
+                .isPresent();
+        this.own = settings.control().advertised(settings.control().port());
+    }
+
+    /** @param ownPort whether the node's control port is free, so that the probe can also test the return path */
+    List<Finding> run(boolean ownPort) {
+        List<String> seeds = new ArrayList<>(settings.seeds());
+        boolean isSeed = seeds.remove(own);
+        if (!isLoopback(settings.control().advertisedHost())) {
+            seeds.removeIf(this::isOutOfReach);
+        }
+        seeds.removeAll(ofOtherClusters(seeds));
+        if (seeds.isEmpty()) {
+            return findings;
+        }
+        try {
+            List<Seen> seen = SeedProbe.run((ownPort ? configured : onAnyPort()).config(), seeds, machine::now);
+            boolean answered = seen.stream().anyMatch(one -> one.outcome() == Outcome.ANSWERS);
+            for (Seen one : seen) {
+                // A seed founds the cluster if no other seed is running yet.
+                boolean mayWait = isMember || answered || (isSeed && one.outcome() == Outcome.NOBODY);
+                text(one)
+                        .ifPresent(text -> findings.add(
+                                new Finding(SEEDS, !mayWait || one.outcome() == Outcome.DISTRUSTED, text)));
+            }
+            clocks(seen);
+        } catch (OverlayException e) {
+            findings.add(new Finding("port", true, String.valueOf(e.getMessage())));
+        }
+        return findings;
+    }
+
+    private OverlaySettings onAnyPort() {
+        return configured.with("banyan.control.port", 0).with("banyan.control.advertised-port", 0);
+    }
+
+    private boolean isOutOfReach(String seed) {
+        boolean loopback = isLoopback(hostOf(seed));
+        if (loopback) {
+            findings.add(new Finding(
+                    SEEDS,
+                    true,
+                    "the seed " + seed
+                            + " (banyan.seed-nodes) is a loopback address, which other machines cannot"
+                            + " reach; use the seed's network address"));
+        }
+        return loopback;
+    }
+
+    /** Whether the host is known not to be a loopback address. */
+    static boolean isRemote(String host) {
+        try {
+            return !InetAddress.getByName(host).isLoopbackAddress();
+        } catch (UnknownHostException e) {
+            return false;
+        }
+    }
+
+    static boolean isLoopback(String host) {
+        try {
+            return InetAddress.getByName(host).isLoopbackAddress();
+        } catch (UnknownHostException e) {
+            return false;
+        }
+    }
+
+    static String hostOf(String address) {
+        return address.substring(0, address.lastIndexOf(':'));
+    }
+
+    /**
+     * Tries the port that links have here, since most clusters have the same at all nodes. A firewall may drop what goes there, and not what goes
+     * to the control channel.
+     *
+     * @return the seeds that say they are of another cluster
+     */
+    private List<String> ofOtherClusters(List<String> seeds) {
+        int port = settings.link().listen().port();
+        List<String> foreign = new ArrayList<>();
+        if (port == 0 || seeds.isEmpty()) {
+            return foreign;
+        }
+        try (ClusterNameProbe names = new ClusterNameProbe(configured)) {
+            for (String seed : seeds) {
+                String address = hostOf(seed) + ":" + port;
+                if (address.equals(settings.link().listen().advertised(port))) {
+                    // The seed runs on this machine, where that port belongs to the examined node itself.
+                    continue;
+                }
+                InetSocketAddress link = DataAddress.parse(address);
+                // Only a link can test the path through a proxy.
+                Optional<Outcome> failure =
+                        settings.link().proxy().proxyFor(link).isPresent()
+                                ? Optional.empty()
+                                : SeedCheck.connect(address);
+                if (failure.isEmpty()) {
+                    names.otherThan(link, seed).ifPresent(why -> {
+                        foreign.add(seed);
+                        findings.add(new Finding(
+                                SEEDS,
+                                true,
+                                "the seed " + seed + " (banyan.seed-nodes) belongs to another cluster: " + why
+                                        + "; set banyan.cluster to the same name on all nodes"));
+                    });
+                } else if (failure.get() == Outcome.DROPPED
+                        && SeedCheck.connect(seed).isEmpty()) {
+                    findings.add(new Finding(
+                            SEEDS,
+                            true,
+                            "connections to " + address + " (banyan.link.port) time out although the seed " + seed
+                                    + " is reachable, so a firewall drops them; allow TCP port " + port
+                                    + " between the nodes"));
+                }
+            }
+        } catch (LinkServiceException e) {
+            findings.add(new Finding("port", true, String.valueOf(e.getMessage())));
+        }
+        return foreign;
+    }
+
+    /** What to say of a seed; nothing if it answers. */
+    private Optional<String> text(Seen seen) {
+        String seed = seen.address() + " (banyan.seed-nodes)";
+        String port = seen.address().substring(seen.address().lastIndexOf(':') + 1);
+        return switch (seen.outcome()) {
+            case ANSWERS -> Optional.empty();
+            case UNKNOWN_HOST ->
+                Optional.of(
+                        "the host of the seed " + seed + " does not resolve; correct the name, or use an IP address");
+            case NOBODY ->
+                Optional.of("the seed " + seed + " refuses connections; start that node, or correct the host and port");
+            case DROPPED ->
+                Optional.of("connections to the seed " + seed
+                        + " time out: a firewall drops them, or the machine is down; allow TCP port " + port
+                        + " between the nodes");
+            case UNFIT -> Optional.of("the seed " + seed + " cannot admit this node: " + seen.detail());
+            case DISTRUSTED ->
+                Optional.of("TLS with the seed " + seed + " fails: " + seen.detail()
+                        + "; give both nodes certificates from the same CA");
+            case MUTE ->
+                Optional.of("the seed " + seed + " accepts connections but does not respond; check that this is its"
+                        + " control port (banyan.control.port) and not its link port, compare the address and"
+                        + " banyan.cluster ('" + settings.cluster()
+                        + "' here) with what 'banyan status' shows there, and allow TCP from there to " + own);
+        };
+    }
+
+    /** If most differ, it is this machine's clock that is wrong. */
+    private void clocks(List<Seen> seen) {
+        List<Seen> reported =
+                seen.stream().filter(one -> one.clockAhead().isPresent()).toList();
+        List<Seen> apart = reported.stream()
+                .filter(one -> one.clockAhead().orElseThrow().abs().compareTo(CLOCK_SKEW_MAX) > 0)
+                .toList();
+        boolean here = 2 * apart.size() > reported.size();
+        for (Seen one : apart) {
+            Duration ahead = one.clockAhead().orElseThrow();
+            Duration skew = ahead.abs().plusSeconds(30).truncatedTo(ChronoUnit.MINUTES);
+            findings.add(new Finding(
+                    "clock",
+                    here,
+                    "the clock of this machine (" + machine.now() + ") is " + Durations.rounded(skew)
+                            + (ahead.isNegative() ? " ahead of" : " behind") + " that of " + one.address()
+                            + "; certificate checks and timestamps depend on it, so enable NTP on "
+                            + (here ? "this" : "that") + " machine: 'timedatectl set-ntp true'"));
+        }
+    }
+}

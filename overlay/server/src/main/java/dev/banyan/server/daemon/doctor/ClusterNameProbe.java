@@ -1,0 +1,88 @@
+package dev.banyan.server.daemon.doctor;
+
+import dev.banyan.overlay.OverlaySettings;
+import dev.banyan.overlay.net.link.Link;
+import dev.banyan.overlay.net.link.LinkEnd;
+import dev.banyan.overlay.net.link.LinkListener;
+import dev.banyan.overlay.net.link.LinkService;
+import dev.banyan.overlay.net.link.emulation.EmulatedNetwork;
+import dev.banyan.overlay.net.link.frame.Frame;
+import dev.banyan.overlay.net.link.frame.LinkKind;
+import dev.banyan.overlay.net.link.frame.LinkReason;
+import dev.banyan.overlay.net.link.handshake.Identity;
+import dev.banyan.overlay.net.security.NodeTls;
+import dev.banyan.overlay.node.config.NodeSettings;
+import dev.banyan.tree.config.Section;
+import dev.banyan.tree.protocol.NodeId;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Detects nodes of another cluster by opening a link. The link handshake reports the mismatch, whereas the control
+ * channel ignores other clusters.
+ */
+final class ClusterNameProbe implements AutoCloseable {
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    private final NodeSettings settings;
+    private final LinkService links;
+
+    /** @throws dev.banyan.overlay.net.link.LinkServiceException if this machine has no port for it */
+    ClusterNameProbe(OverlaySettings asked) {
+        Section banyan = Section.at(asked.with("banyan.link.port", 0).config(), "banyan");
+        this.settings = NodeSettings.from(banyan);
+        this.links = LinkService.start(new LinkService.Wiring(
+                settings.link(),
+                new Identity(settings.cluster(), new NodeId(settings.name(), 0, "127.0.0.1:1")),
+                NodeTls.of(banyan.section("security"), settings.name()),
+                offered -> offered.refuse(LinkReason.STOPPING, "this is 'banyan doctor', not a node", List.of()),
+                EmulatedNetwork.NONE,
+                System::nanoTime));
+    }
+
+    /**
+     * Returns the rejection of the node at that address if it belongs to another cluster.
+     *
+     * @param node its control address
+     */
+    Optional<String> otherThan(InetSocketAddress link, String node) {
+        CompletableFuture<LinkEnd> end = new CompletableFuture<>();
+        links.dial(
+                link,
+                new NodeId(settings.name() + "-seed", 0, node),
+                settings.mainGroup(),
+                new LinkKind.Repair(),
+                new Ended(end));
+        LinkEnd late = LinkEnd.of(LinkReason.SILENT, "", false);
+        LinkEnd how = end.completeOnTimeout(late, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                .join();
+        return how.reason() == LinkReason.OTHER_CLUSTER ? Optional.of(how.cause()) : Optional.empty();
+    }
+
+    /** Waits for the end of a link that is not meant to last. */
+    private record Ended(CompletableFuture<LinkEnd> end) implements LinkListener {
+        @Override
+        public void opened(Link link) {
+            link.close("the probe is complete");
+        }
+
+        @Override
+        public void received(Link link, Frame frame) {
+            frame.release();
+        }
+
+        @Override
+        public void closed(LinkEnd how) {
+            end.complete(how);
+        }
+    }
+
+    @Override
+    public void close() {
+        links.abort();
+    }
+}

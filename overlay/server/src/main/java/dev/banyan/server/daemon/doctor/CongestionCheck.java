@@ -1,0 +1,65 @@
+package dev.banyan.server.daemon.doctor;
+
+import dev.banyan.overlay.net.link.LinkSettings;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Notes when bulk links cannot use {@code banyan.link.congestion-control}. They work without it, so this is never a problem. */
+public final class CongestionCheck {
+    /** The {@link Finding#check} of the note. */
+    public static final String NAME = "congestion";
+
+    private static final Pattern CAPABILITIES = Pattern.compile("(?m)^CapEff:\\s+([0-9a-f]{16})$");
+    private static final long CAP_NET_ADMIN = 1 << 12;
+
+    private CongestionCheck() {}
+
+    /** @param process the node, if it runs; otherwise it is assumed to be unprivileged */
+    static Optional<Finding> run(LinkSettings settings, Optional<Long> process, Machine machine) {
+        return settings.congestionControl()
+                .flatMap(
+                        name -> (machine.usesEpoll(settings) || !machine.loadsNativeLibraries()
+                                        ? refusal(name, process, machine)
+                                        : Optional.of("selecting it requires Linux and the epoll transport"))
+                                .map(
+                                        reason -> new Finding(
+                                                NAME,
+                                                false,
+                                                "transfers cannot use the TCP congestion control " + name
+                                                        + ", and may be slower on long paths with packet loss: "
+                                                        + reason
+                                                        + "; to accept the host's default, set banyan.link.congestion-control = system")));
+    }
+
+    private static Optional<String> refusal(String name, Optional<Long> process, Machine machine) {
+        List<String> available = algorithms("available", machine);
+        List<String> allowed = algorithms("allowed", machine);
+        // Older kernels hide both lists from containers.
+        if (available.isEmpty() || allowed.contains(name)) {
+            return Optional.empty();
+        }
+        String allow = "'sysctl -w net.ipv4.tcp_allowed_congestion_control=\"" + String.join(" ", allowed) + " " + name
+                + "\"'";
+        if (!available.contains(name)) {
+            return Optional.of("the kernel offers only " + String.join(", ", available)
+                    + "; if the name is right, as root on the host, run 'modprobe tcp_" + name + "' and " + allow);
+        }
+        return process.filter(pid -> isNetworkAdmin(pid, machine)).isPresent()
+                ? Optional.empty()
+                : Optional.of("the kernel refuses it to unprivileged processes; as root on the host, run " + allow);
+    }
+
+    private static List<String> algorithms(String list, Machine machine) {
+        return machine.procFile("sys/net/ipv4/tcp_" + list + "_congestion_control")
+                .map(text -> List.of(text.strip().split(" ")))
+                .orElse(List.of());
+    }
+
+    private static boolean isNetworkAdmin(long process, Machine machine) {
+        Matcher effective =
+                CAPABILITIES.matcher(machine.procFile(process + "/status").orElse(""));
+        return effective.find() && (Long.parseUnsignedLong(effective.group(1), 16) & CAP_NET_ADMIN) != 0;
+    }
+}

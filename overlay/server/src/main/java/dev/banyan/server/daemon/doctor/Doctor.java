@@ -1,0 +1,333 @@
+package dev.banyan.server.daemon.doctor;
+
+import com.typesafe.config.ConfigException;
+import dev.banyan.overlay.NodeRole;
+import dev.banyan.overlay.OverlaySettings;
+import dev.banyan.overlay.group.enrol.Enrolment;
+import dev.banyan.overlay.group.membership.core.CoreDirectory;
+import dev.banyan.overlay.group.status.DurableStatus;
+import dev.banyan.overlay.group.status.NodeStatus;
+import dev.banyan.overlay.net.link.Hosts;
+import dev.banyan.overlay.net.link.ListenSettings;
+import dev.banyan.overlay.net.security.Expiry;
+import dev.banyan.overlay.net.security.NodeTls;
+import dev.banyan.overlay.node.config.Exposure;
+import dev.banyan.overlay.node.config.NodeConfig;
+import dev.banyan.overlay.node.config.NodeDirectories;
+import dev.banyan.overlay.node.config.NodeSettings;
+import dev.banyan.server.admin.AdminSettings;
+import dev.banyan.server.daemon.ServerSettings;
+import dev.banyan.tree.config.Section;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.net.ServerSocket;
+import java.net.SocketException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Diagnoses a node's configuration, its machine and its connectivity. Changes nothing and joins no cluster, so the node
+ * may be running.
+ */
+public final class Doctor {
+    /** Below that a node soon cannot write what it has to remember. */
+    private static final long FREE_BYTES_MIN = 100L << 20;
+
+    /** What a node has open besides its connections: libraries, files that come and go, what they wait with. */
+    private static final long OTHER_FILES = 256;
+
+    private final Machine machine;
+    private final List<Finding> findings = new ArrayList<>();
+
+    private Doctor(Machine machine) {
+        this.machine = machine;
+    }
+
+    /**
+     * Examines a node. Can block for tens of seconds.
+     *
+     * @param running the node's status; empty if it is not running
+     * @return the findings; empty if there are none
+     */
+    public static List<Finding> examine(OverlaySettings settings, Optional<NodeStatus> running) {
+        return examine(settings, running, Machine.THIS);
+    }
+
+    static List<Finding> examine(OverlaySettings asked, Optional<NodeStatus> running, Machine machine) {
+        Doctor doctor = new Doctor(machine);
+        doctor.examineAll(running.map(status -> inRoleOf(status, asked)).orElse(asked), running);
+        return List.copyOf(doctor.findings);
+    }
+
+    /** 'banyan node --role' and '--edge-seed' override the file. */
+    private static OverlaySettings inRoleOf(NodeStatus running, OverlaySettings configured) {
+        boolean isEdge = NodeRole.EDGE.text().equals(running.role());
+        return isEdge ? configured.withEdgeSeeds(running.membership().seeds()) : configured;
+    }
+
+    private void examineAll(OverlaySettings asked, Optional<NodeStatus> running) {
+        if (Enrolment.isPending(asked.config(), System.getenv())) {
+            findings.addAll(IssuerCheck.beforeJoining(asked));
+            return;
+        }
+        Section banyan = Section.at(asked.config(), "banyan");
+        NodeSettings settings;
+        AdminSettings admin;
+        try {
+            NodeConfig.refuseUnknownKeys(asked.config());
+            settings = NodeSettings.of(asked.config());
+            admin = ServerSettings.from(asked).admin();
+        } catch (ConfigException e) {
+            problem("configuration", String.valueOf(e.getMessage()));
+            return;
+        }
+        boolean certified = certificate(banyan, settings);
+        boolean isEdge = settings.edge().isEdge();
+        boolean controlHost = isEdge || host("banyan.control", settings.control());
+        boolean linkHost = !settings.edge().inbound()
+                || host("banyan.link", settings.link().listen());
+        boolean hosts = controlHost && linkHost;
+        directories(banyan, settings);
+        openFiles(settings, running);
+        findings.addAll(
+                PlatformCheck.run(settings.stateDirectory(), settings.group().receiveDirectory()));
+        CongestionCheck.run(settings.link(), running.map(NodeStatus::pid), machine)
+                .ifPresent(findings::add);
+        boolean free = running.isEmpty() && hosts && ports(settings, admin);
+        running.ifPresent(this::node);
+        running.filter(status -> linkHost && settings.edge().inbound())
+                .flatMap(status -> AddressCheck.run(
+                        status.dataAddress(), settings.link().listen(), Hosts::isAbsent, Doctor::isFree))
+                .ifPresent(findings::add);
+        findings.addAll(MirrorCheck.run(ServerSettings.from(asked).mirror(), running.isPresent()));
+        running.map(NodeStatus::deployments).map(DeploymentCheck::run).ifPresent(findings::addAll);
+        running.map(NodeStatus::durable)
+                .map(DurableStatus::store)
+                .map(StoreCheck::run)
+                .ifPresent(findings::addAll);
+        signatures(settings, running);
+        findings.addAll(IssuerCheck.run(banyan, settings, running));
+        running.filter(status -> !isEdge)
+                .flatMap(status ->
+                        CoreDirectory.advice(status.membership().members().size()))
+                .ifPresent(advice -> findings.add(new Finding("node", false, advice)));
+        if (certified && hosts && isEdge) {
+            boolean hasParent = running.filter(status ->
+                            status.place().attached() && status.place().parent() != null)
+                    .isPresent();
+            findings.addAll(EdgeCheck.run(asked, settings, hasParent, machine));
+        } else if (certified && hosts) {
+            findings.addAll(new ClusterCheck(asked, settings, running, machine).run(free));
+        }
+    }
+
+    private void signatures(NodeSettings settings, Optional<NodeStatus> running) {
+        List<String> durable =
+                new ArrayList<>(settings.group().topic().durable().patterns());
+        boolean hasOthers = running.map(NodeStatus::place)
+                .filter(place -> place.attached()
+                        && (place.parent() != null || !place.children().isEmpty()))
+                .isPresent();
+        running.map(NodeStatus::signatures).ifPresent(status -> {
+            findings.addAll(SignatureCheck.run(status, hasOthers));
+            durable.addAll(status.durableTopics());
+        });
+        if (hasOthers) {
+            findings.addAll(SignatureCheck.deployers(settings));
+        }
+        findings.addAll(SignatureCheck.stores(settings.group().topic().permissions(), durable));
+    }
+
+    private void problem(String check, String text) {
+        findings.add(new Finding(check, true, text));
+    }
+
+    /** Whether other nodes would take it. */
+    private boolean certificate(Section banyan, NodeSettings settings) {
+        Section security = banyan.section("security");
+        String renew = IssuerCheck.renews(settings)
+                ? "; the node renews it when it runs and reaches the issuer"
+                : "; renew it with 'banyan ca issue " + settings.name() + " --replace', or through your CA";
+        try {
+            Optional<Expiry> expiry = Expiry.of(security);
+            if (expiry.isPresent() && !expiry.get().at().isAfter(machine.now())) {
+                problem(
+                        "certificate",
+                        "the certificate of " + expiry.get().subject()
+                                + " (banyan.security.certificate) expired at "
+                                + expiry.get().at() + renew);
+                return false;
+            }
+            NodeTls.of(security, settings.name()).ifPresent(NodeTls::close);
+            expiry.filter(end -> end.isNear(machine.now()))
+                    .ifPresent(end -> findings.add(new Finding(
+                            "certificate",
+                            false,
+                            "the certificate of " + end.subject() + " expires in " + end.daysLeft(machine.now())
+                                    + " days, at " + end.at() + renew)));
+            return true;
+        } catch (ConfigException e) {
+            problem("certificate", String.valueOf(e.getMessage()));
+            return false;
+        }
+    }
+
+    /** Whether the node can listen there and others know the way. */
+    private boolean host(String section, ListenSettings listen) {
+        try {
+            InetAddress own = InetAddress.getByName(listen.host());
+            Optional<String> loopback = Exposure.onlyThisMachine(section + ".host", listen, own);
+            if (loopback.isPresent()) {
+                problem("host", loopback.get());
+                return false;
+            }
+            if (bind(own, 0).isPresent()) {
+                problem(
+                        "host",
+                        section + ".host is " + listen.host() + ", which is not an address of this machine; use one of "
+                                + addresses());
+                return false;
+            }
+        } catch (IOException e) {
+            problem("host", section + ".host is " + listen.host() + ", which does not resolve; correct it");
+            return false;
+        }
+        try {
+            InetAddress.getByName(listen.advertisedHost());
+            return true;
+        } catch (IOException e) {
+            problem(
+                    "host",
+                    section + ".advertised-host is " + listen.advertisedHost()
+                            + ", which does not resolve here; set an address at which other nodes can reach this machine");
+            return false;
+        }
+    }
+
+    private static List<String> addresses() throws SocketException {
+        return NetworkInterface.networkInterfaces()
+                .flatMap(NetworkInterface::inetAddresses)
+                .filter(address -> !address.isLinkLocalAddress())
+                .map(InetAddress::getHostAddress)
+                .toList();
+    }
+
+    /** Why nobody can listen there now; empty if one can. */
+    private static Optional<String> bind(InetAddress host, int port) {
+        try (ServerSocket probe = new ServerSocket()) {
+            probe.bind(new InetSocketAddress(host, port));
+            return Optional.empty();
+        } catch (IOException e) {
+            return Optional.of(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static boolean isFree(ListenSettings listen) {
+        try {
+            return bind(InetAddress.getByName(listen.host()), listen.port()).isEmpty();
+        } catch (IOException unresolved) {
+            return false;
+        }
+    }
+
+    private boolean ports(NodeSettings settings, AdminSettings admin) {
+        ListenSettings control = settings.control();
+        ListenSettings link = settings.link().listen();
+        boolean controlFree = settings.edge().isEdge() || port("banyan.control.port", control.host(), control.port());
+        boolean linkFree = !settings.edge().inbound() || port("banyan.link.port", link.host(), link.port());
+        boolean adminFree = port("banyan.admin.port", admin.host(), admin.port());
+        return controlFree && linkFree && adminFree;
+    }
+
+    private boolean port(String key, String host, int port) {
+        try {
+            Optional<String> why = bind(InetAddress.getByName(host), port);
+            why.ifPresent(reason -> problem(
+                    "port",
+                    key + " is " + port + ", which cannot be bound: " + reason + "; 'ss -ltnp sport = :" + port
+                            + "' shows the process that uses it; stop that process, or choose another port"));
+            return why.isEmpty();
+        } catch (IOException e) {
+            problem("host", key + ": the host " + host + " does not resolve; correct it");
+            return false;
+        }
+    }
+
+    private void directories(Section banyan, NodeSettings settings) {
+        if (settings.stateDirectory().isEmpty()) {
+            problem(
+                    "directory",
+                    String.valueOf(NodeConfig.noStateDirectory(banyan, settings).getMessage()));
+        }
+        NodeDirectories directories;
+        try {
+            directories = NodeDirectories.of(banyan, settings);
+        } catch (ConfigException e) {
+            problem("directory", String.valueOf(e.getMessage()));
+            return;
+        }
+        directories.faults(machine::mayUse).forEach(fault -> problem("directory", String.valueOf(fault.getMessage())));
+        directories.places().forEach(this::disk);
+    }
+
+    private void disk(String key, Path directory) {
+        try {
+            long free = machine.freeBytes(directory);
+            if (free < FREE_BYTES_MIN) {
+                problem(
+                        "disk",
+                        "the disk of " + directory + " (" + key + ") is full: " + (free >> 20)
+                                + " MiB free; free up space, or use a directory on another disk");
+            }
+        } catch (IOException e) {
+            problem(
+                    "disk",
+                    "the disk of " + directory + " (" + key + ") cannot be queried: " + e + "; check the mount");
+        }
+    }
+
+    private void openFiles(NodeSettings settings, Optional<NodeStatus> running) {
+        long needed = settings.link().maxConnections() + OTHER_FILES;
+        long process =
+                running.map(NodeStatus::pid).orElse(ProcessHandle.current().pid());
+        machine.openFilesMax(process).ifPresent(max -> {
+            if (max < needed) {
+                problem(
+                        "files",
+                        "the open file limit is " + max + " (ulimit -n), but the node may need " + needed
+                                + " for banyan.link.max-connections = "
+                                + settings.link().maxConnections()
+                                + "; raise the limit: 'ulimit -n 65536', or LimitNOFILE=65536 in a systemd unit");
+            }
+        });
+    }
+
+    private void node(NodeStatus status) {
+        if (!status.membership().state().equals("MEMBER")) {
+            problem(
+                    "node",
+                    "the node is running but has not joined its cluster: "
+                            + status.membership().detail());
+        } else if (!status.place().attached()) {
+            problem(
+                    "node",
+                    "the node has joined its cluster but is not attached to the group's tree; if this persists,"
+                            + " allow TCP to banyan.link.port between all nodes");
+        }
+        NodeStatus.Certificate certificate = status.certificate();
+        if (certificate != null && certificate.revoked() != null) {
+            problem(
+                    "certificate",
+                    certificate.revoked()
+                            + "; to return, remove the node's identity and join with a token from 'banyan token create --name "
+                            + status.name() + "'");
+        }
+        if (certificate != null && certificate.problem() != null) {
+            problem("certificate", "the node still uses its previous certificate: " + certificate.problem());
+        }
+    }
+}

@@ -1,0 +1,63 @@
+package dev.banyan.server.daemon.doctor;
+
+import dev.banyan.overlay.OverlaySettings;
+import dev.banyan.overlay.group.membership.SeedCheck.Outcome;
+import dev.banyan.overlay.group.membership.SeedCheck.Seen;
+import dev.banyan.overlay.node.config.NodeSettings;
+import dev.banyan.overlay.node.control.SeedProbe;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Asks an edge node's seeds whether they would admit it, and checks that other nodes can connect to it. */
+final class EdgeCheck {
+    private EdgeCheck() {}
+
+    /** @param hasParent whether the node is running and attached to a parent, so that it needs no seed for now */
+    static List<Finding> run(OverlaySettings configured, NodeSettings settings, boolean hasParent, Machine machine) {
+        List<Finding> findings = new ArrayList<>();
+        String host = settings.link().listen().advertisedHost();
+        List<String> seeds = new ArrayList<>(settings.edge().seeds());
+        seeds.remove(
+                settings.link().listen().advertised(settings.link().listen().port()));
+        if (settings.edge().inbound()
+                && ClusterCheck.isLoopback(host)
+                && seeds.stream().anyMatch(seed -> ClusterCheck.isRemote(ClusterCheck.hostOf(seed)))) {
+            findings.add(new Finding(
+                    "host",
+                    true,
+                    "this node advertises " + host + ", which other machines cannot reach; set banyan.link.host to this"
+                            + " machine's network address, or set banyan.link.inbound = off"));
+            return findings;
+        }
+        List<Seen> seen = SeedProbe.run(configured.config(), seeds, machine::now);
+        boolean mayWait = hasParent || seen.stream().anyMatch(one -> one.outcome() == Outcome.ANSWERS);
+        for (Seen one : seen) {
+            text(one)
+                    .ifPresent(text ->
+                            findings.add(new Finding("seeds", !mayWait || one.outcome() == Outcome.DISTRUSTED, text)));
+        }
+        return findings;
+    }
+
+    private static Optional<String> text(Seen seen) {
+        String seed = seen.address() + " (banyan.edge-seeds)";
+        String detail = seen.detail().isEmpty() ? "" : " (" + seen.detail() + ")";
+        String linkPort = "check that this is its link port (banyan.link.port), not its control port";
+        return switch (seen.outcome()) {
+            case ANSWERS -> Optional.empty();
+            case NOBODY ->
+                Optional.of("the seed " + seed + " refuses connections; start that node, or correct the host and port");
+            case UNKNOWN_HOST, DROPPED ->
+                Optional.of("cannot connect to the seed " + seed + detail
+                        + "; check the host name, that the machine is up, and that firewalls allow this port");
+            case UNFIT -> Optional.of("the seed " + seed + " cannot admit this node: " + seen.detail());
+            case DISTRUSTED ->
+                Optional.of("TLS with the seed " + seed + " fails: " + seen.detail()
+                        + "; give both nodes certificates from the same CA");
+            case MUTE ->
+                Optional.of(
+                        "the seed " + seed + " accepts connections but does not respond" + detail + "; " + linkPort);
+        };
+    }
+}

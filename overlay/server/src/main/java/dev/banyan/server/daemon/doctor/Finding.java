@@ -1,0 +1,10 @@
+package dev.banyan.server.daemon.doctor;
+
+/**
+ * A result of {@link Doctor}.
+ *
+ * @param check configuration, host, port, directory, disk, files, congestion, platform, ownership, service, deployment, store, identity, certificate, signatures, security, issuer, clock, seeds, sites, reachability, relay, versions or node
+ * @param problem true if it prevents the node from working; false for a warning
+ * @param text one line: the fault, the value and the next step
+ */
+public record Finding(String check, boolean problem, String text) {}

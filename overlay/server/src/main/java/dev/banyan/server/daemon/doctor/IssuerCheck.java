@@ -1,0 +1,155 @@
+package dev.banyan.server.daemon.doctor;
+
+import com.typesafe.config.ConfigException;
+import dev.banyan.overlay.OverlaySettings;
+import dev.banyan.overlay.group.enrol.EnrolException;
+import dev.banyan.overlay.group.enrol.EnrolResponse;
+import dev.banyan.overlay.group.enrol.IdentityDirectory;
+import dev.banyan.overlay.group.enrol.IssuerClient;
+import dev.banyan.overlay.group.enrol.IssuerLocation;
+import dev.banyan.overlay.group.enrol.JoinSettings;
+import dev.banyan.overlay.group.status.NodeStatus;
+import dev.banyan.overlay.net.proxy.ProxySettings;
+import dev.banyan.overlay.node.config.NodeSettings;
+import dev.banyan.server.daemon.ServerSettings;
+import dev.banyan.server.identity.issuer.IssuerDirectory;
+import dev.banyan.tree.config.Section;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/** Checks that a node can obtain or renew its certificate. */
+final class IssuerCheck {
+    private static final String CHECK = "issuer";
+
+    /** A few failed attempts are normal while the issuer restarts. */
+    private static final Duration OVERDUE_PROBLEM = Duration.ofHours(1);
+
+    private IssuerCheck() {}
+
+    /** For a node that has a token and no certificate yet. */
+    static List<Finding> beforeJoining(OverlaySettings settings) {
+        try {
+            ServerSettings.validate(settings);
+            new IssuerClient(
+                            new JoinSettings(Section.at(settings.config(), "banyan.join"), System.getenv())
+                                    .token()
+                                    .issuer(),
+                            ProxySettings.from(Section.at(settings.config(), "banyan.link")))
+                    .probe();
+            return List.of(new Finding(
+                    CHECK, false, "the node has not joined yet; start it, and run this again for the other checks"));
+        } catch (ConfigException | IOException e) {
+            return List.of(new Finding(CHECK, true, "the node cannot join: " + e.getMessage()));
+        }
+    }
+
+    /** Whether an issuer renews the node's certificate. */
+    static boolean renews(NodeSettings settings) {
+        try {
+            return issuer(settings).isPresent();
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    private static Optional<IssuerLocation> issuer(NodeSettings settings) throws IOException {
+        return settings.stateDirectory().isEmpty()
+                        || settings.security().credentials().isEmpty()
+                ? Optional.empty()
+                : IdentityDirectory.in(settings.stateDirectory().get()).issuer();
+    }
+
+    static List<Finding> run(Section banyan, NodeSettings settings, Optional<NodeStatus> running) {
+        List<Finding> findings = new ArrayList<>();
+        running.map(NodeStatus::certificate)
+                .map(NodeStatus.Certificate::renewal)
+                .filter(renewal -> renewal.problem() != null)
+                .ifPresent(renewal -> findings.add(new Finding(
+                        CHECK,
+                        renewal.overdueSeconds() > OVERDUE_PROBLEM.toSeconds(),
+                        "the certificate has been due for renewal since " + renewal.due() + ": " + renewal.problem())));
+        try {
+            Optional<IssuerLocation> issuer = issuer(settings);
+            if (issuer.isPresent() && hasTokenOfAnother(banyan, issuer.get())) {
+                findings.add(foreignIdentity("its join token is from another issuer", running));
+            }
+            if (issuer.isPresent() && findings.isEmpty()) {
+                Path certificate = settings.security()
+                        .credentials()
+                        .orElseThrow()
+                        .certificate()
+                        .toRealPath();
+                if (!Files.isWritable(Objects.requireNonNull(certificate.getParent()))) {
+                    findings.add(
+                            new Finding(
+                                    CHECK,
+                                    false,
+                                    "the node cannot renew " + certificate
+                                            + ", because its directory is not writable; move the file, for example to the state directory"));
+                }
+                if (running.isPresent()
+                        || !IssuerDirectory.in(settings.stateDirectory().orElseThrow())
+                                .exists()) {
+                    new IssuerClient(issuer.get(), settings.link().proxy()).probe();
+                }
+            }
+        } catch (EnrolException e) {
+            findings.add(
+                    e.kind() == EnrolResponse.Cause.DENIED
+                            ? foreignIdentity("the server at its issuer's address has another key", running)
+                            : unreachable(settings, e));
+        } catch (IOException e) {
+            findings.add(new Finding(CHECK, true, String.valueOf(e.getMessage())));
+        }
+        return findings;
+    }
+
+    private static Finding unreachable(NodeSettings settings, EnrolException failure) {
+        if (settings.stateDirectory()
+                .filter(state -> IssuerDirectory.in(state).exists())
+                .isPresent()) {
+            return new Finding(
+                    CHECK,
+                    false,
+                    "this issuer cannot reach its own address; if a router forwards that address, enable hairpin NAT on it so that machines on this network can join: "
+                            + failure.getMessage());
+        }
+        // A proxy that rejects this node rejects its links too.
+        return failure.kind() == EnrolResponse.Cause.RETRY && !failure.mayRetry()
+                ? new Finding(CHECK, true, String.valueOf(failure.getMessage()))
+                : new Finding(
+                        CHECK,
+                        false,
+                        "joins and renewals are waiting, but transfers do not need the issuer: "
+                                + failure.getMessage());
+    }
+
+    private static boolean hasTokenOfAnother(Section banyan, IssuerLocation issuer) {
+        try {
+            JoinSettings join = new JoinSettings(banyan.section("join"), System.getenv());
+            return join.hasToken() && !join.token().issuer().keyId().equals(issuer.keyId());
+        } catch (ConfigException e) {
+            // A node that has joined does not depend on its token.
+            return false;
+        }
+    }
+
+    /** Only a note while other nodes accept this one, because the cluster may merely have a new issuer. */
+    private static Finding foreignIdentity(String evidence, Optional<NodeStatus> running) {
+        boolean isAccepted = running.filter(
+                        status -> (status.place().attached() && status.place().parent() != null)
+                                || status.membership().members().size() > 1)
+                .isPresent();
+        return new Finding(
+                "identity",
+                !isAccepted,
+                "the node's identity appears to belong to another cluster: " + evidence
+                        + "; if the cluster was set up again, stop the node, run 'banyan node reset', and join with a new token; if the issuer has only moved, run 'banyan join' with a new token");
+    }
+}

@@ -1,0 +1,83 @@
+package dev.banyan.server.daemon.doctor;
+
+import dev.banyan.overlay.base.platform.NativeLibraries;
+import dev.banyan.overlay.base.platform.ProcFiles;
+import dev.banyan.overlay.base.platform.Scratch;
+import dev.banyan.overlay.net.link.LinkSettings;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** What {@link Doctor} asks of the machine that it runs on. */
+interface Machine {
+    /** The one that this process runs on. */
+    Machine THIS = new Machine() {
+        private static final Pattern OPEN_FILES = Pattern.compile("(?m)^Max open files +([0-9]+)");
+
+        @Override
+        public Instant now() {
+            return Instant.now();
+        }
+
+        @Override
+        public long freeBytes(Path directory) throws IOException {
+            return Files.getFileStore(directory).getUsableSpace();
+        }
+
+        @Override
+        public boolean mayUse(Path directory) {
+            return Files.isReadable(directory) && Files.isWritable(directory) && Files.isExecutable(directory);
+        }
+
+        @Override
+        public OptionalLong openFilesMax(long process) {
+            try {
+                Matcher limit = OPEN_FILES.matcher(procFile(process + "/limits").orElse(""));
+                return limit.find() ? OptionalLong.of(Long.parseLong(limit.group(1))) : OptionalLong.empty();
+            } catch (NumberFormatException tooLarge) {
+                return OptionalLong.empty();
+            }
+        }
+
+        @Override
+        public boolean usesEpoll(LinkSettings settings) {
+            return settings.usesEpoll();
+        }
+
+        @Override
+        public boolean loadsNativeLibraries() {
+            return NativeLibraries.canExecute(Scratch.systemDirectory());
+        }
+
+        @Override
+        public Optional<String> procFile(String name) {
+            return ProcFiles.read(name).map(String::stripTrailing);
+        }
+    };
+
+    /** By its clock. */
+    Instant now();
+
+    /** What this user can write to the disk of a directory. */
+    long freeBytes(Path directory) throws IOException;
+
+    /** Whether this user may read, write and enter a directory. */
+    boolean mayUse(Path directory);
+
+    /** How many files and connections a process may have open; empty if that is not known or without bound. */
+    OptionalLong openFilesMax(long process);
+
+    /** Whether links with these settings use epoll. */
+    boolean usesEpoll(LinkSettings settings);
+
+    /** Whether this command can load native libraries. A node may still be able to, from its state directory. */
+    boolean loadsNativeLibraries();
+
+    /** The text of a file below {@code /proc}; empty if it cannot be read. */
+    Optional<String> procFile(String name);
+}

@@ -1,0 +1,106 @@
+package dev.banyan.server.daemon.doctor;
+
+import dev.banyan.server.mirror.config.MirrorSettings;
+import dev.banyan.server.mirror.registry.MirrorProbe;
+import dev.banyan.server.mirror.setup.RuntimeSurvey;
+import dev.banyan.server.mirror.setup.RuntimeSurvey.Kind;
+import dev.banyan.server.mirror.setup.RuntimeSurvey.Observation;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Finds container runtimes that do not pull through the mirror. They fall back silently, so their pulls still succeed. */
+final class MirrorCheck {
+    private static final String CHECK = "mirror";
+    private static final int RESPONSE_TIMEOUT_MILLIS = 5000;
+
+    private MirrorCheck() {}
+
+    static List<Finding> run(MirrorSettings settings, boolean isRunning) {
+        if (!settings.isOn()) {
+            return List.of();
+        }
+        List<Finding> findings =
+                new ArrayList<>(run(settings, Path.of("/"), isRunning ? MirrorProbe.all(settings) : List.of()));
+        if (!isRunning) {
+            Stream.concat(Stream.of(settings.port()), settings.ports().keySet().stream())
+                    .filter(port -> port > 0)
+                    .flatMap(port -> unresponsive(port, RESPONSE_TIMEOUT_MILLIS).stream())
+                    .findFirst()
+                    .ifPresent(findings::add);
+        }
+        return findings;
+    }
+
+    /** Runtimes fall back from a port that refuses connections, but not from one that never responds. */
+    static Optional<Finding> unresponsive(int port, int timeoutMillis) {
+        try (Socket socket = new Socket(Proxy.NO_PROXY)) {
+            socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), RESPONSE_TIMEOUT_MILLIS);
+            socket.setSoTimeout(timeoutMillis);
+            socket.getOutputStream().write("HEAD / HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+            var unused = socket.getInputStream().read();
+            return Optional.empty();
+        } catch (SocketTimeoutException e) {
+            return Optional.of(new Finding(
+                    CHECK,
+                    true,
+                    "image pulls hang, because port " + port + " is open but does not respond; resume or kill the"
+                            + " process that 'ss -ltnp sport = :" + port + "' shows"));
+        } catch (IOException refused) {
+            return Optional.empty();
+        }
+    }
+
+    /** @param root of the machine's file system */
+    static List<Finding> run(MirrorSettings settings, Path root, List<MirrorProbe> probes) {
+        List<Observation> seen = RuntimeSurvey.of(settings, root);
+        // An installed runtime may be unused, so a bypass is a problem only if none uses the mirror.
+        boolean isConfigured = seen.stream().anyMatch(one -> one.kind() == Kind.USES);
+        List<Finding> findings = new ArrayList<>();
+        for (Observation one : seen) {
+            if (one.kind() != Kind.USES) {
+                findings.add(new Finding(
+                        CHECK,
+                        one.kind() == Kind.BROKEN || (one.kind() == Kind.BYPASSES && !isConfigured),
+                        one.text()));
+            }
+        }
+        for (MirrorProbe probe : probes) {
+            probe.failure()
+                    .ifPresent(reason -> findings.add(new Finding(
+                            CHECK,
+                            true,
+                            "the mirror of " + probe.registry() + " fails, so runtimes bypass it: " + reason)));
+        }
+        if (probes.isEmpty() || !probes.stream().allMatch(MirrorProbe::isUnused)) {
+            return findings;
+        }
+        String unused = "no runtime has pulled through the mirror since the node started";
+        if (seen.isEmpty()) {
+            findings.add(new Finding(
+                    CHECK,
+                    false,
+                    unused + ", and no runtime's configuration is visible here; see"
+                            + " 'banyan mirror setup', or set containerd.configure=true in the Helm chart"));
+        } else if (findings.isEmpty()) {
+            findings.add(new Finding(
+                    CHECK,
+                    false,
+                    unused + "; if this host has pulled an image, check that "
+                            + settings.hostsDirectory()
+                                    .map(path -> "containerd's config_path is " + path + ", and that ")
+                                    .orElse("")
+                            + "the runtime was restarted after its set-up"));
+        }
+        return findings;
+    }
+}

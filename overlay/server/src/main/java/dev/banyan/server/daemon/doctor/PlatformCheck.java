@@ -1,0 +1,35 @@
+package dev.banyan.server.daemon.doctor;
+
+import dev.banyan.overlay.base.platform.Links;
+import dev.banyan.overlay.base.platform.NativeLibraries;
+import dev.banyan.overlay.base.platform.Scratch;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Notes the features that this machine's operating system or mounts rule out. Blocks. */
+public final class PlatformCheck {
+    /** The name of the check in a {@link Finding}. */
+    public static final String NAME = "platform";
+
+    private PlatformCheck() {}
+
+    static List<Finding> run(Optional<Path> stateDirectory, Optional<Path> receiveDirectory) {
+        return run(Scratch.systemDirectory(), stateDirectory, receiveDirectory);
+    }
+
+    static List<Finding> run(Path temporary, Optional<Path> stateDirectory, Optional<Path> receiveDirectory) {
+        boolean loadsLibraries = NativeLibraries.canExecute(temporary)
+                || stateDirectory
+                        .filter(state -> Files.notExists(state) || NativeLibraries.canExecute(state))
+                        .isPresent();
+        Optional<String> libraries =
+                loadsLibraries ? Optional.empty() : Optional.of(NativeLibraries.warning(temporary));
+        return Stream.of(libraries, receiveDirectory.flatMap(Links.system()::obstacle))
+                .flatMap(Optional::stream)
+                .map(text -> new Finding(NAME, false, text))
+                .toList();
+    }
+}

@@ -1,0 +1,63 @@
+package dev.banyan.server.daemon.doctor;
+
+import dev.banyan.overlay.base.text.NameList;
+import dev.banyan.server.admin.json.MemberLine;
+import dev.banyan.server.admin.json.Reachability;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Reports whether a node is behind NAT, which of its traffic is relayed, and whether a member is left to relay it. */
+public final class ReachabilityCheck {
+    /** The check of the notes that describe a working node. */
+    public static final String NAME = "reachability";
+
+    private static final int NAMES_MAX = 8;
+
+    private ReachabilityCheck() {}
+
+    /**
+     * Returns the notes about a node; none if it is direct and reaches its peers.
+     *
+     * @param members those of its group, with their relays
+     * @param unreachablePeers the members that it could not dial
+     */
+    public static List<Finding> examine(String node, List<MemberLine> members, List<String> unreachablePeers) {
+        List<Finding> findings = new ArrayList<>();
+        members.stream()
+                .filter(member -> member.name().equals(node))
+                .findFirst()
+                .flatMap(ReachabilityCheck::describe)
+                .ifPresent(text -> findings.add(new Finding(NAME, false, text)));
+        if (!unreachablePeers.isEmpty()) {
+            findings.add(new Finding(
+                    NAME,
+                    false,
+                    "this node could not connect to " + NameList.abbreviated(unreachablePeers, NAMES_MAX)
+                            + " in the last hour, so the other end dials or the data is relayed along the tree; for a"
+                            + " direct path, allow TCP to banyan.link.port there"));
+        }
+        if (!members.isEmpty() && members.stream().allMatch(MemberLine::needsRelay)) {
+            findings.add(new Finding(
+                    "relay",
+                    false,
+                    "no member that accepts connections from other networks is left, so nothing is relayed between"
+                            + " sites behind NAT; check this site's uplink, and that a core node or another public"
+                            + " member is running"));
+        }
+        return findings;
+    }
+
+    private static Optional<String> describe(MemberLine self) {
+        Reachability own = self.reachability();
+        if (own == null || !own.needsRelay()) {
+            return Optional.empty();
+        }
+        boolean isBehindNat = own.kind().equals(Reachability.NAT);
+        String state = isBehindNat
+                ? "this node is behind NAT, with the public address " + own.publicAddress()
+                : "this node only dials out";
+        String recipient = isBehindNat && self.site() != null ? "its site " + self.site() : "it";
+        return Optional.of(own.relay() == null ? state : state + "; " + recipient + " receives through " + own.relay());
+    }
+}

@@ -1,0 +1,148 @@
+package dev.banyan.server.daemon.doctor;
+
+import com.typesafe.config.ConfigException;
+import dev.banyan.overlay.OverlaySettings;
+import dev.banyan.overlay.base.platform.UnixAttributes;
+import dev.banyan.server.service.ServiceUnit;
+import dev.banyan.tree.config.Section;
+import java.io.IOException;
+import java.nio.file.FileVisitResult;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.UserPrincipal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** Checks that the node starts at boot, and that its user can use its files. Root can run the check for that user. Blocking. */
+public final class ServiceCheck {
+    private static final int ENTRIES_MAX = 200_000;
+    private static final int READ = 4;
+    private static final int READ_WRITE = 6;
+
+    private final UserPrincipal user;
+    private final List<Finding> findings;
+
+    private ServiceCheck(UserPrincipal user, List<Finding> findings) {
+        this.user = user;
+        this.findings = findings;
+    }
+
+    /** Examines the node of a configuration file. */
+    public static List<Finding> examine(Path config, OverlaySettings settings) {
+        return examine(config, Section.at(settings.config(), "banyan"), ServiceUnit.of(config));
+    }
+
+    static List<Finding> examine(Path config, Section banyan, Optional<ServiceUnit> unit) {
+        List<Finding> findings = new ArrayList<>();
+        if (unit.isPresent() && !unit.get().isEnabled()) {
+            findings.add(
+                    new Finding(
+                            "service",
+                            true,
+                            "banyan.service is not enabled, so the node does not start at boot; run 'systemctl enable --now banyan'"));
+        }
+        try {
+            Optional<Path> state = banyan.optionalPath("state-directory").filter(Files::exists);
+            if ((unit.isPresent() || state.isPresent()) && UnixAttributes.exist(config)) {
+                UserPrincipal user = unit.isPresent()
+                        ? config.getFileSystem()
+                                .getUserPrincipalLookupService()
+                                .lookupPrincipalByName(unit.get().user())
+                        : Files.getOwner(state.orElseThrow());
+                if (!user.getName().matches("root|0")) {
+                    new ServiceCheck(user, findings).examineFiles(config, banyan, unit.isPresent());
+                }
+            }
+        } catch (IOException | ConfigException e) {
+            findings.add(new Finding("ownership", false, "the owners of the node's files were not checked: " + e));
+        }
+        return findings;
+    }
+
+    /** @param isCertain false if the user is only the owner of the state directory, and the node may always run as root */
+    private void examineFiles(Path config, Section banyan, boolean isCertain) throws IOException {
+        writable(banyan.optionalPath("state-directory"), Integer.MAX_VALUE, isCertain);
+        writable(banyan.section("origin").optionalPath("directory"), Integer.MAX_VALUE, isCertain);
+        // Its content may belong to applications.
+        writable(banyan.section("bulk").optionalPath("receive-directory"), 0, isCertain);
+        List<Path> inputs = new ArrayList<>(List.of(config));
+        for (String key : List.of("certificate", "key", "trusted")) {
+            banyan.section("security")
+                    .optionalPath(key)
+                    .filter(file -> banyan.optionalPath("state-directory")
+                            .filter(file::startsWith)
+                            .isEmpty())
+                    .ifPresent(inputs::add);
+        }
+        for (Path file : inputs) {
+            if (isDenied(file, READ)) {
+                findings.add(new Finding(
+                        "ownership",
+                        isCertain,
+                        "the user " + user.getName() + " cannot read " + file + "; run 'chgrp " + user.getName()
+                                + "' and 'chmod g+r' on it"));
+            }
+        }
+    }
+
+    private void writable(Optional<Path> configured, int depth, boolean isCertain) throws IOException {
+        if (configured.filter(Files::exists).isEmpty()) {
+            return;
+        }
+        Path directory = configured.orElseThrow().toRealPath();
+        Search search = new Search();
+        Files.walkFileTree(directory, Set.of(), depth, search);
+        search.denied.ifPresent(path -> findings.add(new Finding(
+                "ownership",
+                isCertain,
+                path + " belongs to another user, so a node that runs as " + user.getName()
+                        + " cannot use it; run 'chown -R " + user.getName() + ": " + directory + "'")));
+    }
+
+    /** Assumes that the user is in the file's group, unless that is root's. Write access for that group is the mask of an ACL. */
+    private boolean isDenied(Path path, int access) {
+        try {
+            int mode = UnixAttributes.mode(path);
+            boolean mayBeInGroup = access == READ_WRITE || UnixAttributes.gid(path) != 0;
+            int granted = mayBeInGroup ? (mode | (mode >> 3)) : mode;
+            return (granted & access) != access && !Files.getOwner(path).equals(user);
+        } catch (IOException goneOrHidden) {
+            return false;
+        }
+    }
+
+    /** Finds the first entry that the user cannot write. */
+    private final class Search extends SimpleFileVisitor<Path> {
+        private Optional<Path> denied = Optional.empty();
+        private int count;
+
+        @Override
+        public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes attributes) {
+            return visit(directory);
+        }
+
+        @Override
+        public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
+            return attributes.isSymbolicLink() ? FileVisitResult.CONTINUE : visit(file);
+        }
+
+        @Override
+        public FileVisitResult visitFileFailed(Path file, IOException failure) {
+            return visit(file);
+        }
+
+        private FileVisitResult visit(Path path) {
+            if (path.endsWith("lost+found")) {
+                return FileVisitResult.SKIP_SUBTREE;
+            }
+            if (isDenied(path, READ_WRITE)) {
+                denied = Optional.of(path);
+            }
+            return denied.isPresent() || ++count >= ENTRIES_MAX ? FileVisitResult.TERMINATE : FileVisitResult.CONTINUE;
+        }
+    }
+}

@@ -1,0 +1,31 @@
+package dev.banyan.server.daemon.doctor;
+
+import dev.banyan.overlay.group.status.DurableStatus;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Reports a store of durable topics that fails or has been damaged. */
+final class StoreCheck {
+    private static final String NAME = "store";
+
+    private StoreCheck() {}
+
+    static List<Finding> run(DurableStatus.Store store) {
+        List<Finding> findings = new ArrayList<>();
+        if (!store.failure().isEmpty()) {
+            findings.add(new Finding(
+                    NAME,
+                    true,
+                    "the store of durable topics is failing: " + store.failure()
+                            + "; it resumes by itself once the cause is removed"));
+        }
+        if (!store.damagedCopy().isEmpty()) {
+            findings.add(new Finding(
+                    NAME,
+                    false,
+                    "the store of durable topics was damaged and has been replaced; check the disk, then delete "
+                            + store.damagedCopy()));
+        }
+        return findings;
+    }
+}

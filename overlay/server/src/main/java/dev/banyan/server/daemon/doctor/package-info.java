@@ -1,0 +1,7 @@
+/**
+ * The checks of {@code banyan doctor}: settings, certificates, ports, directories and connectivity of one node.
+ */
+@NullMarked
+package dev.banyan.server.daemon.doctor;
+
+import org.jspecify.annotations.NullMarked;

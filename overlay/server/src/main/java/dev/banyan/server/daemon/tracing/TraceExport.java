@@ -1,0 +1,59 @@
+package dev.banyan.server.daemon.tracing;
+
+import dev.banyan.overlay.OverlayException;
+import io.opentelemetry.api.OpenTelemetry;
+import io.opentelemetry.sdk.OpenTelemetrySdk;
+import io.opentelemetry.sdk.autoconfigure.AutoConfiguredOpenTelemetrySdk;
+import io.opentelemetry.sdk.autoconfigure.spi.ConfigurationException;
+import java.util.HashMap;
+import java.util.Map;
+
+/** Sends spans by OTLP over HTTP. The usual {@code OTEL_*} variables hold for whatever Banyan has no setting for. Any thread. */
+public final class TraceExport implements AutoCloseable {
+    private static final Map<String, String> DEFAULTS = Map.of("otel.service.name", "banyan");
+
+    /** Platforms set these for all processes, to values that need libraries which a node neither has nor would use. */
+    private static final Map<String, String> FIXED = Map.of(
+            "otel.exporter.otlp.traces.protocol", TracingSettings.PROTOCOL,
+            "otel.propagators", "tracecontext",
+            "otel.metrics.exporter", "none",
+            "otel.logs.exporter", "none");
+
+    private final OpenTelemetrySdk sdk;
+
+    private TraceExport(OpenTelemetrySdk sdk) {
+        this.sdk = sdk;
+    }
+
+    /**
+     * Starts a thread that sends what is recorded.
+     *
+     * @throws OverlayException if a variable of the environment has a wrong value
+     */
+    public static TraceExport start(TracingSettings settings) {
+        Map<String, String> own = new HashMap<>(FIXED);
+        settings.endpoint().ifPresent(endpoint -> own.put("otel.exporter.otlp.endpoint", endpoint.toString()));
+        try {
+            return new TraceExport(AutoConfiguredOpenTelemetrySdk.builder()
+                    .disableShutdownHook()
+                    .addPropertiesSupplier(() -> DEFAULTS)
+                    .addPropertiesCustomizer(environment -> own)
+                    .build()
+                    .getOpenTelemetrySdk());
+        } catch (ConfigurationException e) {
+            throw new OverlayException(
+                    "cannot export traces: " + e.getMessage() + "; correct the OTEL_* environment variables", e);
+        }
+    }
+
+    /** What the node records its spans with. */
+    public OpenTelemetry openTelemetry() {
+        return sdk;
+    }
+
+    /** Sends what is left, for some seconds at most. */
+    @Override
+    public void close() {
+        sdk.close();
+    }
+}

@@ -1,0 +1,63 @@
+package dev.banyan.server.daemon.tracing;
+
+import dev.banyan.tree.config.Section;
+import java.net.URI;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Settings of {@code banyan.tracing}.
+ *
+ * @param endpoint where spans go, by OTLP over HTTP; empty: where the environment says
+ * @param enabled whether they go anywhere
+ */
+public record TracingSettings(Optional<URI> endpoint, boolean enabled) {
+    /** The only protocol of OTLP that a node speaks. */
+    static final String PROTOCOL = "http/protobuf";
+
+    private static final Logger LOG = LoggerFactory.getLogger(TracingSettings.class);
+
+    /** Whoever sets one of these wants the process to send traces. */
+    private static final List<String> VARIABLES =
+            List.of("OTEL_EXPORTER_OTLP_ENDPOINT", "OTEL_EXPORTER_OTLP_TRACES_ENDPOINT");
+
+    /**
+     * Reads and checks the section.
+     *
+     * @param environment variables of the process
+     */
+    public static TracingSettings from(Section section, Map<String, String> environment) {
+        String text = section.optionalText("endpoint");
+        if (text.isEmpty()) {
+            boolean wanted = VARIABLES.stream()
+                    .anyMatch(name -> !environment.getOrDefault(name, "").isBlank());
+            return new TracingSettings(Optional.empty(), wanted && !asksForGrpc(environment));
+        }
+        try {
+            URI endpoint = URI.create(text);
+            if (List.of("http", "https").contains(String.valueOf(endpoint.getScheme())) && endpoint.getHost() != null) {
+                return new TracingSettings(Optional.of(endpoint), true);
+            }
+        } catch (IllegalArgumentException e) {
+            // The same answer.
+        }
+        throw section.bad("endpoint", "must be a URL such as \"http://127.0.0.1:4318\", was '" + text + "'");
+    }
+
+    /** Variables that a platform sets for all processes must not keep a node from starting. */
+    private static boolean asksForGrpc(Map<String, String> environment) {
+        String specific = environment.getOrDefault("OTEL_EXPORTER_OTLP_TRACES_PROTOCOL", "");
+        String protocol = specific.isBlank() ? environment.getOrDefault("OTEL_EXPORTER_OTLP_PROTOCOL", "") : specific;
+        boolean grpc = protocol.strip().equalsIgnoreCase("grpc");
+        if (grpc) {
+            LOG.warn(
+                    "traces are off: the OTEL_ variables select OTLP over gRPC, and a node sends only {}; set"
+                            + " banyan.tracing.endpoint to the collector's HTTP port, usually 4318",
+                    PROTOCOL);
+        }
+        return grpc;
+    }
+}

@@ -1,7 +1,0 @@
-/**
- * The checks of {@code banyan doctor}: settings, certificates, ports, directories and connectivity of one node.
- */
-@NullMarked
-package dev.banyan.server.doctor;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,84 @@
+package dev.banyan.server.identity.issuer;
+
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.banyan.overlay.base.digest.Sha256;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.SortedMap;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
+
+/**
+ * The stored form of an {@link IssuerBackup}: a line with the format and a SHA-256, then compressed JSON in Base64. It is text, so that it survives
+ * terminals and secret stores.
+ *
+ * @param stateDirectory where the files were
+ * @param config the text of the node's configuration file
+ * @param privateConfig whether that file was hidden from other users
+ * @param files by their paths in the state directory
+ * @param credentials the files that {@code banyan.security} names outside the identity, by setting
+ */
+record BackupContent(
+        long createdMillis,
+        String stateDirectory,
+        String config,
+        boolean privateConfig,
+        SortedMap<String, String> files,
+        SortedMap<String, String> credentials) {
+    private static final String MAGIC = "banyan-issuer-backup";
+    private static final String FORMAT = "1";
+    private static final int BYTES_MAX = 256 << 20;
+    private static final int COLUMNS = 76;
+    private static final ObjectMapper JSON =
+            new ObjectMapper().enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES);
+
+    String encode() throws IOException {
+        byte[] json = JSON.writeValueAsBytes(this);
+        if (json.length > BYTES_MAX) {
+            throw new IOException("the issuer's files exceed " + BYTES_MAX + " bytes");
+        }
+        ByteArrayOutputStream compressed = new ByteArrayOutputStream();
+        try (OutputStream out = new GZIPOutputStream(compressed)) {
+            out.write(json);
+        }
+        byte[] body = compressed.toByteArray();
+        return MAGIC + " " + FORMAT + " " + Sha256.of(body) + "\n"
+                + Base64.getMimeEncoder(COLUMNS, new byte[] {'\n'}).encodeToString(body) + "\n";
+    }
+
+    static BackupContent decode(InputStream in) throws IOException {
+        if (!MAGIC.equals(new String(in.readNBytes(MAGIC.length()), StandardCharsets.US_ASCII))) {
+            throw new IOException("it is not a file of 'banyan ca backup'; if it is encrypted, decrypt it first");
+        }
+        String[] parts = new String(in.readNBytes(BYTES_MAX), StandardCharsets.US_ASCII)
+                .strip()
+                .split("\\s+", 3);
+        if (!parts[0].equals(FORMAT) && parts[0].matches("[0-9]{1,9}")) {
+            throw new IOException("it has the newer format " + parts[0] + "; upgrade Banyan");
+        }
+        String damaged = "it is truncated or damaged; use another copy";
+        try {
+            byte[] body = Base64.getMimeDecoder().decode(parts[parts.length - 1]);
+            if (parts.length == 3 && parts[0].equals(FORMAT) && Sha256.of(body).equals(parts[1])) {
+                try (InputStream json = new GZIPInputStream(new ByteArrayInputStream(body))) {
+                    return JSON.readValue(json.readNBytes(BYTES_MAX), BackupContent.class);
+                }
+            }
+        } catch (IllegalArgumentException | IOException e) {
+            throw new IOException(damaged, e);
+        }
+        throw new IOException(damaged);
+    }
+
+    /** Omits the keys. */
+    @Override
+    public String toString() {
+        return "a backup of " + stateDirectory;
+    }
+}

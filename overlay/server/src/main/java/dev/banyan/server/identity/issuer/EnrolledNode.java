@@ -1,0 +1,98 @@
+package dev.banyan.server.identity.issuer;
+
+import dev.banyan.overlay.group.enrol.Declaration;
+import dev.banyan.overlay.net.security.Certificates;
+import dev.banyan.overlay.net.security.Revocation;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * What the issuer knows of the machine that has a name.
+ *
+ * @param keyId the ID of its key
+ * @param validFromMillis the start of its latest certificate, since 1970
+ * @param token the ID of the token with which it joined; empty if its certificate was imported
+ * @param byName whether that token was made for this name
+ * @param first the certificate from which the machine's later ones descend by renewal
+ */
+public record EnrolledNode(
+        String name,
+        String keyId,
+        boolean edge,
+        long validFromMillis,
+        String token,
+        boolean byName,
+        Declaration declaration,
+        First first) {
+    /** The key and the start of a machine's first certificate. */
+    public record First(String keyId, long validFromMillis) {
+        static First of(X509Certificate certificate) {
+            return new First(
+                    Certificates.keyId(certificate.getPublicKey()),
+                    certificate.getNotBefore().toInstant().toEpochMilli());
+        }
+    }
+
+    /** A node whose certificate was issued without a token. */
+    static EnrolledNode imported(String name, X509Certificate certificate) {
+        return new EnrolledNode(
+                name,
+                Certificates.keyId(certificate.getPublicKey()),
+                Certificates.isEdge(certificate),
+                certificate.getNotBefore().toInstant().toEpochMilli(),
+                "",
+                false,
+                new Declaration("", List.of()),
+                First.of(certificate));
+    }
+
+    /** This node with a certificate, which may be the same as before. */
+    EnrolledNode with(X509Certificate certificate, Declaration declared) {
+        return new EnrolledNode(
+                name,
+                Certificates.keyId(certificate.getPublicKey()),
+                Certificates.isEdge(certificate),
+                Math.max(validFromMillis, certificate.getNotBefore().toInstant().toEpochMilli()),
+                token,
+                byName,
+                declared,
+                first);
+    }
+
+    /** This name with a certificate for an unregistered key. Only one that starts after all registered ones cannot descend from them. */
+    EnrolledNode continuedBy(X509Certificate certificate) {
+        if (First.of(certificate).validFromMillis() <= validFromMillis) {
+            return this;
+        }
+        return new EnrolledNode(name, keyId, edge, validFromMillis, token, byName, declaration, First.of(certificate));
+    }
+
+    /** Whether the revocation covers this machine rather than an earlier one of its name. */
+    public boolean isCoveredBy(Revocation revocation) {
+        return isLatestCoveredBy(revocation)
+                || revocation.covers(first.keyId(), Instant.ofEpochMilli(first.validFromMillis()));
+    }
+
+    /** Returns a revocation that also covers the latest certificate, if this machine has renewed since the given one was signed. */
+    public Optional<Revocation> extend(Revocation revocation) {
+        if (!isCoveredBy(revocation) || isLatestCoveredBy(revocation)) {
+            return Optional.empty();
+        }
+        List<String> keys =
+                Stream.concat(revocation.keys().stream(), Stream.of(keyId)).toList();
+        return Optional.of(new Revocation(
+                name,
+                revocation.at(),
+                Instant.ofEpochMilli(validFromMillis),
+                keys,
+                revocation.keptRecords(),
+                revocation.replaced()));
+    }
+
+    private boolean isLatestCoveredBy(Revocation revocation) {
+        return revocation.covers(keyId, Instant.ofEpochMilli(validFromMillis));
+    }
+}

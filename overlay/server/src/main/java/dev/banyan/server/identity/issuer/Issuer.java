@@ -1,0 +1,452 @@
+package dev.banyan.server.identity.issuer;
+
+import dev.banyan.overlay.group.enrol.EnrolRequest;
+import dev.banyan.overlay.group.enrol.EnrolResponse;
+import dev.banyan.overlay.group.enrol.EnrolResponse.Cause;
+import dev.banyan.overlay.group.enrol.EnrolResponse.Refused;
+import dev.banyan.overlay.group.enrol.JoinToken;
+import dev.banyan.overlay.group.records.core.DurableRecord;
+import dev.banyan.overlay.group.records.core.RecordTable;
+import dev.banyan.overlay.net.security.CertificateNames;
+import dev.banyan.overlay.net.security.Certificates;
+import dev.banyan.overlay.net.security.PeerTrust;
+import dev.banyan.overlay.net.security.Revocation;
+import dev.banyan.server.identity.ca.CertificateAuthority;
+import dev.banyan.server.identity.kubernetes.PodIdentity;
+import dev.banyan.tree.config.Durations;
+import java.io.IOException;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Handles requests for certificates, one at a time. A grant is on disk before it is returned. Thread-safe; blocking. */
+public final class Issuer {
+    /** The node on which the issuer runs. Called while a request is handled. */
+    public interface Host {
+        String name();
+
+        String cluster();
+
+        String linkAddress();
+
+        /** The control addresses through which a new core node joins. */
+        List<String> seedNodes();
+
+        PeerTrust trust();
+
+        /** Whether a running member has this name. */
+        boolean isMember(String name);
+
+        /**
+         * The pod that a service account token was issued to; empty if the token is invalid.
+         *
+         * @throws IOException if Kubernetes cannot be asked
+         */
+        Optional<PodIdentity> podOf(String token) throws IOException;
+
+        /** The digests of a node's durable records. */
+        List<String> recordsOf(String name) throws IOException;
+
+        /** Enforces and replicates a record before it returns. */
+        void publish(DurableRecord record) throws IOException;
+    }
+
+    private static final Logger LOG = LoggerFactory.getLogger(Issuer.class);
+    private static final int EDGE_SEEDS_MAX = 7;
+
+    /** Leaves room for the revocations of operators. */
+    private static final int REPLACEMENTS_MAX = RecordTable.AUTHORITY_QUOTA / 2;
+
+    private final IssuerDirectory directory;
+    private final IssuerSettings settings;
+    private final Host host;
+    private final InstantSource clock;
+    private final String keyId;
+    private final RateLimit failures = new RateLimit(10, Duration.ofSeconds(6));
+
+    /** Each replacement adds a revocation that all nodes keep forever. */
+    private final RateLimit replacements = new RateLimit(200, Duration.ofSeconds(2));
+
+    /** By normalized name. Written under the lock of this object. */
+    private final Map<String, EnrolledNode> nodes = new ConcurrentSkipListMap<>();
+
+    /** Why an entry of the registry could not be read, by normalized name. Written under the lock of this object. */
+    private final Map<String, String> damaged = new ConcurrentSkipListMap<>();
+
+    /** Reads the registry. A damaged entry fails only the requests that depend on it. */
+    public Issuer(IssuerDirectory directory, IssuerSettings settings, Host host, InstantSource clock)
+            throws IOException {
+        this.directory = directory;
+        this.settings = settings;
+        this.host = host;
+        this.clock = clock;
+        this.keyId = Certificates.keyId(directory.key().certificate().getPublicKey());
+        directory.nodeNames().forEach(this::load);
+        damaged.values().forEach(problem -> LOG.error("the issuer's registry is incomplete: {}", problem));
+    }
+
+    private void load(String name) {
+        try {
+            directory.node(name).ifPresent(node -> nodes.put(CertificateNames.normalized(node.name()), node));
+            damaged.remove(name);
+        } catch (IOException e) {
+            damaged.put(name, String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** The names whose entry is damaged, and that no operator has revoked. Does not block. */
+    List<String> damagedNames() {
+        return damaged.keySet().stream()
+                .filter(name -> host.trust().revocationsOf(name).stream().allMatch(Revocation::replaced))
+                .toList();
+    }
+
+    private void requireIntact(String name) throws IOException {
+        String problem = damaged.get(CertificateNames.normalized(name));
+        if (problem != null) {
+            throw new IOException(problem);
+        }
+    }
+
+    /** The enrolled nodes that have not been revoked, by name. Does not block. */
+    public List<EnrolledNode> activeNodes() {
+        return nodes.values().stream().filter(this::isActive).toList();
+    }
+
+    private boolean isActive(EnrolledNode node) {
+        return host.trust().revocationsOf(node.name()).stream().noneMatch(node::isCoveredBy);
+    }
+
+    /**
+     * Handles an untrusted request.
+     *
+     * @param from the client's address
+     */
+    public synchronized EnrolResponse handle(String from, byte[] bytes) {
+        EnrolRequest.Received received;
+        try {
+            received = EnrolRequest.decode(bytes);
+        } catch (IllegalArgumentException e) {
+            return limited(
+                    from,
+                    "a request from " + from,
+                    () -> denied("the request is malformed; use the same Banyan version as the issuer"));
+        }
+        // The operator may have restored or deleted the files.
+        damaged.keySet().forEach(this::load);
+        EnrolRequest request = received.request();
+        String what = (request.purpose() == EnrolRequest.Purpose.JOIN ? "the enrolment of " : "the renewal of ")
+                + request.name() + " from " + from;
+        try {
+            if (request.purpose() != EnrolRequest.Purpose.JOIN) {
+                boolean isKnown = enrolled(request.name())
+                        .filter(node -> received.hasKey(node.keyId()))
+                        .isPresent();
+                return limited(
+                        from + " " + (isKnown ? CertificateNames.normalized(request.name()) : "?"),
+                        what,
+                        () -> renew(received));
+            }
+            Optional<TokenEntry> token = directory.token(request.tokenId());
+            String[] credential = request.secret().split(JoinToken.PROOF_SEPARATOR, 2);
+            if (token.isEmpty()
+                    || !token.get().hasSecret(credential[0])
+                    || failures.isExceeded(from + " #" + request.tokenId(), System.nanoTime())
+                    || deleteTokensOfRevoked().contains(request.tokenId())) {
+                return limited(
+                        from + " #" + token.map(TokenEntry::id).orElse(""),
+                        what,
+                        () -> denied(
+                                "the token is unknown or has been deleted, perhaps by 'banyan revoke' without --keep-token; create a new one with 'banyan token create'"));
+            }
+            // Machines behind one NAT address share a token, so the refusal of one must not delay the others.
+            return limited(
+                    from + " #" + request.tokenId() + " " + CertificateNames.normalized(request.name()),
+                    what,
+                    () -> join(received, token.get(), credential.length > 1 ? credential[1] : "", from));
+        } catch (IOException e) {
+            return unavailable(what, e);
+        }
+    }
+
+    private interface Handling {
+        EnrolResponse run() throws IOException;
+    }
+
+    private EnrolResponse limited(String key, String what, Handling handling) {
+        if (failures.isExceeded(key, System.nanoTime())) {
+            return new Refused(
+                    Cause.RETRY, "too many requests from this address have failed; the issuer's log has the reasons");
+        }
+        try {
+            EnrolResponse response = handling.run();
+            if (response instanceof Refused refused && refused.cause() != Cause.RETRY) {
+                failures.count(key, System.nanoTime());
+                LOG.warn("refused {}: {}", what, refused.text());
+            }
+            return response;
+        } catch (IOException e) {
+            failures.count(key, System.nanoTime());
+            return unavailable(what, e);
+        }
+    }
+
+    private static EnrolResponse unavailable(String what, IOException failure) {
+        LOG.error("cannot handle {}: {}", what, failure.getMessage());
+        return new Refused(Cause.RETRY, "it cannot issue certificates now; its log has the reason");
+    }
+
+    private static EnrolResponse denied(String text) {
+        return new Refused(Cause.DENIED, text);
+    }
+
+    private Optional<EnrolledNode> enrolled(String name) {
+        return Optional.ofNullable(nodes.get(CertificateNames.normalized(name)));
+    }
+
+    private boolean isSigned(EnrolRequest.Received received) {
+        return received.request().issuerKeyId().equals(keyId)
+                && received.isSigned().getAsBoolean();
+    }
+
+    private EnrolResponse join(EnrolRequest.Received received, TokenEntry token, String proof, String from)
+            throws IOException {
+        if (!isSigned(received)) {
+            return denied("the request is not signed with the key that it names");
+        }
+        EnrolRequest request = received.request();
+        String name = request.name();
+        if (!token.terms().serviceAccount().isEmpty()) {
+            Optional<Refused> foreign = JoinRules.refuseByPod(token, name, host.podOf(proof));
+            if (foreign.isPresent()) {
+                return foreign.get();
+            }
+        }
+        requireIntact(name);
+        Instant now = clock.instant();
+        JoinRules.Name wanted = new JoinRules.Name(
+                name,
+                enrolled(name),
+                host.trust().revocationsOf(name),
+                host.isMember(name),
+                name.equalsIgnoreCase(host.name()),
+                reservedBy(name));
+        Optional<EnrolledNode> same = wanted.enrolled().filter(node -> received.hasKey(node.keyId()));
+        String machine = same.map(EnrolledNode::keyId).orElseGet(() -> Certificates.keyId(request.key()));
+        JoinRules.Decision decision = JoinRules.decide(token, directory.uses(token), wanted, machine, now);
+        if (!(decision instanceof JoinRules.Grant grant)) {
+            return ((JoinRules.Refuse) decision).response();
+        }
+        if (!token.isFor(name) && same.filter(this::isActive).isEmpty()) {
+            // Any entry may reserve the name for a sender.
+            for (String other : damaged.keySet()) {
+                requireIntact(other);
+            }
+            Optional<Refused> reserved = JoinRules.refuseByPattern(
+                    token, name, nodes.values().stream().filter(this::isActive).toList());
+            if (reserved.isPresent()) {
+                return reserved.get();
+            }
+        }
+        CertificateAuthority authority = authority(now);
+        if (grant.replaces()
+                && wanted.enrolled()
+                        .map(this::isActive)
+                        .orElse(wanted.revocations().isEmpty())) {
+            if (host.trust().revocations().size() >= REPLACEMENTS_MAX) {
+                return denied("the cluster has " + REPLACEMENTS_MAX
+                        + " revocations, the limit for replacing machines; choose another name");
+            }
+            if (replacements.isExceeded(token.id(), System.nanoTime())) {
+                return new Refused(
+                        Cause.RETRY, "token " + token.id() + " has replaced too many machines in a short time");
+            }
+            replacements.count(token.id(), System.nanoTime());
+            replace(name, wanted.enrolled(), now);
+        }
+        Instant validFrom = CertificateAuthority.validFrom(
+                now, settings.certificateLifetime(), host.trust().revocationsOf(name));
+        if (validFrom.isAfter(now)) {
+            return new Refused(Cause.RETRY, "the earlier certificates of " + name + " are revoked up to " + validFrom);
+        }
+        List<X509Certificate> chain = authority.issue(
+                new CertificateAuthority.Subject(
+                        name, request.key(), !token.terms().core()),
+                validFrom,
+                now.plus(settings.certificateLifetime()));
+        if (grant.costsUse()) {
+            // First, so that a crash can lose a use but never add one.
+            directory.countUse(token);
+        }
+        boolean byName = token.isFor(name)
+                || wanted.enrolled().filter(EnrolledNode::byName).isPresent();
+        EnrolledNode.First first = same.filter(this::isActive)
+                .map(EnrolledNode::first)
+                .orElseGet(() -> EnrolledNode.First.of(chain.get(0)));
+        save(new EnrolledNode(name, "", false, 0, token.id(), byName, request.declaration(), first)
+                .with(chain.get(0), request.declaration()));
+        LOG.info(
+                "enrolled {} from {} as {} node with token {}{}: serial {}",
+                name,
+                from,
+                token.terms().core() ? "a core" : "an edge",
+                token.id(),
+                grant.replaces() ? ", replacing another machine" : "",
+                chain.get(0).getSerialNumber().toString(16));
+        return granted(chain, now, token.terms().deployers());
+    }
+
+    private Optional<String> reservedBy(String name) {
+        return nodes.values().stream()
+                .filter(node ->
+                        node.declaration().senders().contains(CertificateNames.normalized(name)) && isActive(node))
+                .map(EnrolledNode::name)
+                .findFirst();
+    }
+
+    /** The cutoff is as early as possible, so that the new certificate can still be backdated. */
+    private void replace(String name, Optional<EnrolledNode> former, Instant now) throws IOException {
+        Instant backdated = CertificateAuthority.validFrom(now, settings.certificateLifetime(), List.of());
+        Instant cutoff = former.map(
+                        node -> Instant.ofEpochMilli(Math.max(node.validFromMillis(), backdated.toEpochMilli())))
+                .orElse(now.truncatedTo(ChronoUnit.SECONDS));
+        host.publish(directory
+                .ca()
+                .revoke(new Revocation(
+                        name,
+                        now,
+                        cutoff,
+                        former.map(EnrolledNode::keyId).stream().toList(),
+                        host.recordsOf(name),
+                        true)));
+    }
+
+    private EnrolResponse renew(EnrolRequest.Received received) throws IOException {
+        EnrolRequest request = received.request();
+        String name = request.name();
+        X509Certificate current = request.chain().get(0);
+        Instant now = clock.instant();
+        if (!isSigned(received)
+                || !CertificateNames.of(current).contains(name)
+                || !Certificates.isAnchored(request.chain(), host.trust().trusted())) {
+            return denied(
+                    "the certificate of " + name + " is not from a CA that the issuer trusts; join again with a token");
+        }
+        requireIntact(name);
+        Optional<EnrolledNode> known = enrolled(name);
+        // The registered key is the next one if the response to a renewal was lost.
+        Optional<EnrolledNode> same = known.filter(node -> received.hasKey(node.keyId()));
+        boolean isSuperseded = same.isEmpty()
+                && known.filter(node -> current.getNotBefore().toInstant().toEpochMilli() < node.validFromMillis())
+                        .isPresent();
+        if (isSuperseded
+                || !same.map(this::isActive).orElse(true)
+                || !host.trust().covering(current).isEmpty()) {
+            return denied("the certificate of " + name
+                    + " has been revoked or replaced; run 'banyan node reset' there, and join with a token from 'banyan token create --name "
+                    + name + " --replace'");
+        }
+        if (Duration.between(current.getNotAfter().toInstant(), now).compareTo(settings.renewalGrace()) > 0) {
+            return denied("the certificate of " + name + " expired at "
+                    + current.getNotAfter().toInstant() + ", more than " + Durations.text(settings.renewalGrace())
+                    + " ago (banyan.issuer.renewal-grace); run 'banyan join' with a new token");
+        }
+        EnrolledNode node = same.or(() -> known.map(other -> other.continuedBy(current)))
+                .orElseGet(() -> EnrolledNode.imported(name, current));
+        List<X509Certificate> chain =
+                request.purpose() == EnrolRequest.Purpose.RENEW ? issueSuccessor(received, now) : request.chain();
+        save(node.with(chain.get(0), request.declaration()));
+        return granted(chain, now, List.of());
+    }
+
+    private List<X509Certificate> issueSuccessor(EnrolRequest.Received received, Instant now) throws IOException {
+        EnrolRequest request = received.request();
+        String name = request.name();
+        X509Certificate current = request.chain().get(0);
+        // A certificate supersedes those that start earlier, so it is not backdated beyond its predecessor.
+        Instant afterCurrent =
+                Collections.min(List.of(now, current.getNotBefore().toInstant().plusSeconds(1)));
+        Instant backdated = CertificateAuthority.validFrom(
+                now, settings.certificateLifetime(), host.trust().revocationsOf(name));
+        List<X509Certificate> chain = authority(now)
+                .renew(
+                        new CertificateAuthority.Subject(
+                                name, received.nextKey().orElse(request.key()), Certificates.isEdge(current)),
+                        Collections.max(List.of(afterCurrent, backdated)),
+                        now.plus(settings.certificateLifetime()));
+        LOG.info(
+                "renewed the certificate of {}: serial {}",
+                name,
+                chain.get(0).getSerialNumber().toString(16));
+        return chain;
+    }
+
+    /** Deletes the tokens with which revoked machines have joined, by whichever route the revocation has arrived. Returns their IDs. */
+    synchronized List<String> deleteTokensOfRevoked() throws IOException {
+        List<String> deleted = new ArrayList<>();
+        for (EnrolledNode node : nodes.values()) {
+            boolean isRevoked = host.trust().revocationsOf(node.name()).stream()
+                    .anyMatch(revocation -> !revocation.replaced() && node.isCoveredBy(revocation));
+            if (isRevoked && !directory.keepsTokenOf(node) && directory.deleteTokenOf(node)) {
+                LOG.warn("deleted token {}, with which the revoked node {} had joined", node.token(), node.name());
+                deleted.add(node.token());
+            }
+        }
+        return deleted;
+    }
+
+    /** Revokes the keys that machines have obtained between the signing of their revocation and its arrival here. */
+    synchronized void extendRevocations() throws IOException {
+        for (EnrolledNode node : nodes.values()) {
+            List<Revocation> known = host.trust().revocationsOf(node.name());
+            for (Revocation revocation : known) {
+                Optional<Revocation> extended = node.extend(revocation);
+                if (extended.isPresent() && !known.contains(extended.get())) {
+                    host.publish(directory.ca().revoke(extended.get()));
+                }
+            }
+        }
+    }
+
+    /** Read for each request, so that the CA can be rotated without a restart. */
+    private CertificateAuthority authority(Instant now) throws IOException {
+        CertificateAuthority authority = directory.ca().read();
+        if (!authority.certificate().getNotAfter().toInstant().isAfter(now)) {
+            throw new IOException("the CA in " + directory.path() + " expired at "
+                    + authority.certificate().getNotAfter().toInstant());
+        }
+        if (!Certificates.isAnchored(authority.signer().chain(), host.trust().trusted())) {
+            throw new IOException("the CA in " + directory.path() + " is not in banyan.security.trusted; add it");
+        }
+        return authority;
+    }
+
+    private void save(EnrolledNode node) throws IOException {
+        directory.write(node);
+        nodes.put(CertificateNames.normalized(node.name()), node);
+    }
+
+    private EnrolResponse granted(List<X509Certificate> chain, Instant now, List<String> deployers) {
+        Stream<String> cores = nodes.values().stream()
+                .filter(node -> !node.edge() && isActive(node))
+                .map(node -> node.declaration().linkAddress())
+                .filter(address -> !address.isEmpty());
+        List<String> edgeSeeds = Stream.concat(Stream.of(host.linkAddress()), cores)
+                .distinct()
+                .limit(EDGE_SEEDS_MAX)
+                .toList();
+        return new EnrolResponse.Granted(
+                chain, host.trust().trusted(), host.cluster(), host.seedNodes(), edgeSeeds, now, deployers);
+    }
+}

@@ -1,0 +1,202 @@
+package dev.banyan.server.identity.issuer;
+
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.base.platform.AtomicFile;
+import dev.banyan.overlay.base.platform.Permissions;
+import dev.banyan.overlay.base.platform.RootAccess;
+import dev.banyan.overlay.engine.bulk.disk.RecursiveDelete;
+import dev.banyan.overlay.group.enrol.IdentityDirectory;
+import dev.banyan.overlay.net.security.SecretFiles;
+import dev.banyan.overlay.node.config.NodeConfig;
+import dev.banyan.overlay.node.control.StateDirectory;
+import dev.banyan.tree.config.Section;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+
+/**
+ * Everything that another machine needs to become the issuer: the CA, tokens, enrolled names, revocations and deployments, and the node's identity and
+ * configuration. Immutable. All methods block, and the messages of their failures are meant for the user.
+ */
+public final class IssuerBackup {
+    private static final List<String> CREDENTIALS = List.of("certificate", "key", "trusted");
+    private static final Pattern INCLUDE = Pattern.compile("(?m)^\\s*include\\s");
+    private static final String ISSUER_KEY = "issuer/issuer.key";
+    private static final String STAGING = "restore" + AtomicFile.TEMPORARY_SUFFIX;
+
+    /** In the order of their installation: the node cannot start without its identity. */
+    private static final List<String> IRREPLACEABLE = List.of("issuer", "identity");
+
+    private final BackupContent content;
+
+    private IssuerBackup(BackupContent content) {
+        this.content = content;
+    }
+
+    /** Takes a consistent backup of an issuer, which may be running. */
+    public static IssuerBackup take(Path config, Path stateDirectory) throws IOException {
+        Path state = stateDirectory.toAbsolutePath().normalize();
+        SortedMap<String, String> files = IssuerFiles.snapshot(state);
+        if (!IssuerDirectory.in(state).exists()) {
+            throw new IOException(state + " has no issuer; run this on the machine that ran 'banyan init'");
+        }
+        IssuerFiles.verify(state);
+        SortedMap<String, String> credentials = new TreeMap<>();
+        for (Map.Entry<String, Path> file : credentialsOutside(config, state).entrySet()) {
+            credentials.put(file.getKey(), RootAccess.read(file.getValue()));
+        }
+        boolean isPrivate = !Permissions.isReadableByAll(config);
+        return new IssuerBackup(new BackupContent(
+                System.currentTimeMillis(), state.toString(), RootAccess.read(config), isPrivate, files, credentials));
+    }
+
+    /** An issuer that has adopted a CA keeps its certificates where the operator has put them. */
+    private static Map<String, Path> credentialsOutside(Path config, Path state) {
+        Section security = Section.at(NodeConfig.raw(config), "banyan.security");
+        Map<String, Path> files = new TreeMap<>();
+        for (String key : CREDENTIALS) {
+            security.optionalPath(key)
+                    .map(file -> file.toAbsolutePath().normalize())
+                    .filter(file -> !file.startsWith(IdentityDirectory.in(state).path()))
+                    .ifPresent(file -> files.put(key, file));
+        }
+        return files;
+    }
+
+    /** Reads the result of {@link #text}, and verifies its checksum. */
+    public static IssuerBackup read(InputStream in) throws IOException {
+        BackupContent content = BackupContent.decode(in);
+        if (!content.files().keySet().stream().allMatch(IssuerFiles::isIncluded)) {
+            throw new IOException("it contains files that do not belong to an issuer");
+        }
+        return new IssuerBackup(content);
+    }
+
+    /** The stored form, in ASCII. It contains the CA's key. */
+    public String text() throws IOException {
+        return content.encode();
+    }
+
+    /** When the backup was taken. */
+    public Instant created() {
+        return Instant.ofEpochMilli(content.createdMillis());
+    }
+
+    /** The state directory of which the backup was taken. */
+    public Path stateDirectory() {
+        return Path.of(content.stateDirectory());
+    }
+
+    /** Whether both are backups of one issuer. Its key survives a rotation of the CA. */
+    public boolean hasSameIssuer(IssuerBackup other) {
+        return Objects.equals(
+                content.files().get(ISSUER_KEY), other.content.files().get(ISSUER_KEY));
+    }
+
+    /** Whether the backup contains join tokens. */
+    public boolean hasTokens() {
+        return content.files().keySet().stream().anyMatch(IssuerBackup::isToken);
+    }
+
+    private static boolean isToken(String name) {
+        return name.startsWith("issuer/tokens/");
+    }
+
+    /** Whether the configuration includes other files, which the backup lacks. */
+    public boolean hasIncludes() {
+        return INCLUDE.matcher(content.config()).find();
+    }
+
+    /**
+     * Restores the issuer. Never replaces an issuer or an identity. Can be repeated after a crash; the identity is installed last.
+     *
+     * @param config replaced by the backup's if it is missing, or if it is writable and describes no node yet
+     * @param withTokens whether to restore the join tokens, which may have been deleted or used up since
+     * @return the file to which the backup's configuration was written, if any
+     */
+    public Optional<Path> restore(Path config, Path stateDirectory, boolean withTokens) throws IOException {
+        Path state = stateDirectory.toAbsolutePath().normalize();
+        RestoredConfig target = new RestoredConfig(config, state, content);
+        boolean writesConfig = target.isReplaceable();
+        SecretFiles.createDirectory(state);
+        try (StateDirectory ignored = StateDirectory.borrow(state)) {
+            requireNothingToLose(config, state);
+            if (!writesConfig) {
+                target.requireSameNode();
+            }
+            Path staging = state.resolve(STAGING);
+            try {
+                stage(staging, withTokens);
+                if (writesConfig) {
+                    target.write();
+                }
+                target.writeMissing(credentialsOutside(config, state));
+                install(staging, state);
+                return writesConfig ? Optional.of(config) : target.writeBeside();
+            } finally {
+                RecursiveDelete.delete(staging);
+            }
+        } catch (OverlayException e) {
+            throw new IOException(
+                    e.getCause() == null ? "a node is running in " + state + "; stop it first" : e.getMessage(), e);
+        }
+    }
+
+    private void requireNothingToLose(Path config, Path state) throws IOException {
+        for (String entry : IRREPLACEABLE) {
+            SortedMap<String, String> present = IssuerFiles.read(state, List.of(entry));
+            SortedMap<String, String> saved = new TreeMap<>(content.files());
+            saved.keySet()
+                    .removeIf(name -> !name.startsWith(entry + "/") || (isToken(name) && !present.containsKey(name)));
+            if (!present.isEmpty() && !present.equals(saved)) {
+                throw new IOException(state.resolve(entry)
+                        + " differs from the backup, and is never replaced; to discard this node, move " + state
+                        + " and " + config + " elsewhere, and repeat the command");
+            }
+        }
+    }
+
+    private void stage(Path staging, boolean withTokens) throws IOException {
+        RecursiveDelete.delete(staging);
+        SecretFiles.createDirectory(staging);
+        for (String entry : IRREPLACEABLE) {
+            SecretFiles.createDirectory(staging.resolve(entry));
+        }
+        for (Map.Entry<String, String> file : content.files().entrySet()) {
+            if (withTokens || !isToken(file.getKey())) {
+                SecretFiles.write(SecretFiles.Content.secret(staging.resolve(file.getKey()), file.getValue()));
+            }
+        }
+        IssuerFiles.verify(staging);
+    }
+
+    /** Records that the directory already has are kept, because they may be newer. A repeated restore can add the tokens. */
+    private void install(Path staging, Path state) throws IOException {
+        boolean hasIssuer = IssuerDirectory.in(state).exists();
+        for (String name : content.files().keySet()) {
+            Path file = state.resolve(name);
+            boolean isSeparate = isToken(name)
+                    ? hasIssuer && Files.exists(staging.resolve(name))
+                    : IRREPLACEABLE.stream().noneMatch(Path.of(name)::startsWith);
+            if (isSeparate && Files.notExists(file)) {
+                SecretFiles.createDirectory(Objects.requireNonNull(file.getParent()));
+                AtomicFile.at(file).moveFrom(staging.resolve(name));
+            }
+        }
+        for (String entry : IRREPLACEABLE) {
+            if (IssuerFiles.read(state, List.of(entry)).isEmpty()) {
+                RecursiveDelete.delete(state.resolve(entry));
+                AtomicFile.at(state.resolve(entry)).moveFrom(staging.resolve(entry));
+            }
+        }
+    }
+}

@@ -1,0 +1,97 @@
+package dev.banyan.server.identity.issuer;
+
+import dev.banyan.overlay.base.platform.AtomicFile;
+import dev.banyan.overlay.base.platform.RootAccess;
+import dev.banyan.overlay.group.enrol.IdentityDirectory;
+import dev.banyan.overlay.net.security.PemFile;
+import dev.banyan.overlay.net.security.Signer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** The files of a state directory that make up an issuer, as text by relative path. All methods block. */
+final class IssuerFiles {
+    /** With these, a restored issuer finds its cluster, and asks the other core nodes for later revocations. */
+    private static final List<String> MEMBERSHIP = List.of("incarnation", "members", "contacts", "cores", "edges");
+
+    private static final List<String> DIRECTORIES = List.of("records", "issuer", "identity");
+    private static final int DEPTH_MAX = 4;
+    private static final int READS_MAX = 50;
+
+    private IssuerFiles() {}
+
+    /** Reads until two passes agree. The files then existed together, as after a crash, from which the issuer recovers. */
+    static SortedMap<String, String> snapshot(Path state) throws IOException {
+        SortedMap<String, String> last = read(state, DIRECTORIES);
+        for (int i = 0; i < READS_MAX; i++) {
+            SortedMap<String, String> next = read(state, DIRECTORIES);
+            if (next.equals(last)) {
+                next.putAll(read(state, MEMBERSHIP));
+                return next;
+            }
+            last = next;
+        }
+        throw new IOException("the files in " + state + " keep changing; try again when fewer machines are joining");
+    }
+
+    /** Reads these entries of the state directory, without locks and temporary files. */
+    static SortedMap<String, String> read(Path state, List<String> entries) throws IOException {
+        SortedMap<String, String> files = new TreeMap<>();
+        for (String entry : entries) {
+            collect(state, entry, files);
+        }
+        return files;
+    }
+
+    private static void collect(Path state, String name, SortedMap<String, String> files) throws IOException {
+        Path path = state.resolve(name);
+        if (!isIncluded(name)) {
+            return;
+        }
+        try {
+            RootAccess.refuseForeignLinks(path);
+            if (!Files.isDirectory(path)) {
+                files.put(name, RootAccess.read(path));
+                return;
+            }
+            try (Stream<Path> children = Files.list(path)) {
+                for (Path child : children.toList()) {
+                    collect(state, name + "/" + child.getFileName(), files);
+                }
+            }
+        } catch (NoSuchFileException e) {
+            // The entry is optional, or the node has just deleted it.
+        }
+    }
+
+    /** Whether a backup may contain this path. */
+    static boolean isIncluded(String name) {
+        List<String> parts = List.of(name.split("/", -1));
+        return (MEMBERSHIP.contains(name) || DIRECTORIES.contains(parts.get(0)))
+                && parts.size() <= DEPTH_MAX
+                && parts.stream().allMatch(part -> part.matches("[^.\\\\\\x00][^\\\\\\x00]*"))
+                && !name.endsWith(AtomicFile.TEMPORARY_SUFFIX)
+                && !name.equals("identity/lock");
+    }
+
+    /** Throws unless an issuer can start from this state directory. */
+    static void verify(Path state) throws IOException {
+        IssuerDirectory issuer = IssuerDirectory.in(state);
+        issuer.key();
+        issuer.ca().read();
+        issuer.nodes();
+        for (TokenEntry token : issuer.tokens()) {
+            issuer.uses(token);
+        }
+        IdentityDirectory identity = IdentityDirectory.in(state);
+        if (identity.exists()) {
+            Signer.read(identity.files().key(), identity.files().certificate());
+            PemFile.readCertificates(identity.files().trusted());
+        }
+    }
+}

@@ -1,0 +1,172 @@
+package dev.banyan.server.identity.issuer;
+
+import dev.banyan.overlay.group.enrol.EnrolResponse.Cause;
+import dev.banyan.overlay.group.enrol.EnrolResponse.Refused;
+import dev.banyan.overlay.net.security.NodeNames;
+import dev.banyan.overlay.net.security.Revocation;
+import dev.banyan.server.identity.kubernetes.PodIdentity;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** Decides whether the holder of an authentic token obtains a name. A pure function. */
+final class JoinRules {
+    private JoinRules() {}
+
+    /**
+     * What is known of the requested name.
+     *
+     * @param enrolled the machine that has or last had it
+     * @param isMember whether a running member has it
+     * @param reservedBy a node that grants this name a permission
+     */
+    record Name(
+            String name,
+            Optional<EnrolledNode> enrolled,
+            List<Revocation> revocations,
+            boolean isMember,
+            boolean isIssuer,
+            Optional<String> reservedBy) {}
+
+    /** The outcome. */
+    sealed interface Decision {}
+
+    /**
+     * The machine obtains the name.
+     *
+     * @param costsUse false for a retry
+     * @param replaces whether the name's earlier certificates must be revoked first
+     */
+    record Grant(boolean costsUse, boolean replaces) implements Decision {}
+
+    record Refuse(Refused response) implements Decision {}
+
+    /** @param used the number of machines that have joined with the token */
+    static Decision decide(TokenEntry token, int used, Name wanted, String keyId, Instant now) {
+        String name = wanted.name();
+        if (token.isExpired(now)) {
+            return deny("token " + token.id() + " expired at "
+                    + Instant.ofEpochMilli(token.expiresMillis()).truncatedTo(ChronoUnit.SECONDS)
+                    + "; create a new one with 'banyan token create'");
+        }
+        if (!token.allows(name)) {
+            return deny("token " + token.id() + " allows only the names "
+                    + String.join(", ", token.terms().names()) + ", not " + name + "; choose one with --name");
+        }
+        if (wanted.isIssuer()) {
+            return taken("the name " + name + " belongs to the issuer; choose another with --name");
+        }
+        if (wanted.revocations().stream()
+                .anyMatch(revocation -> revocation.keys().contains(keyId))) {
+            return deny("this machine's key has been revoked; run 'banyan node reset', and join again");
+        }
+        Optional<EnrolledNode> holder =
+                wanted.enrolled().filter(node -> wanted.revocations().stream().noneMatch(node::isCoveredBy));
+        boolean isOwn = holder.filter(node -> node.keyId().equals(keyId)).isPresent();
+        if (isOwn && holder.get().token().equals(token.id())) {
+            return new Grant(false, false);
+        }
+        if (isOwn && holder.get().edge() == token.terms().core()) {
+            return deny(name
+                    + (holder.get().edge()
+                            ? " is an edge node, so it needs a token without --core"
+                            : " is a core node, so it needs a token from 'banyan token create --core'")
+                    + "; to change its role, run 'banyan node reset', and use a token with --replace");
+        }
+        if (token.isUsedUp(used)) {
+            return deny("token " + token.id() + " has been used " + used + (used == 1 ? " time" : " times")
+                    + ", which is its limit; create a new one with 'banyan token create --uses N'");
+        }
+        return isOwn ? new Grant(true, false) : decideOnOthersName(token, wanted, holder.isPresent());
+    }
+
+    private static Decision decideOnOthersName(TokenEntry token, Name wanted, boolean hasHolder) {
+        String name = wanted.name();
+        String create = "'banyan token create --name " + name;
+        Optional<Revocation> ban = wanted.revocations().stream()
+                .filter(revocation -> !revocation.replaced())
+                .max(Comparator.comparing(Revocation::at));
+        // A stolen machine may still have a token, also after a successor has joined.
+        if (ban.isPresent()
+                && !(token.isFor(name) && token.createdMillis() > ban.get().at().toEpochMilli())) {
+            return taken("the name " + name + " has been revoked; choose another with --name, or use a new token from "
+                    + create + (hasHolder ? " --replace'" : "'"));
+        }
+        if (ban.isPresent() && !hasHolder) {
+            return new Grant(true, false);
+        }
+        boolean isTaken = wanted.enrolled().isPresent() || wanted.isMember();
+        if (isTaken && !token.terms().replace()) {
+            return taken("the name " + name
+                    + " belongs to another machine; choose another with --name, or replace that machine with a token from "
+                    + create + " --replace'");
+        }
+        boolean mayBeCore =
+                isTaken && wanted.enrolled().filter(EnrolledNode::edge).isEmpty();
+        Optional<String> protection = wanted.reservedBy()
+                .map(node -> "has permissions on " + node)
+                .or(() -> wanted.enrolled()
+                        .filter(EnrolledNode::byName)
+                        .map(node -> "was enrolled with a token of its own"))
+                .or(() -> Optional.of("may belong to a core node")
+                        .filter(text -> mayBeCore && !token.terms().core()));
+        if (protection.isPresent() && !token.isFor(name)) {
+            return deny("the name " + name + " " + protection.get() + ", so it needs a token from " + create
+                    + (isTaken ? " --replace'" : "'"));
+        }
+        return new Grant(true, isTaken);
+    }
+
+    /**
+     * Refuses a name that a node has listed through a pattern, unless the token is limited to that pattern. A token that has already enrolled
+     * such a name keeps working, so that listing a fleet does not stop it from growing.
+     *
+     * @param active the enrolled machines that are not revoked
+     */
+    static Optional<Refused> refuseByPattern(TokenEntry token, String name, List<EnrolledNode> active) {
+        Set<String> checked = new HashSet<>();
+        for (EnrolledNode lister : active) {
+            for (String pattern :
+                    lister.declaration().patternsFor(name).filter(checked::add).toList()) {
+                NodeNames names = new NodeNames(List.of(pattern));
+                if (!token.isWithin(pattern, name)
+                        && active.stream()
+                                .noneMatch(node -> node.token().equals(token.id()) && names.contains(node.name()))) {
+                    return Optional.of(new Refused(
+                            Cause.DENIED,
+                            "the names " + pattern + " have permissions on " + lister.name() + ", so " + name
+                                    + " needs a token from \"banyan token create --name '" + pattern + "'\""));
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Refuses a token that is bound to a service account, unless a pod of that account requests its own name, which for an edge pod is its host's. */
+    static Optional<Refused> refuseByPod(TokenEntry token, String name, Optional<PodIdentity> pod) {
+        Optional<String> own = pod.filter(
+                        one -> one.serviceAccount().equals(token.terms().serviceAccount()))
+                .map(one -> token.terms().core() ? one.name() : one.machine());
+        if (own.filter(name::equalsIgnoreCase).isPresent()) {
+            return Optional.empty();
+        }
+        return Optional.of(new Refused(
+                Cause.DENIED,
+                "token " + token.id()
+                        + own.map(allowed -> " admits this pod only as " + allowed + ", not as " + name)
+                                .orElse(" admits only the pods of the Helm chart")
+                        + "; use a token from 'banyan token create', in a pod through the chart's value tokenSecret"));
+    }
+
+    private static Decision deny(String text) {
+        return new Refuse(new Refused(Cause.DENIED, text));
+    }
+
+    private static Decision taken(String text) {
+        return new Refuse(new Refused(Cause.NAME_TAKEN, text));
+    }
+}

@@ -1,0 +1,34 @@
+package dev.banyan.server.identity.issuer;
+
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/** Limits the rate of events for each key, such as the failures of an address with a token. Not thread-safe. */
+final class RateLimit {
+    private static final int KEYS_MAX = 10_000;
+
+    private final int burst;
+    private final long intervalNanos;
+
+    /** Until when the past events of a key use up its rate; least recent first. */
+    private final Map<String, Long> untilNanos = new LinkedHashMap<>();
+
+    /** Allows a burst of events, and then one per interval. */
+    RateLimit(int burst, Duration interval) {
+        this.burst = burst;
+        this.intervalNanos = interval.toNanos();
+    }
+
+    boolean isExceeded(String key, long nowNanos) {
+        return untilNanos.getOrDefault(key, nowNanos) - nowNanos > (burst - 1) * intervalNanos;
+    }
+
+    void count(String key, long nowNanos) {
+        Long before = untilNanos.remove(key);
+        untilNanos.put(key, (before == null || before - nowNanos < 0 ? nowNanos : before) + intervalNanos);
+        if (untilNanos.size() > KEYS_MAX) {
+            untilNanos.remove(untilNanos.keySet().iterator().next());
+        }
+    }
+}

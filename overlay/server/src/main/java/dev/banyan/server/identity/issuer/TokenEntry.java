@@ -1,0 +1,86 @@
+package dev.banyan.server.identity.issuer;
+
+import dev.banyan.overlay.base.digest.Sha256;
+import dev.banyan.overlay.net.security.CertificateNames;
+import dev.banyan.overlay.net.security.NodeNames;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.regex.Pattern;
+
+/**
+ * What the issuer stores of a join token.
+ *
+ * @param secretHash the SHA-256 of the secret, which has 128 random bits and therefore needs no slow hash
+ * @param createdMillis since 1970
+ * @param expiresMillis since 1970; 0 for never
+ */
+public record TokenEntry(String id, String secretHash, long createdMillis, long expiresMillis, Terms terms) {
+    /**
+     * What a token allows.
+     *
+     * @param uses the maximum number of machines; 0 for no limit
+     * @param core whether it enrols core nodes rather than edge nodes
+     * @param names the allowed names in lower case, in which {@code *} matches any text; empty for all
+     * @param replace whether it may take the name of an enrolled node
+     * @param deployers the nodes whose deployments the machines follow
+     * @param serviceAccount as {@code NAMESPACE:NAME}, if only the Kubernetes pods of this account may join, each under its own name; otherwise empty
+     */
+    public record Terms(
+            int uses,
+            boolean core,
+            List<String> names,
+            boolean replace,
+            List<String> deployers,
+            String serviceAccount) {
+        /** Terms for any machine. */
+        public Terms(int uses, boolean core, List<String> names, boolean replace, List<String> deployers) {
+            this(uses, core, names, replace, deployers, "");
+        }
+
+        public Terms {
+            deployers = List.copyOf(Objects.requireNonNullElse(deployers, List.of()));
+            names = names.stream().map(CertificateNames::normalized).toList();
+        }
+    }
+
+    static String hash(String secret) {
+        return Sha256.hex(secret.getBytes(StandardCharsets.UTF_8));
+    }
+
+    boolean hasSecret(String secret) {
+        return MessageDigest.isEqual(
+                hash(secret).getBytes(StandardCharsets.US_ASCII), secretHash.getBytes(StandardCharsets.US_ASCII));
+    }
+
+    /** Whether its time is over. */
+    public boolean isExpired(Instant now) {
+        return expiresMillis != 0 && now.toEpochMilli() >= expiresMillis;
+    }
+
+    /** Whether it has no uses left. */
+    public boolean isUsedUp(int used) {
+        return terms.uses() != 0 && used >= terms.uses();
+    }
+
+    boolean allows(String name) {
+        return terms.names().isEmpty() || terms.names().stream().anyMatch(entry -> matches(entry, name));
+    }
+
+    /** Whether it allows the name through an entry that matches only names which the pattern matches too. */
+    boolean isWithin(String pattern, String name) {
+        NodeNames outer = new NodeNames(List.of(pattern));
+        return terms.names().stream().anyMatch(entry -> matches(entry, name) && outer.contains(entry));
+    }
+
+    private static boolean matches(String entry, String name) {
+        return CertificateNames.normalized(name).matches(Pattern.quote(entry).replace("*", "\\E.*\\Q"));
+    }
+
+    /** Whether it was made for exactly this name. */
+    boolean isFor(String name) {
+        return terms.names().contains(CertificateNames.normalized(name));
+    }
+}

@@ -1,0 +1,127 @@
+package dev.banyan.server.identity.kubernetes;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.banyan.overlay.net.security.Certificates;
+import dev.banyan.overlay.net.security.PemFile;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.Proxy;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.util.Optional;
+import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocketFactory;
+import javax.net.ssl.TrustManager;
+import org.jspecify.annotations.Nullable;
+
+/** Calls the API server from inside a pod of the chart. Not thread-safe. */
+public final class ApiServerClient implements KubernetesApi {
+    /** The volume of the init container, with {@code token} and {@code ca.crt}. */
+    private static final Path CREDENTIALS = Path.of("/var/run/banyan-api");
+
+    /** The volume of a core node's container, with only {@code ca.crt}. */
+    private static final Path AUTHORITY = Path.of("/var/run/banyan-api-ca");
+
+    /** The issuer handles no other request while it waits. */
+    private static final int TIMEOUT_MILLIS = 10_000;
+
+    private static final int RESPONSE_BYTES_MAX = 4 << 20;
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    private final Path volume;
+    private final Optional<String> token;
+    private @Nullable SSLSocketFactory sockets;
+
+    private ApiServerClient(Path volume, Optional<String> token) {
+        this.volume = volume;
+        this.token = token;
+    }
+
+    /** A client that authenticates as this pod. */
+    public static ApiServerClient own() {
+        return new ApiServerClient(CREDENTIALS, Optional.empty());
+    }
+
+    /** A client that authenticates with another pod's token. */
+    public static ApiServerClient as(String token) {
+        return new ApiServerClient(AUTHORITY, Optional.of(token));
+    }
+
+    /** Reads the service account token of this pod, which the kubelet replaces before it expires. */
+    public static String ownToken() throws IOException {
+        return Files.readString(CREDENTIALS.resolve("token")).strip();
+    }
+
+    private static String server() throws IOException {
+        String host = System.getenv("KUBERNETES_SERVICE_HOST");
+        if (host == null) {
+            throw new IOException("KUBERNETES_SERVICE_HOST is not set; this works only in a pod of the Helm chart");
+        }
+        return "https://" + (host.contains(":") ? "[" + host + "]" : host) + ":"
+                + System.getenv().getOrDefault("KUBERNETES_SERVICE_PORT", "443");
+    }
+
+    @Override
+    public ObjectNode get(String path) throws IOException {
+        return request("GET", path, null);
+    }
+
+    @Override
+    public void replace(String path, ObjectNode object) throws IOException {
+        request("PUT", path, object);
+    }
+
+    private ObjectNode request(String method, String path, @Nullable ObjectNode body) throws IOException {
+        String server = server();
+        try {
+            HttpsURLConnection connection =
+                    (HttpsURLConnection) URI.create(server + path).toURL().openConnection(Proxy.NO_PROXY);
+            connection.setSSLSocketFactory(sockets());
+            connection.setConnectTimeout(TIMEOUT_MILLIS);
+            connection.setReadTimeout(TIMEOUT_MILLIS);
+            connection.setInstanceFollowRedirects(false);
+            connection.setRequestMethod(method);
+            connection.setRequestProperty("Accept", "application/json");
+            connection.setRequestProperty("Authorization", "Bearer " + (token.isPresent() ? token.get() : ownToken()));
+            if (body != null) {
+                connection.setDoOutput(true);
+                connection.setRequestProperty("Content-Type", "application/json");
+                try (OutputStream out = connection.getOutputStream()) {
+                    out.write(JSON.writeValueAsBytes(body));
+                }
+            }
+            if (connection.getResponseCode() == HttpsURLConnection.HTTP_UNAUTHORIZED) {
+                throw new UnauthorizedException(server + " does not accept the service account token");
+            }
+            if (connection.getResponseCode() != HttpsURLConnection.HTTP_OK) {
+                // The body may quote a Secret.
+                throw new IOException(connection.getResponseCode() + " " + connection.getResponseMessage());
+            }
+            try (InputStream in = connection.getInputStream()) {
+                return JSON.readValue(in.readNBytes(RESPONSE_BYTES_MAX), ObjectNode.class);
+            }
+        } catch (UnauthorizedException e) {
+            throw e;
+        } catch (IOException | GeneralSecurityException e) {
+            throw new IOException(
+                    method + " " + server + path + " failed: " + e.getMessage()
+                            + "; check that the chart's objects exist, and that network policies let this pod reach the API server",
+                    e);
+        }
+    }
+
+    private SSLSocketFactory sockets() throws IOException, GeneralSecurityException {
+        if (sockets == null) {
+            TrustManager trust = Certificates.trusting(PemFile.readCertificates(volume.resolve("ca.crt")));
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(null, new TrustManager[] {trust}, null);
+            sockets = context.getSocketFactory();
+        }
+        return sockets;
+    }
+}

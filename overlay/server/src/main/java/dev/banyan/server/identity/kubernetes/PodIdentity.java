@@ -1,0 +1,62 @@
+package dev.banyan.server.identity.kubernetes;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.util.Base64;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The pod to which Kubernetes has issued a service account token. A kubelet obtains tokens only for the pods of its own machine.
+ *
+ * @param serviceAccount as {@code NAMESPACE:NAME}
+ * @param machine the name of the pod's Kubernetes node
+ */
+public record PodIdentity(String serviceAccount, String name, String machine) {
+    /** Only the compact form, so that the API server verifies the same claims that are read here. */
+    private static final Pattern JWT = Pattern.compile("[\\w-]+\\.([\\w-]+)\\.[\\w-]+");
+
+    private static final String SUBJECT = "system:serviceaccount:";
+
+    /**
+     * Has the API server verify an untrusted token. Using it as the credential needs none of the caller's own, unlike a TokenReview. Blocks.
+     *
+     * @param api a client that authenticates with this token
+     * @return empty if the token is invalid or expired, or if it belongs to no existing pod
+     * @throws IOException if the API server cannot be asked
+     */
+    public static Optional<PodIdentity> of(String token, KubernetesApi api) throws IOException {
+        JsonNode claims = claims(token);
+        JsonNode bound = claims.path("kubernetes.io");
+        String subject = claims.path("sub").asText();
+        String pod = bound.at("/pod/name").asText();
+        if (!subject.startsWith(SUBJECT) || pod.isEmpty()) {
+            return Optional.empty();
+        }
+        try {
+            api.get("/api");
+        } catch (KubernetesApi.UnauthorizedException e) {
+            return Optional.empty();
+        }
+        String machine = bound.at("/node/name").asText();
+        if (machine.isEmpty()) {
+            // Tokens name the node only since Kubernetes 1.30.
+            machine = api.get("/api/v1/namespaces/" + bound.path("namespace").asText() + "/pods/" + pod)
+                    .at("/spec/nodeName")
+                    .asText();
+        }
+        return Optional.of(new PodIdentity(subject.substring(SUBJECT.length()), pod, machine));
+    }
+
+    private static JsonNode claims(String token) {
+        ObjectMapper json = new ObjectMapper();
+        Matcher parts = JWT.matcher(token);
+        try {
+            return parts.matches() ? json.readTree(Base64.getUrlDecoder().decode(parts.group(1))) : json.missingNode();
+        } catch (IOException | IllegalArgumentException malformed) {
+            return json.missingNode();
+        }
+    }
+}

@@ -1,0 +1,61 @@
+package dev.banyan.overlay.base;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.PooledByteBufAllocator;
+
+/**
+ * The buffer pools of a JVM. Thread-safe.
+ *
+ * <p>Neither is Netty's default, the adaptive allocator: where many received buffers are held for a while, it searches long lists of chunks.
+ * With 32 nodes in a JVM, that took two thirds of the CPU time of the link threads.
+ */
+public final class BufferPools {
+    /** The alignment of offsets, lengths and addresses in direct I/O. */
+    public static final int ALIGNMENT = 4096;
+
+    private static final int PAGE_BYTES = 8192;
+    private static final int CHUNK_ORDER = 6;
+    private static final int CHUNK_BYTES = PAGE_BYTES << CHUNK_ORDER;
+
+    /** Gives chunks of 16 MiB. */
+    private static final int FILE_CHUNK_ORDER = 11;
+
+    /**
+     * For publishers, stream logs, and links that carry no files. Each thread that allocates makes one chunk resident, so this pool's chunks have
+     * 512 KiB instead of the usual 4 MiB. It does not pool larger buffers.
+     */
+    public static final ByteBufAllocator MESSAGES = pool(PooledByteBufAllocator.defaultNumDirectArena(), CHUNK_ORDER);
+
+    /**
+     * For the chunks of files, and other large buffers. Netty frees a pool's chunk as soon as it is empty, and a new one
+     * must be mapped and zeroed. That is rare if all threads share a few chunks that each hold many buffers.
+     */
+    public static final ByteBufAllocator FILES = pool(1, FILE_CHUNK_ORDER);
+
+    private BufferPools() {}
+
+    private static ByteBufAllocator pool(int arenas, int chunkOrder) {
+        return new PooledByteBufAllocator(
+                PooledByteBufAllocator.defaultPreferDirect(),
+                arenas,
+                arenas,
+                PAGE_BYTES,
+                chunkOrder,
+                PooledByteBufAllocator.defaultSmallCacheSize(),
+                PooledByteBufAllocator.defaultNormalCacheSize(),
+                PooledByteBufAllocator.defaultUseCacheForAllThreads());
+    }
+
+    /** Allocates an empty buffer of fixed capacity, whose content after {@code headerBytes} needs no copy for direct I/O. */
+    public static ByteBuf aligned(ByteBufAllocator allocator, int bytes, int headerBytes) {
+        ByteBuf memory = allocator.directBuffer(bytes + ALIGNMENT, bytes + ALIGNMENT);
+        int misaligned = memory.nioBuffer(0, ALIGNMENT).alignmentOffset(headerBytes, ALIGNMENT);
+        return memory.slice(ALIGNMENT - misaligned, bytes).clear();
+    }
+
+    /** Returns the pool for a buffer that has the size of a message. */
+    public static ByteBufAllocator forMessage(int bytes) {
+        return bytes <= CHUNK_BYTES ? MESSAGES : FILES;
+    }
+}

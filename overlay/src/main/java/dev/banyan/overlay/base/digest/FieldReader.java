@@ -1,0 +1,79 @@
+package dev.banyan.overlay.base.digest;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+
+/**
+ * Reads the encoding of {@link FieldWriter} from untrusted bytes. Every method throws {@link IllegalArgumentException} if the input is malformed, and
+ * allocates memory only in proportion to the input. Trailing bytes are ignored, so that later versions can append fields.
+ */
+public final class FieldReader {
+    private final ByteBuffer in;
+
+    public FieldReader(byte[] bytes) {
+        this.in = ByteBuffer.wrap(bytes);
+    }
+
+    public long number() {
+        require(Long.BYTES);
+        return in.getLong();
+    }
+
+    public boolean flag() {
+        require(1);
+        return in.get() != 0;
+    }
+
+    public byte[] bytes() {
+        byte[] value = new byte[count(Integer.MAX_VALUE)];
+        in.get(value);
+        return value;
+    }
+
+    /** Reads a text without control characters, which is therefore safe to log. */
+    public String text() {
+        String value = new String(bytes(), StandardCharsets.UTF_8);
+        if (value.chars().anyMatch(Character::isISOControl)) {
+            throw new IllegalArgumentException("a text contains a control character");
+        }
+        return value;
+    }
+
+    /** Reads a list of at most {@code max} elements. */
+    public <T> List<T> list(int max, Function<FieldReader, T> element) {
+        List<T> elements = new ArrayList<>();
+        for (int left = count(max); left > 0; left--) {
+            elements.add(element.apply(this));
+        }
+        return List.copyOf(elements);
+    }
+
+    /** Reads a list of at most {@code max} texts. */
+    public List<String> texts(int max) {
+        return list(max, FieldReader::text);
+    }
+
+    private int count(int max) {
+        require(Integer.BYTES);
+        int count = in.getInt();
+        if (count < 0 || count > max) {
+            throw new IllegalArgumentException("invalid length " + count);
+        }
+        require(count);
+        return count;
+    }
+
+    private void require(int bytes) {
+        if (in.remaining() < bytes) {
+            throw new IllegalArgumentException("the input is truncated");
+        }
+    }
+
+    /** Whether fields remain, which a later version has appended. */
+    public boolean hasMore() {
+        return in.hasRemaining();
+    }
+}

@@ -1,0 +1,43 @@
+package dev.banyan.overlay.base.digest;
+
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+
+/** SHA-256 and its text forms. Any thread. */
+public final class Sha256 {
+    /** The prefix of a digest in a cache key, and in the notation of container registries. */
+    public static final String PREFIX = "sha256:";
+
+    private Sha256() {}
+
+    /** A new digest, for one thread at a time. */
+    public static MessageDigest create() {
+        try {
+            return MessageDigest.getInstance("SHA-256");
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java platform must have SHA-256", e);
+        }
+    }
+
+    /** The digest of a text in UTF-8, as 64 hexadecimal digits. */
+    public static String hex(String text) {
+        return HexFormat.of().formatHex(create().digest(text.getBytes(StandardCharsets.UTF_8)));
+    }
+
+    /** Formats a hash as {@link #PREFIX} and hexadecimal digits. */
+    public static String text(byte[] hash) {
+        return PREFIX + HexFormat.of().formatHex(hash);
+    }
+
+    /** The digest of some content, formatted by {@link #text}. */
+    public static String of(byte[] content) {
+        return text(create().digest(content));
+    }
+
+    /** Returns the digest of the bytes in lower-case hexadecimal digits. */
+    public static String hex(byte[] bytes) {
+        return HexFormat.of().formatHex(create().digest(bytes));
+    }
+}

@@ -1,0 +1,5 @@
+/** SHA-256, checksums and the canonical encoding of signed data, for all layers, including the pure cores. Depends only on the JDK. */
+@NullMarked
+package dev.banyan.overlay.base.digest;
+
+import org.jspecify.annotations.NullMarked;

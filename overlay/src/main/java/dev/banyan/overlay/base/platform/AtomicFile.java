@@ -1,0 +1,294 @@
+package dev.banyan.overlay.base.platform;
+
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.OpenOption;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Replaces a file atomically and durably: writes {@code NAME.new}, syncs it, renames it, and syncs the directory. After a power failure the
+ * file has its old or its new content, and the new one if the call had returned. Links, renames, deletions and new directories are made
+ * durable in the same way.
+ *
+ * <p>Immutable. File access blocks and must not run on an event loop. Writes of the same file must not overlap.
+ */
+public final class AtomicFile {
+    /** Suffix of a file that is being written. A crash can leave one behind; the next write removes it. */
+    public static final String TEMPORARY_SUFFIX = ".new";
+
+    private static final int SECTOR_BYTES = 512;
+
+    private static final Logger LOG = LoggerFactory.getLogger(AtomicFile.class);
+    private static final Set<OpenOption> OVERWRITE = Set.of(StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS);
+    private static final Set<StandardOpenOption> READ = Set.of(StandardOpenOption.READ);
+    private static final Set<StandardOpenOption> CREATE =
+            Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+
+    /** Beyond this many directories that cannot be synced, each is logged again. */
+    private static final int UNSYNCABLE_MAX = 1000;
+
+    private static final Set<Path> UNSYNCABLE = ConcurrentHashMap.newKeySet();
+
+    /** Opens files and directories. Tests inject storage faults here. */
+    @FunctionalInterface
+    public interface Opener {
+        /** Opens a path as {@link FileChannel} does. The attributes apply if this creates the file. */
+        FileChannel open(Path path, Set<? extends OpenOption> options, FileAttribute<?>... attributes)
+                throws IOException;
+    }
+
+    /** Adjusts a new file while it is still empty, for example its owner. */
+    @FunctionalInterface
+    public interface Setup {
+        /** A failure aborts the write. */
+        void apply(Path created) throws IOException;
+    }
+
+    /** Streams the content of a file. */
+    @FunctionalInterface
+    public interface Content {
+        /** Writes to a buffered stream, which the caller closes. */
+        void writeTo(OutputStream out) throws IOException;
+    }
+
+    private final Path path;
+    private final Opener opener;
+    private final @Nullable String permissions;
+    private final Setup setup;
+
+    private AtomicFile(Path path, Opener opener, @Nullable String permissions, Setup setup) {
+        this.path = path;
+        this.opener = opener;
+        this.permissions = permissions;
+        this.setup = setup;
+    }
+
+    /** The file at a path, which need not exist. */
+    public static AtomicFile at(Path path) {
+        return at(path, FileChannel::open);
+    }
+
+    /** As {@link #at(Path)}, with another opener. */
+    public static AtomicFile at(Path path, Opener opener) {
+        return new AtomicFile(path, opener, null, created -> {});
+    }
+
+    /** Sets the {@linkplain Permissions permissions} from creation on, such as {@code rw-------}. The umask applies. */
+    public AtomicFile withPermissions(String wanted) {
+        return new AtomicFile(path, opener, wanted, setup);
+    }
+
+    private FileAttribute<?>[] attributes() throws IOException {
+        return permissions == null ? new FileAttribute<?>[0] : Permissions.atCreation(path, permissions);
+    }
+
+    private void setUp(Path created) throws IOException {
+        if (permissions != null) {
+            Permissions.confirm(created, permissions);
+        }
+        setup.apply(created);
+    }
+
+    /** Sets the step that follows the creation of a file or directory. Its changes are synced too. */
+    public AtomicFile withSetup(Setup step) {
+        return new AtomicFile(path, opener, permissions, step);
+    }
+
+    /** Replaces the content with text in UTF-8. */
+    public void write(String text) throws IOException {
+        write(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Replaces the content. If this fails, the file is unchanged. */
+    public void write(byte[] content) throws IOException {
+        stage(content).commit();
+    }
+
+    /**
+     * As {@link #write(byte[])}, but overwrites the existing file if there is no room for a second one. That needs no new block, and is atomic for a
+     * file of one sector, except that the new length follows the content.
+     */
+    public void writeEvenIfFull(byte[] content) throws IOException {
+        try {
+            write(content);
+        } catch (IOException e) {
+            if (content.length > SECTOR_BYTES || !Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS)) {
+                throw e;
+            }
+            try (FileChannel channel = opener.open(path, OVERWRITE)) {
+                setUp(path);
+                for (ByteBuffer bytes = ByteBuffer.wrap(content); bytes.hasRemaining(); ) {
+                    channel.write(bytes, bytes.position());
+                }
+                channel.truncate(content.length).force(true);
+            }
+        }
+    }
+
+    /** Writes and syncs the temporary file only, so that a caller can write several files before it replaces any. */
+    public Staged stage(byte[] content) throws IOException {
+        Path temporary = path.resolveSibling(path.getFileName() + TEMPORARY_SUFFIX);
+        // A leftover may have wider permissions, or be a link.
+        Files.deleteIfExists(temporary);
+        FileChannel channel = opener.open(temporary, CREATE, attributes());
+        try (channel) {
+            setUp(temporary);
+            ByteBuffer bytes = ByteBuffer.wrap(content);
+            while (bytes.hasRemaining()) {
+                channel.write(bytes, bytes.position());
+            }
+            channel.force(true);
+        } catch (IOException e) {
+            discard(temporary, e);
+            throw e;
+        }
+        return new Staged(temporary);
+    }
+
+    /** Content that is on disk under the temporary name. */
+    public final class Staged {
+        private final Path temporary;
+
+        private Staged(Path temporary) {
+            this.temporary = temporary;
+        }
+
+        /** Replaces the file. */
+        public void commit() throws IOException {
+            try {
+                moveFrom(temporary);
+            } catch (IOException e) {
+                discard(temporary, e);
+                throw e;
+            }
+        }
+    }
+
+    private static void discard(Path temporary, IOException failure) {
+        try {
+            Files.deleteIfExists(temporary);
+        } catch (IOException e) {
+            failure.addSuppressed(e);
+        }
+    }
+
+    /** Renames a file or tree of the same file system to this path. The caller has synced its content. */
+    public void moveFrom(Path source) throws IOException {
+        Replacement.system().move(source, path);
+        syncName();
+        if (!parentOf(source).equals(parentOf(path))) {
+            syncDirectory(parentOf(source), opener);
+        }
+    }
+
+    /**
+     * Replaces the file with a symbolic link.
+     *
+     * @param temporary where the link is created, in the same file system
+     */
+    public void linkTo(Path target, Path temporary) throws IOException {
+        Files.deleteIfExists(temporary);
+        Links.createSymbolic(temporary, target);
+        // A link cannot be opened; it is synced with its directory.
+        syncDirectory(parentOf(temporary), opener);
+        moveFrom(temporary);
+    }
+
+    /** Deletes the file, and returns whether it existed. */
+    public boolean delete() throws IOException {
+        boolean existed = Files.deleteIfExists(path);
+        if (existed) {
+            syncName();
+        }
+        return existed;
+    }
+
+    /**
+     * Creates a directory at this path, unless there is one. Missing parents get the setup, but the default permissions.
+     *
+     * @throws FileAlreadyExistsException if the path or a parent is not a directory
+     */
+    public void createDirectories() throws IOException {
+        if (Files.isDirectory(path)) {
+            return;
+        }
+        Path parent = path.toAbsolutePath().getParent();
+        if (parent != null) {
+            at(parent, opener).withSetup(setup).createDirectories();
+        }
+        try {
+            setUp(Files.createDirectory(path, attributes()));
+        } catch (FileAlreadyExistsException e) {
+            if (!Files.isDirectory(path)) {
+                throw e;
+            }
+        }
+        syncDirectory(path, opener);
+        syncName();
+    }
+
+    /** Makes the name durable after the caller has created it by other means. */
+    public void syncName() {
+        syncDirectory(parentOf(path), opener);
+    }
+
+    private static Path parentOf(Path file) {
+        return Objects.requireNonNull(file.toAbsolutePath().getParent());
+    }
+
+    /**
+     * Makes the names in a directory durable. Shared folders of virtual machines, some network file systems and unreadable directories do not
+     * support this. Their files are still complete, so a failure is only logged, once per directory.
+     */
+    public static void syncDirectory(Path directory, Opener opener) {
+        if (OperatingSystem.current() == OperatingSystem.WINDOWS) {
+            return; // Windows cannot open a directory; its file system journals renames.
+        }
+        try (FileChannel handle = opener.open(directory, READ)) {
+            handle.force(true);
+        } catch (IOException e) {
+            if (UNSYNCABLE.size() >= UNSYNCABLE_MAX) {
+                UNSYNCABLE.clear();
+            }
+            if (UNSYNCABLE.add(directory)) {
+                LOG.warn(
+                        "cannot fsync the directory {} ({}); its files are complete, but recent changes may be lost"
+                                + " if power fails",
+                        directory,
+                        e.toString());
+            }
+        }
+    }
+
+    /**
+     * Replaces a file atomically for its readers, but not durably. Only for a cache, or other content whose damage is detected and whose loss is harmless.
+     *
+     * @param temporary a file of this call alone, in the same directory; it is gone afterwards
+     */
+    public static void writeUnsynced(Path file, Path temporary, Content content) throws IOException {
+        try {
+            try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(temporary))) {
+                content.writeTo(out);
+            }
+            Replacement.system().move(temporary, file);
+        } catch (IOException | RuntimeException e) {
+            Files.deleteIfExists(temporary);
+            throw e;
+        }
+    }
+}

@@ -1,0 +1,66 @@
+package dev.banyan.overlay.base.platform;
+
+import java.util.List;
+import java.util.regex.Pattern;
+
+/** The command interpreter of an operating system. */
+public enum CommandShell {
+    /** {@code /bin/sh}. */
+    POSIX("[\\p{L}\\p{N}_./:@%+=,-]+") {
+        @Override
+        public List<String> command(String line) {
+            return List.of("/bin/sh", "-c", line);
+        }
+
+        @Override
+        String quote(String word) {
+            return "'" + word.replace("'", "'\\''") + "'";
+        }
+    },
+
+    /** {@code cmd.exe}. Its quoted words are also valid in PowerShell, unless they contain {@code $} or a backtick. */
+    CMD("[\\p{L}\\p{N}_./:+\\\\-]+") {
+        @Override
+        public List<String> command(String line) {
+            // The JDK passes a quoted argument unchanged, and /s removes only the outer quotes.
+            return List.of("cmd.exe", "/d", "/s", "/c", '"' + line + '"');
+        }
+
+        @Override
+        String quote(String word) {
+            // Backslashes escape only when they precede a quote.
+            return '"' + word.replaceAll("(\\\\*)\"", "$1$1\"\"").replaceAll("(\\\\+)$", "$1$1") + '"';
+        }
+    };
+
+    private final Pattern plain;
+
+    CommandShell(String plain) {
+        this.plain = Pattern.compile(plain);
+    }
+
+    /** The interpreter of this system. */
+    public static CommandShell current() {
+        return OperatingSystem.current() == OperatingSystem.WINDOWS ? CMD : POSIX;
+    }
+
+    /** The program and arguments that run a command line. */
+    public abstract List<String> command(String line);
+
+    /** Whether a variable with this value could become part of a command. {@code cmd.exe} expands variables before it parses a line. */
+    public boolean mayInterpret(String value) {
+        return this == CMD && value.chars().anyMatch(c -> c < ' ' || "\"&|<>^%!()".indexOf(c) >= 0);
+    }
+
+    /** Whether this exit code means that a program was not found, or is not executable. */
+    public boolean couldNotStart(int exitCode) {
+        return exitCode == 126 || exitCode == 127 || (this == CMD && exitCode == 9009);
+    }
+
+    abstract String quote(String word);
+
+    /** Returns the text as one argument, quoted if necessary. */
+    public String word(String text) {
+        return plain.matcher(text).matches() ? text : quote(text);
+    }
+}

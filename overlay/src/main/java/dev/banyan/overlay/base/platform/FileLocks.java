@@ -1,0 +1,46 @@
+package dev.banyan.overlay.base.platform;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
+
+/**
+ * Locks that exclude other processes. Windows enforces a lock on every reader of its range, so a lock covers one byte far beyond any content. It
+ * still conflicts with the whole-file locks of earlier releases. A lock lasts until its channel is closed, and on POSIX systems only until the
+ * process closes any channel of the file.
+ */
+public final class FileLocks {
+    private static final long POSITION = 1L << 62;
+
+    /** The result of an attempt to lock a file. */
+    public enum Attempt {
+        ACQUIRED,
+        HELD_BY_THIS_PROCESS,
+        HELD_BY_ANOTHER_PROCESS
+    }
+
+    private FileLocks() {}
+
+    /** Locks a writable file, without waiting. */
+    public static Attempt tryExclusive(FileChannel file) throws IOException {
+        return attempt(file, false);
+    }
+
+    /** Locks a readable file, without waiting. Other processes can take a shared lock too, but no other channel of this JVM can. */
+    public static Attempt tryShared(FileChannel file) throws IOException {
+        return attempt(file, true);
+    }
+
+    /** Locks a writable file, and waits for other processes as long as necessary. The caller excludes the threads of this JVM. */
+    public static void awaitExclusive(FileChannel file) throws IOException {
+        file.lock(POSITION, 1, false);
+    }
+
+    private static Attempt attempt(FileChannel file, boolean isShared) throws IOException {
+        try {
+            return file.tryLock(POSITION, 1, isShared) == null ? Attempt.HELD_BY_ANOTHER_PROCESS : Attempt.ACQUIRED;
+        } catch (OverlappingFileLockException e) {
+            return Attempt.HELD_BY_THIS_PROCESS;
+        }
+    }
+}

@@ -1,0 +1,46 @@
+package dev.banyan.overlay.base.platform;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** POSIX modes as numbers, as they travel in transfers. All methods block and follow links. */
+public final class FileModes {
+    /** The mode of a file on a system without modes. */
+    public static final int NONE = UnixAttributes.ABSENT;
+
+    private static final int PERMISSIONS = 0777;
+
+    private FileModes() {}
+
+    /** The nine permission bits, or {@link #NONE}. */
+    public static int of(Path file) throws IOException {
+        int mode = UnixAttributes.mode(file);
+        return mode == NONE ? NONE : mode & PERMISSIONS;
+    }
+
+    /** Sets a mode of 0..07777. Does nothing for {@link #NONE}, or on a system without modes. */
+    public static void set(Path file, int mode) throws IOException {
+        if (mode != NONE && UnixAttributes.exist(file)) {
+            Files.setAttribute(file, "unix:mode", mode);
+        }
+    }
+
+    /** The mode that the umask and the default ACL give a new file in a directory, or {@link #NONE}. Only creating one tells. */
+    public static int ofNewFiles(Path directory) throws IOException {
+        return UnixAttributes.exist(directory) ? ofProbe(Files.createFile(Links.probeIn(directory))) : NONE;
+    }
+
+    /** As {@link #ofNewFiles}, for a subdirectory. */
+    public static int ofNewDirectories(Path directory) throws IOException {
+        return UnixAttributes.exist(directory) ? ofProbe(Files.createDirectory(Links.probeIn(directory))) : NONE;
+    }
+
+    private static int ofProbe(Path created) throws IOException {
+        try {
+            return of(created);
+        } finally {
+            Files.delete(created);
+        }
+    }
+}

@@ -1,0 +1,58 @@
+package dev.banyan.overlay.base.platform;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.attribute.GroupPrincipal;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.UserPrincipal;
+import java.nio.file.attribute.UserPrincipalLookupService;
+import java.nio.file.attribute.UserPrincipalNotFoundException;
+import java.util.HashMap;
+import java.util.Map;
+
+/** Gives files to users and groups, and caches their IDs. Blocking; one thread. */
+public final class FileOwners {
+    private final Map<String, UserPrincipal> users = new HashMap<>();
+    private final Map<String, GroupPrincipal> groups = new HashMap<>();
+
+    /** This system has no such user or group. */
+    public static final class UnknownException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        private final boolean isGroup;
+
+        private UnknownException(boolean isGroup, UserPrincipalNotFoundException cause) {
+            super(cause);
+            this.isGroup = isGroup;
+        }
+
+        /** Whether the user exists, but the group does not. */
+        public boolean isGroup() {
+            return isGroup;
+        }
+    }
+
+    /** Sets the user and the group, each a name or a number. Follows no link, and does nothing on a system without modes. */
+    public void give(Path file, String userName, String groupName) throws IOException {
+        PosixFileAttributeView posix =
+                Files.getFileAttributeView(file, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
+        if (posix == null) {
+            return;
+        }
+        UserPrincipalLookupService known = file.getFileSystem().getUserPrincipalLookupService();
+        try {
+            if (!users.containsKey(userName)) {
+                users.put(userName, known.lookupPrincipalByName(userName));
+            }
+            if (!groups.containsKey(groupName)) {
+                groups.put(groupName, known.lookupPrincipalByGroupName(groupName));
+            }
+        } catch (UserPrincipalNotFoundException e) {
+            throw new UnknownException(users.containsKey(userName), e);
+        }
+        posix.setOwner(users.get(userName));
+        posix.setGroup(groups.get(groupName));
+    }
+}

@@ -1,0 +1,43 @@
+package dev.banyan.overlay.base.platform;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/** Syncs a whole file system at once, which Java cannot do by itself. */
+public final class FileSystemSync {
+    private FileSystemSync() {}
+
+    /**
+     * Starts a program that exits with 0 once the file system of a path is on disk.
+     *
+     * @return empty except on Linux. Elsewhere, {@code sync} ignores its arguments and may exit before the writes are complete
+     */
+    public static Optional<Process> start(OperatingSystem system, Path path) throws IOException {
+        if (system != OperatingSystem.LINUX) {
+            return Optional.empty();
+        }
+        Process sync = new ProcessBuilder("sync", "-f", path.toString())
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                .start();
+        sync.getOutputStream().close();
+        return Optional.of(sync);
+    }
+
+    /** Syncs the file system of a path, and returns whether that has succeeded within a minute. Blocking. */
+    public static boolean run(Path path) throws IOException {
+        Optional<Process> sync = start(OperatingSystem.current(), path);
+        try {
+            return sync.isPresent()
+                    && sync.get().waitFor(1, TimeUnit.MINUTES)
+                    && sync.get().exitValue() == 0;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        } finally {
+            sync.ifPresent(Process::destroyForcibly);
+        }
+    }
+}

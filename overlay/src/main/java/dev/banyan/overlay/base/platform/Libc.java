@@ -1,0 +1,25 @@
+package dev.banyan.overlay.base.platform;
+
+import java.util.regex.Pattern;
+
+/** The C library of this process. */
+public final class Libc {
+    /** Musl is its own loader. Alpine and Debian name the file differently. */
+    private static final Pattern MUSL =
+            Pattern.compile("/(ld-musl-[^/\\s]+|libc\\.musl-[^/\\s]+|[^/\\s]*musl/(lib/)?libc\\.so)");
+
+    private static final boolean IS_MUSL =
+            ProcFiles.read("self/maps").map(Libc::mapsMusl).orElse(false);
+
+    private Libc() {}
+
+    /** Whether this JVM runs on musl, as on Alpine. A native library that was built for glibc may crash it. */
+    public static boolean isMusl() {
+        return IS_MUSL;
+    }
+
+    /** Takes the memory map of a process, because a system may have both C libraries installed. */
+    static boolean mapsMusl(String maps) {
+        return MUSL.matcher(maps).find();
+    }
+}

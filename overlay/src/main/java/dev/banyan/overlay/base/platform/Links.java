@@ -1,0 +1,120 @@
+package dev.banyan.overlay.base.platform;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.HexFormat;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
+
+/** Symbolic and hard links. A received directory is committed by replacing a symbolic link. Blocking; thread-safe. */
+public final class Links {
+    /** Beyond this many directories, all are probed again. */
+    private static final int PROBED_MAX = 1000;
+
+    private static final Links SYSTEM = new Links(OperatingSystem.current(), Links::createSymbolic);
+
+    /** Creates a symbolic link. Tests imitate other file systems here. */
+    @FunctionalInterface
+    interface Linker {
+        void create(Path link, Path target) throws IOException;
+    }
+
+    private final OperatingSystem system;
+    private final Linker linker;
+
+    /** The directories that support links. A failure is not remembered, so that a repair needs no restart. */
+    private final Set<Path> probed = ConcurrentHashMap.newKeySet();
+
+    Links(OperatingSystem system, Linker linker) {
+        this.system = system;
+        this.linker = linker;
+    }
+
+    /** The instance for this process. */
+    public static Links system() {
+        return SYSTEM;
+    }
+
+    /** Creates a symbolic link, whose target need not exist. */
+    public static void createSymbolic(Path link, Path target) throws IOException {
+        try {
+            Files.createSymbolicLink(link, target);
+        } catch (UnsupportedOperationException e) {
+            throw new IOException("cannot create " + link + ": its file system has no symbolic links", e);
+        }
+    }
+
+    /** Gives an existing file another name, and returns that. */
+    public static Path createHard(Path link, Path existing) throws IOException {
+        try {
+            return Files.createLink(link, existing);
+        } catch (UnsupportedOperationException e) {
+            throw new IOException("cannot create " + link + ": its file system has no hard links", e);
+        }
+    }
+
+    /** Whether there is no {@link #obstacle}. */
+    public boolean canLink(Path directory) {
+        return obstacle(directory).isEmpty();
+    }
+
+    /**
+     * Why directories, deployments and images cannot be received here, with the remedy. Empty also if the directory is missing, full or read-only,
+     * which the next write reports more precisely.
+     */
+    public Optional<String> obstacle(Path directory) {
+        if (system == OperatingSystem.WINDOWS) {
+            // Even with the privilege to create links, a rename cannot replace one that points to a directory.
+            return Optional.of("a Windows member cannot receive directories, deployments or images, because it cannot"
+                    + " switch a symbolic link atomically; select other members, or send an archive");
+        }
+        if (probed.contains(directory)) {
+            return Optional.empty();
+        }
+        Path probe = probeIn(directory);
+        if (!probe(probe)) {
+            return canCreate(probe)
+                    ? Optional.of("the file system of " + directory + " has no symbolic links, which directories,"
+                            + " deployments and images need; choose another receive directory, or send an archive")
+                    : Optional.empty();
+        }
+        if (probed.size() >= PROBED_MAX) {
+            probed.clear();
+        }
+        probed.add(directory);
+        return Optional.empty();
+    }
+
+    /** An unused name of the form of a partial copy, so that it is cleaned up after a crash. */
+    static Path probeIn(Path directory) {
+        return directory.resolve(
+                ".new." + HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextLong()) + ".part");
+    }
+
+    private boolean probe(Path link) {
+        try {
+            linker.create(link, Path.of("probe"));
+            boolean isLink = Files.isSymbolicLink(link);
+            Files.deleteIfExists(link);
+            return isLink;
+        } catch (IOException refused) {
+            return false;
+        }
+    }
+
+    /** With content, because a link may need a block too. */
+    private static boolean canCreate(Path file) {
+        try (FileChannel channel = FileChannel.open(
+                file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE)) {
+            return channel.write(ByteBuffer.allocate(1)) == 1;
+        } catch (IOException refused) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,148 @@
+package dev.banyan.overlay.base.platform;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Stream;
+
+/**
+ * Chooses where native libraries are unpacked from their jars: the JVM's temporary directory, or the {@linkplain Scratch#offer state directory} if that one
+ * is read-only or mounted {@code noexec}. A directory that the application has configured for a library takes precedence. Thread-safe; all methods block.
+ */
+public final class NativeLibraries {
+    private static final String PREFIX = "banyan-native";
+    private static final String NETTY_DIRECTORY = "io.netty.native.workdir";
+
+    /** A younger directory may belong to a process that is about to load its library. */
+    private static final Duration LEFTOVER_AGE = Duration.ofMinutes(10);
+
+    /** Unpacks and loads one library. */
+    @FunctionalInterface
+    public interface Loader {
+        /** Reads the directory from the library's system property. */
+        void load() throws Exception;
+    }
+
+    private NativeLibraries() {}
+
+    /**
+     * Redirects Netty if necessary. Netty reads its property once, so this must precede the first use of epoll or BoringSSL.
+     *
+     * @return a warning with the remedy, if no directory is usable
+     */
+    public static synchronized Optional<String> prepare() {
+        if (System.getProperty(NETTY_DIRECTORY) != null
+                || System.getProperty("io.netty.tmpdir") != null
+                || canExecute(Scratch.systemDirectory())) {
+            return Optional.empty();
+        }
+        Optional<Path> replacement = replacement();
+        replacement.ifPresent(directory -> System.setProperty(NETTY_DIRECTORY, directory.toString()));
+        return replacement.isPresent() ? Optional.empty() : Optional.of(warning(Scratch.systemDirectory()));
+    }
+
+    /** The consequence and the remedy if neither this temporary directory nor the state directory is usable. */
+    public static String warning(Path temporary) {
+        return "the temporary directory " + temporary
+                + " is missing, read-only or mounted noexec, so native libraries cannot be loaded; set"
+                + " banyan.state-directory, or the system property java.io.tmpdir, to a writable directory that allows execution";
+    }
+
+    /**
+     * Loads a library from a private directory, which is deleted afterwards. Left alone, a library may leave a copy behind whenever the process is killed.
+     *
+     * @param property the system property in which the library looks for its directory; it is restored afterwards
+     * @throws IOException with the remedy, if the library cannot be unpacked or loaded
+     */
+    public static synchronized void load(String property, Loader loader) throws IOException {
+        String configured = System.getProperty(property);
+        Path parent = configured != null ? Path.of(configured) : replacement().orElseGet(Scratch::systemDirectory);
+        try {
+            Path own = Scratch.createDirectory(parent, PREFIX);
+            if (OperatingSystem.current() == OperatingSystem.WINDOWS) {
+                deleteLeftovers(parent, own);
+            }
+            System.setProperty(property, own.toString());
+            try {
+                loader.load();
+            } finally {
+                System.getProperties().compute(property, (key, temporary) -> configured);
+                delete(own);
+            }
+        } catch (Exception | UnsatisfiedLinkError e) {
+            throw new IOException(
+                    "cannot load the native library from " + parent + ": "
+                            + e.toString().lines().findFirst().orElse("") + "; set the system property " + property
+                            + " to a writable directory that is not mounted noexec",
+                    e);
+        }
+    }
+
+    private static Optional<Path> replacement() {
+        return Scratch.fallback().filter(state -> !canExecute(Scratch.systemDirectory()) && canExecute(state));
+    }
+
+    /** Whether a library can be written to this directory and loaded from it. */
+    public static boolean canExecute(Path directory) {
+        Path probe = directory.resolve(
+                "." + PREFIX + Long.toHexString(ThreadLocalRandom.current().nextLong()));
+        try {
+            Files.createFile(probe, Permissions.atCreation(probe, "rwx------"));
+            try {
+                // On a noexec mount, access(2) denies execution whatever the mode.
+                return !Permissions.arePosix(probe) || Files.isExecutable(probe);
+            } finally {
+                Files.deleteIfExists(probe);
+            }
+        } catch (IOException unusable) {
+            return false;
+        }
+    }
+
+    /**
+     * Windows refuses to delete a loaded library, so a later process does it. In a shared temporary directory, another user could plant a junction,
+     * which Java walks like a directory; so only directories with the owner of this process's own one are deleted.
+     */
+    static void deleteLeftovers(Path parent, Path own) {
+        long limitMillis = System.currentTimeMillis() - LEFTOVER_AGE.toMillis();
+        try (DirectoryStream<Path> directories = Files.newDirectoryStream(parent, PREFIX + "[0-9]*")) {
+            for (Path directory : directories) {
+                if (directory.toFile().lastModified() < limitMillis && isLike(own, directory)) {
+                    delete(directory);
+                }
+            }
+        } catch (IOException | DirectoryIteratorException unlisted) {
+            // Ordinary accounts can write to the system's temporary directory, but not list it.
+        }
+    }
+
+    private static boolean isLike(Path own, Path directory) {
+        try {
+            BasicFileAttributes attributes =
+                    Files.readAttributes(directory, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+            return attributes.isDirectory()
+                    && !attributes.isOther()
+                    && Files.getOwner(directory, LinkOption.NOFOLLOW_LINKS).equals(Files.getOwner(own));
+        } catch (IOException hidden) {
+            return false;
+        }
+    }
+
+    private static void delete(Path directory) {
+        try (Stream<Path> files = Files.walk(directory)) {
+            files.sorted(Comparator.reverseOrder()).map(Path::toFile).forEach(File::delete);
+        } catch (IOException | UncheckedIOException inUse) {
+            // Another user's directory, or one that another process is deleting.
+        }
+    }
+}

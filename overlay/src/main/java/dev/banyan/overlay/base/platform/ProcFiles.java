@@ -1,0 +1,34 @@
+package dev.banyan.overlay.base.platform;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/** Linux's {@code /proc}. Other systems have no such files, so every caller needs a fallback. All methods block. */
+public final class ProcFiles {
+    private static final boolean EXIST = OperatingSystem.current() == OperatingSystem.LINUX;
+
+    private ProcFiles() {}
+
+    /** The path of an entry such as {@code self/fd}, which need not exist; empty on other systems. */
+    public static Optional<Path> path(String name) {
+        return EXIST ? Optional.of(Path.of("/proc", name)) : Optional.empty();
+    }
+
+    /** The content of a file such as {@code self/stat}, one character per byte; empty if it cannot be read. */
+    public static Optional<String> read(String name) {
+        return path(name).flatMap(ProcFiles::read);
+    }
+
+    private static Optional<String> read(Path file) {
+        // Files.readString starts with a one-byte read, after which a sysctl file reports its end.
+        try (InputStream in = Files.newInputStream(file)) {
+            return Optional.of(new String(in.readNBytes(Integer.MAX_VALUE), StandardCharsets.ISO_8859_1));
+        } catch (IOException unreadable) {
+            return Optional.empty();
+        }
+    }
+}

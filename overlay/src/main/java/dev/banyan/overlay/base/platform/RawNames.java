@@ -1,0 +1,124 @@
+package dev.banyan.overlay.base.platform;
+
+import java.io.ByteArrayOutputStream;
+import java.io.File;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.HexFormat;
+
+/**
+ * Names of files as the file system has them: bytes, which need not be text. Each character of a raw name is one byte, 0 to 255.
+ *
+ * <p>A {@link Path} keeps such bytes, but shows them as text in the encoding of this process. Only its URI has them all.
+ */
+public final class RawNames {
+    private static final boolean HAS_BYTES = File.separatorChar == '/';
+    private static final Path ROOT = Path.of(File.separator);
+    private static final char ASCII_MAX = 0x7F;
+
+    /** Whether names that are UTF-8 need no URI, which is slow. Java on macOS would normalize them. */
+    private static final boolean KEEPS_UTF_8 =
+            NameRules.current().equals(new NameRules(OperatingSystem.LINUX, StandardCharsets.UTF_8));
+
+    private RawNames() {}
+
+    /** The last name of a path. */
+    public static String of(Path file) {
+        return ofRelative(file.getFileName());
+    }
+
+    /** What a symbolic link says, which need not exist. */
+    public static String ofTarget(Path target) {
+        // Not made relative: that would drop "x/..", which is no detour where x is a link.
+        String raw = ofRelative(target);
+        return target.isAbsolute() && HAS_BYTES && !raw.startsWith("/") ? "/" + raw : raw;
+    }
+
+    private static String ofRelative(Path name) {
+        String text = name.toString().replace(File.separatorChar, '/');
+        if (isAscii(text)) {
+            return text;
+        }
+        if (isExact(text)) {
+            return ofText(text);
+        }
+        String uri = ROOT.resolve(name).toUri().getRawPath();
+        // A directory that happens to have this path gets a slash at the end.
+        int end = uri.endsWith("/") ? uri.length() - 1 : uri.length();
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream(end);
+        for (int at = 1; at < end; at++) {
+            char c = uri.charAt(at);
+            if (c == '%') {
+                bytes.write(Integer.parseInt(uri.substring(at + 1, at + 3), 16));
+                at += 2;
+            } else {
+                bytes.write(c);
+            }
+        }
+        return raw(bytes.toByteArray());
+    }
+
+    /** The path of a raw name, relative or absolute. */
+    public static Path toPath(String raw) {
+        if (isAscii(raw)) {
+            return Path.of(raw);
+        }
+        byte[] bytes = raw.getBytes(StandardCharsets.ISO_8859_1);
+        String text = new String(bytes, StandardCharsets.UTF_8);
+        if (isExact(text)) {
+            return Path.of(text);
+        }
+        StringBuilder uri = new StringBuilder("file://");
+        if (bytes[0] != '/') {
+            uri.append('/');
+        }
+        for (byte b : bytes) {
+            boolean plain = b == '/' || (b >= '0' && b <= '9') || (b >= 'A' && b <= 'Z') || (b >= 'a' && b <= 'z');
+            if (plain) {
+                uri.append((char) b);
+            } else {
+                uri.append('%').append(HexFormat.of().toHexDigits(b));
+            }
+        }
+        Path absolute = Path.of(URI.create(uri.toString()));
+        return bytes[0] == '/' ? absolute : absolute.subpath(0, absolute.getNameCount());
+    }
+
+    /** Whether the text of a name tells all its bytes. */
+    private static boolean isExact(String text) {
+        return !HAS_BYTES || (KEEPS_UTF_8 && text.indexOf('\uFFFD') < 0);
+    }
+
+    /** The raw form of a text in UTF-8. */
+    public static String ofText(String text) {
+        return raw(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** The text of a raw name. Bytes that are not UTF-8 become U+FFFD. */
+    public static String decoded(String raw) {
+        return new String(raw.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
+    }
+
+    /** How a raw name reads, for messages. */
+    public static String text(String raw) {
+        return decoded(raw)
+                .codePoints()
+                .map(c -> Character.isISOControl(c) ? '\uFFFD' : c)
+                .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append)
+                .toString();
+    }
+
+    private static String raw(byte[] bytes) {
+        return new String(bytes, StandardCharsets.ISO_8859_1);
+    }
+
+    private static boolean isAscii(String text) {
+        for (int at = 0; at < text.length(); at++) {
+            if (text.charAt(at) > ASCII_MAX) {
+                return false;
+            }
+        }
+        return true;
+    }
+}

@@ -1,0 +1,168 @@
+package dev.banyan.overlay.base.platform;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Renames files atomically, but not durably; see {@link AtomicFile} for that. Windows refuses to replace a file that is open, so there a rename
+ * closes the {@linkplain #track tracked} handles of this process, and waits briefly for other programs, such as virus scanners. Blocking;
+ * thread-safe.
+ */
+public final class Replacement {
+    private static final int ATTEMPTS_MAX = 40;
+    private static final Duration PAUSE = Duration.ofMillis(50);
+
+    private static final Replacement SYSTEM = new Replacement(
+            OperatingSystem.current(),
+            (source, target) ->
+                    Files.move(source, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING),
+            PAUSE);
+
+    /** One attempt. Tests imitate Windows here. */
+    @FunctionalInterface
+    public interface Rename {
+        void apply(Path source, Path target) throws IOException;
+    }
+
+    private final boolean isBlockedByReaders;
+    private final Rename rename;
+    private final Duration pause;
+
+    /** One element for each tracked file that is open. */
+    private final Set<Handle> handles = ConcurrentHashMap.newKeySet();
+
+    /** @param pause between two attempts */
+    public Replacement(OperatingSystem system, Rename rename, Duration pause) {
+        this.isBlockedByReaders = system == OperatingSystem.WINDOWS;
+        this.rename = rename;
+        this.pause = pause;
+    }
+
+    /** The instance for this process. */
+    public static Replacement system() {
+        return SYSTEM;
+    }
+
+    /** Whether a file that one process has open cannot be replaced by another. */
+    public boolean isBlockedByReaders() {
+        return isBlockedByReaders;
+    }
+
+    /**
+     * Registers a file that stays open for long, and whose reader can cope with losing it.
+     *
+     * @param path the name that the file has
+     * @param file closed with the result, and earlier if that is necessary to replace it
+     */
+    public Handle track(Path path, Closeable file) {
+        Handle handle = new Handle(isBlockedByReaders ? realPath(path) : path, file);
+        if (isBlockedByReaders) {
+            handles.add(handle);
+        }
+        return handle;
+    }
+
+    /** An open file that gives way to its replacement. */
+    public final class Handle implements Closeable {
+        private final Path path;
+        private final Closeable file;
+        private volatile boolean isDisplaced;
+
+        private Handle(Path path, Closeable file) {
+            this.path = path;
+            this.file = file;
+        }
+
+        /** Whether the file was closed so that it could be replaced. */
+        public boolean isDisplaced() {
+            return isDisplaced;
+        }
+
+        @Override
+        public void close() throws IOException {
+            handles.remove(this);
+            file.close();
+        }
+    }
+
+    /** Renames a file or tree within its file system. A file at the target is replaced. */
+    public void move(Path source, Path target) throws IOException {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                closeHandles(target);
+                rename.apply(source, target);
+                return;
+            } catch (FileSystemException e) {
+                if (!mayBeInUse(e, target)) {
+                    throw e;
+                }
+                if (attempt == ATTEMPTS_MAX) {
+                    throw new InUseException(Files.exists(target, LinkOption.NOFOLLOW_LINKS) ? target : source, e);
+                }
+                pause();
+            }
+        }
+    }
+
+    /** A rename has failed on Windows, most likely because of another program. */
+    public static final class InUseException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        private InUseException(Path file, FileSystemException cause) {
+            super(
+                    "another program has " + file + " open, or it is write-protected"
+                            + (cause.getReason() == null
+                                    ? ""
+                                    : " (" + cause.getReason().strip() + ")")
+                            + "; close the file or make it writable, and try again",
+                    cause);
+        }
+    }
+
+    /** Java has no subclass for a sharing violation. */
+    private boolean mayBeInUse(FileSystemException failure, Path target) {
+        return isBlockedByReaders
+                && (failure instanceof AccessDeniedException || failure.getClass() == FileSystemException.class)
+                && !Files.isDirectory(target, LinkOption.NOFOLLOW_LINKS);
+    }
+
+    private void closeHandles(Path target) throws IOException {
+        if (handles.isEmpty()) {
+            return;
+        }
+        Path real = realPath(target);
+        for (Handle handle : handles) {
+            if (handle.path.equals(real)) {
+                handle.isDisplaced = true;
+                handle.close();
+            }
+        }
+    }
+
+    private static Path realPath(Path path) {
+        try {
+            return path.toRealPath();
+        } catch (IOException missing) {
+            return path.toAbsolutePath().normalize();
+        }
+    }
+
+    private void pause() throws InterruptedIOException {
+        try {
+            Thread.sleep(pause.toMillis());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted while waiting to replace a file");
+        }
+    }
+}

@@ -1,0 +1,188 @@
+package dev.banyan.overlay.base.platform;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.SeekableByteChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.OpenOption;
+import java.nio.file.Path;
+import java.nio.file.SecureDirectoryStream;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+
+/**
+ * File access for root in the directories of another user, who can replace any entry with a symbolic link at any time. Each operation is relative to an
+ * open directory, so it applies to what was checked. Where the platform lacks {@code openat}, the check precedes the operation. All methods block.
+ */
+public final class RootAccess {
+    private static final String ROOT = "root";
+
+    private RootAccess() {}
+
+    /** Throws if this is root, and the path passes through another user's symbolic link to something that this user does not own. */
+    public static void refuseForeignLinks(Path path) throws IOException {
+        if (isRoot()) {
+            resolve(path);
+        }
+    }
+
+    /** Reads text in UTF-8, subject to {@link #refuseForeignLinks}. */
+    public static String read(Path file) throws IOException {
+        try (InputStream in =
+                isRoot() ? Channels.newInputStream(openResolved(resolve(file))) : Files.newInputStream(file)) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    /** Appends text in UTF-8 and syncs it, subject to {@link #refuseForeignLinks}. Creates a missing file. */
+    public static void append(Path file, String text) throws IOException {
+        OpenOption[] options = {
+            StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.APPEND, StandardOpenOption.SYNC
+        };
+        try (OutputStream out = isRoot()
+                ? Channels.newOutputStream(openResolved(resolve(file), options))
+                : Files.newOutputStream(file, options)) {
+            out.write(text.getBytes(StandardCharsets.UTF_8));
+        }
+    }
+
+    /** Fails if any part of the path has become a link. Opens for reading by default. */
+    static SeekableByteChannel openResolved(Path real, OpenOption... options) throws IOException {
+        Set<OpenOption> all = new HashSet<>(List.of(options));
+        all.add(LinkOption.NOFOLLOW_LINKS);
+        try (DirectoryStream<Path> parent = openParent(real)) {
+            return parent instanceof SecureDirectoryStream<Path> secure
+                    ? secure.newByteChannel(name(real), all)
+                    : Files.newByteChannel(real, all);
+        } catch (NoSuchFileException e) {
+            throw new NoSuchFileException(real.toString());
+        }
+    }
+
+    /** Changes the owner or mode of a directory's entry. */
+    @FunctionalInterface
+    interface Change {
+        /** Applies the change. The view follows no link. */
+        void apply(PosixFileAttributeView entry, PosixFileAttributes directory) throws IOException;
+    }
+
+    /** Changes a file or directory that this process has just created, subject to {@link #refuseForeignLinks}. */
+    static void change(Path created, Change change) throws IOException {
+        Path directory = resolve(Objects.requireNonNull(created.toAbsolutePath().getParent()));
+        Path real = directory.resolve(name(created));
+        try (DirectoryStream<Path> parent = openParent(real)) {
+            change.apply(
+                    view(parent, real), view(parent, directory.resolve(".")).readAttributes());
+        }
+    }
+
+    /** Gives a file that root has just created to the owner of its directory. Does nothing for other users. */
+    public static void inheritOwner(Path created) throws IOException {
+        Path parent = created.toAbsolutePath().getParent();
+        if (UnixAttributes.uid(created, LinkOption.NOFOLLOW_LINKS) != 0
+                || parent == null
+                || UnixAttributes.uid(parent) == 0) {
+            return;
+        }
+        try {
+            change(created, (entry, directory) -> {
+                entry.setGroup(directory.group());
+                entry.setOwner(directory.owner());
+            });
+        } catch (FileSystemException e) {
+            // Root in a container may lack CAP_CHOWN. It then runs the node itself.
+        }
+    }
+
+    /** Sets the mode of a file that root has just created, as {@code ls -l} shows it. */
+    public static void setPermissions(Path created, String permissions) throws IOException {
+        change(created, (entry, directory) -> entry.setPermissions(PosixFilePermissions.fromString(permissions)));
+    }
+
+    /** Gives a file that root has just created the owner of another. */
+    public static void copyOwner(Path model, Path created) throws IOException {
+        change(created, (entry, directory) -> entry.setOwner(Files.getOwner(model)));
+    }
+
+    /** Gives a file that root has just created the group of another. */
+    public static void copyGroup(Path model, Path created) throws IOException {
+        change(
+                created,
+                (entry, directory) -> entry.setGroup(
+                        Files.readAttributes(model, PosixFileAttributes.class).group()));
+    }
+
+    /** Returns the path without links. It need not exist. */
+    static Path resolve(Path path) throws IOException {
+        Path absolute = path.toAbsolutePath();
+        Path real = Objects.requireNonNull(absolute.getRoot());
+        for (Path name : absolute) {
+            Path next = real.resolve(name).normalize();
+            real = Files.isSymbolicLink(next) ? follow(next) : next;
+        }
+        return real;
+    }
+
+    private static Path follow(Path link) throws IOException {
+        PosixFileAttributes own = attributes(link);
+        if (!own.isSymbolicLink()) {
+            return link;
+        }
+        boolean exists = Files.exists(link);
+        Path target = exists ? link.toRealPath() : link;
+        if (!own.owner().getName().equals(ROOT)
+                && !(exists && attributes(target).owner().equals(own.owner()))) {
+            throw new IOException(
+                    link + " is a symbolic link of the user " + own.owner().getName()
+                            + " to a file that this user does not own; remove it, or run this as that user");
+        }
+        return target;
+    }
+
+    private static PosixFileAttributes attributes(Path real) throws IOException {
+        try (DirectoryStream<Path> parent = openParent(real)) {
+            return view(parent, real).readAttributes();
+        }
+    }
+
+    private static PosixFileAttributeView view(DirectoryStream<Path> parent, Path real) {
+        return parent instanceof SecureDirectoryStream<Path> secure
+                ? secure.getFileAttributeView(name(real), PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS)
+                : Files.getFileAttributeView(real, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
+    }
+
+    @SuppressWarnings("StreamResourceLeak") // The caller closes it.
+    private static DirectoryStream<Path> openParent(Path real) throws IOException {
+        Path parent = Objects.requireNonNullElse(real.getParent(), real);
+        if (parent.getParent() == null) {
+            return Files.newDirectoryStream(parent);
+        }
+        try (DirectoryStream<Path> above = openParent(parent)) {
+            return above instanceof SecureDirectoryStream<Path> secure
+                    ? secure.newDirectoryStream(name(parent), LinkOption.NOFOLLOW_LINKS)
+                    : Files.newDirectoryStream(parent);
+        }
+    }
+
+    private static Path name(Path path) {
+        return Objects.requireNonNullElse(path.getFileName(), path);
+    }
+
+    /** Whether this process runs as root. A Windows account of that name is an ordinary one. */
+    public static boolean isRoot() {
+        return OperatingSystem.current() != OperatingSystem.WINDOWS && ROOT.equals(System.getProperty("user.name"));
+    }
+}

@@ -1,0 +1,53 @@
+package dev.banyan.overlay.base.platform;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+
+/** The fields of {@code stat(2)} that Java has no portable API for. Each has a stated value on other systems. All methods block. */
+public final class UnixAttributes {
+    /** The result of {@link #uid}, {@link #gid} and {@link #mode} on other systems. */
+    public static final int ABSENT = -1;
+
+    private UnixAttributes() {}
+
+    /** Whether this path's file system has these fields. */
+    public static boolean exist(Path path) {
+        return Permissions.hasView(path, "unix");
+    }
+
+    /** The owner's user ID, or {@link #ABSENT}. */
+    public static int uid(Path path, LinkOption... options) throws IOException {
+        return exist(path) ? (int) Files.getAttribute(path, "unix:uid", options) : ABSENT;
+    }
+
+    /** The group ID, or {@link #ABSENT}. */
+    public static int gid(Path path) throws IOException {
+        return exist(path) ? (int) Files.getAttribute(path, "unix:gid") : ABSENT;
+    }
+
+    /** The type and permission bits, or {@link #ABSENT}. */
+    public static int mode(Path path) throws IOException {
+        return exist(path) ? (int) Files.getAttribute(path, "unix:mode") : ABSENT;
+    }
+
+    /** The inode number, or 0. Follows links. */
+    public static long inode(Path path) throws IOException {
+        return exist(path) ? (long) Files.getAttribute(path, "unix:ino") : 0;
+    }
+
+    /** The number of hard links, or 1. */
+    public static int linkCount(Path path, LinkOption... options) throws IOException {
+        return exist(path) ? (int) Files.getAttribute(path, "unix:nlink", options) : 1;
+    }
+
+    /** A value that is equal for the absolute paths of one file system: the device number, or else the drive. */
+    public static Object device(Path path) {
+        try {
+            return exist(path) ? Files.getAttribute(path, "unix:dev") : String.valueOf(path.getRoot());
+        } catch (IOException e) {
+            return String.valueOf(path.getRoot());
+        }
+    }
+}

@@ -1,0 +1,87 @@
+package dev.banyan.overlay.base.platform;
+
+import java.nio.charset.Charset;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Recovers the arguments that {@code java.exe} damages, from the command line that {@code banyan.cmd} puts in a variable.
+ *
+ * <ul>
+ *   <li>Characters outside the ANSI code page become similar letters or question marks, which are then expanded as wildcards.
+ *   <li>In {@code "C:\my dir\"}, as PowerShell completes a directory, the last backslash escapes the quote.
+ * </ul>
+ */
+public final class WindowsArguments {
+    /** Names the variable. Other processes inherit the variable, but not this property. */
+    private static final String PROPERTY = "banyan.arguments-variable";
+
+    private WindowsArguments() {}
+
+    /** The arguments as they were typed, given those of {@code main}. */
+    public static String[] ofProcess(String[] given) {
+        return Optional.ofNullable(System.getProperty(PROPERTY))
+                .map(System::getenv)
+                .flatMap(line -> recover(line, Encodings.ofArguments(System.getProperties())))
+                .map(words -> words.toArray(String[]::new))
+                .orElse(given);
+    }
+
+    /** Empty if Java's own arguments are right. Otherwise, wildcards are not expanded. */
+    static Optional<List<String>> recover(String line, Charset codePage) {
+        Optional<List<String>> standard = split(line, false);
+        if (standard.isEmpty()) {
+            return split(line, true).or(() -> split(line + '"', false));
+        }
+        return codePage.newEncoder().canEncode(line) ? Optional.empty() : standard;
+    }
+
+    /**
+     * Splits a line as the C runtime does. Empty if a quote is left open.
+     *
+     * @param hasDirectories whether a quote at the end of a word closes it even after a backslash
+     */
+    private static Optional<List<String>> split(String line, boolean hasDirectories) {
+        List<String> words = new ArrayList<>();
+        StringBuilder word = new StringBuilder();
+        boolean isInWord = false;
+        boolean isQuoted = false;
+        int backslashes = 0;
+        for (int i = 0; i < line.length(); i++) {
+            char c = line.charAt(i);
+            if (c == '"') {
+                boolean isEscaped = backslashes % 2 == 1;
+                if (isEscaped && hasDirectories && isQuoted && endsWord(line, i + 1)) {
+                    isQuoted = false;
+                } else {
+                    word.setLength(word.length() - (backslashes + 1) / 2);
+                    if (isEscaped) {
+                        word.append(c);
+                    } else if (isQuoted && line.startsWith("\"", i + 1)) {
+                        word.append(line.charAt(++i));
+                    } else {
+                        isQuoted = !isQuoted;
+                    }
+                }
+                isInWord = true;
+            } else if (isQuoted || !endsWord(line, i)) {
+                word.append(c);
+                isInWord = true;
+            } else if (isInWord) {
+                words.add(word.toString());
+                word.setLength(0);
+                isInWord = false;
+            }
+            backslashes = c == '\\' ? backslashes + 1 : 0;
+        }
+        if (isInWord) {
+            words.add(word.toString());
+        }
+        return isQuoted ? Optional.empty() : Optional.of(words);
+    }
+
+    private static boolean endsWord(String line, int index) {
+        return index == line.length() || line.charAt(index) == ' ' || line.charAt(index) == '\t';
+    }
+}

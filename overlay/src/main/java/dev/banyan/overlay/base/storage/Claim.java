@@ -1,0 +1,77 @@
+package dev.banyan.overlay.base.storage;
+
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Disk space that is promised to one writer, until it is written or the claim is closed. Thread-safe: while one thread evicts for the claim, the
+ * others wait, because the space is not free yet.
+ */
+public final class Claim implements AutoCloseable {
+    /** Other programs write too, so the free space is checked again after this many bytes. */
+    private static final long CHECK_BYTES = 16 << 20;
+
+    /** A writer that exceeds its claim gets this much more at a time. */
+    private static final long GROWTH_BYTES = 1 << 20;
+
+    private final DiskBudget budget;
+    private final AtomicLong remainingBytes = new AtomicLong();
+    private final AtomicLong uncheckedBytes = new AtomicLong();
+    final Path file;
+    final Path directory;
+    final Object fileSystem;
+    final String name;
+
+    Claim(DiskBudget budget, Path file, String name) {
+        this.budget = budget;
+        this.file = file;
+        this.directory = Objects.requireNonNullElse(file.toAbsolutePath().getParent(), file);
+        this.fileSystem = FileSystemSpace.idOf(directory);
+        this.name = name;
+    }
+
+    /**
+     * Sets the number of bytes that remain to be written, and evicts content if they do not fit. Blocking.
+     *
+     * @throws NoSpaceException if eviction would not be enough; the claim is then unchanged
+     */
+    public synchronized void require(long bytes) throws NoSpaceException {
+        budget.grant(this, bytes, true);
+    }
+
+    /** As {@link #require}, for bytes in addition to those that remain. */
+    public synchronized void grow(long bytes) throws NoSpaceException {
+        require(remainingBytes() + bytes);
+    }
+
+    /** Announces a write, and extends the claim if necessary. Blocking. */
+    public synchronized void write(int bytes) throws NoSpaceException {
+        if (remainingBytes() < bytes) {
+            require(Math.max(bytes, GROWTH_BYTES));
+        } else if (uncheckedBytes.addAndGet(bytes) > CHECK_BYTES) {
+            uncheckedBytes.set(0);
+            budget.protectReserve(this, Math.min(remainingBytes(), CHECK_BYTES));
+        }
+        remainingBytes.addAndGet(-bytes);
+    }
+
+    /** The file system has refused a write although the claim covers it. Evicts, so that another attempt may succeed. Blocking. */
+    public void exhausted() {
+        budget.relieve(this);
+    }
+
+    long remainingBytes() {
+        return Math.max(0, remainingBytes.get());
+    }
+
+    void granted(long bytes) {
+        remainingBytes.set(bytes);
+    }
+
+    /** Gives back the rest. Idempotent; does not block. */
+    @Override
+    public void close() {
+        budget.release(this);
+    }
+}

@@ -1,0 +1,52 @@
+package dev.banyan.overlay.base.storage;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes copies that share their blocks with the original until either is modified, on file systems such as XFS and Btrfs. Java 17 has no API for
+ * that, so this runs {@code cp --reflink}. Blocking; any thread.
+ */
+public final class Clones {
+    private static final Logger LOG = LoggerFactory.getLogger(Clones.class);
+
+    /** Other file systems are spared the attempt. */
+    private static final Set<String> TYPES = Set.of("xfs", "btrfs", "bcachefs", "zfs", "ocfs2");
+
+    /** By file system, so the mounts bound it. */
+    private static final Map<Object, Boolean> SUPPORTED = new ConcurrentHashMap<>();
+
+    private Clones() {}
+
+    /** Whether the file system of a directory may support clones. */
+    public static boolean mayWorkIn(Path directory) {
+        return SUPPORTED.computeIfAbsent(FileSystemSpace.idOf(directory), id -> {
+            try {
+                return TYPES.contains(Files.getFileStore(directory).type());
+            } catch (IOException e) {
+                LOG.debug("cannot find the file system of {}", directory, e);
+                return false;
+            }
+        });
+    }
+
+    /**
+     * Clones files into a directory, under their own names, which must differ. A file that cannot be cloned is missing there, or is empty.
+     *
+     * @param directory exists, and is private to the caller
+     */
+    public static void into(Path directory, List<Path> files) {
+        SystemCommand.run(
+                List.of("cp", "--reflink=always", "--no-dereference", "--target-directory=.", "--"),
+                files.stream().map(file -> file.toAbsolutePath().toString()).toList(),
+                Optional.of(directory));
+    }
+}

@@ -1,0 +1,411 @@
+package dev.banyan.overlay.base.storage;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Admits all content that a node writes. It keeps a reserve free on each file system and the content within its limit, by evicting unprotected
+ * items in the order of {@link StorageKind}. Blocking unless stated otherwise; any thread.
+ */
+public final class DiskBudget {
+    private static final Logger LOG = LoggerFactory.getLogger(DiskBudget.class);
+
+    /** The largest users of space that a refusal names. */
+    private static final int NAMED_MAX = 2;
+
+    /** An eviction frees this share of the reserve in addition, so that not every small download needs one. */
+    private static final int HEADROOM_DIVISOR = 16;
+
+    private static final int LIMIT_HEADROOM_DIVISOR = 256;
+
+    /** How long small claims rely on the last count of the content. */
+    private static final long COUNT_VALID_NANOS = Duration.ofSeconds(5).toNanos();
+
+    private static final int CLOSING_POLLS_MAX = 200;
+    private static final long CLOSING_POLL_NANOS = Duration.ofMillis(10).toNanos();
+
+    private final StorageSettings settings;
+    private final List<StorageArea> areas = new CopyOnWriteArrayList<>();
+    private final ContentIndex index = new ContentIndex(areas);
+
+    /** By file. The transfers and downloads bound their number. */
+    private final Map<Path, Claim> claims = new ConcurrentHashMap<>();
+
+    /** Held while content is counted or evicted, which takes long. Taken before the lock of this object. */
+    private final Object evicting = new Object();
+
+    /** The room below the limit at the last count, less what has been granted since. Guarded by this object. */
+    private long belowLimitBytes;
+
+    private long countedNanos;
+
+    /** Guarded by {@link #evicting}. */
+    private boolean hasCounted;
+
+    public DiskBudget(StorageSettings settings) {
+        this.settings = settings;
+    }
+
+    /** A budget that only refuses content which exceeds the free space. */
+    public static DiskBudget plain() {
+        return new DiskBudget(StorageSettings.NONE);
+    }
+
+    public StorageSettings settings() {
+        return settings;
+    }
+
+    /** Adds a feature's data, for the life of the node. Does not block. */
+    public void add(StorageArea area) {
+        areas.add(area);
+    }
+
+    /** Finds content in the areas. */
+    public ContentIndex index() {
+        return index;
+    }
+
+    /**
+     * Returns the claim for a file or tree; an empty one unless it has one already. The caller closes it.
+     *
+     * @param name describes the content in a refusal
+     */
+    public Claim claim(Path file, String name) {
+        return Optional.ofNullable(claims.get(file)).orElseGet(() -> new Claim(this, file, name));
+    }
+
+    /** Claims space for content that is not worth an eviction. Empty if it does not fit. */
+    public Optional<Claim> claimIfFree(Path file, long bytes) {
+        Claim claim = claim(file, "");
+        try {
+            grant(claim, bytes, false);
+            return Optional.of(claim);
+        } catch (NoSpaceException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Closes the claim for a file, if it has one. Does not block. */
+    public void release(Path file) {
+        claims.remove(file);
+    }
+
+    void release(Claim claim) {
+        claims.remove(claim.file, claim);
+    }
+
+    /** The free space at a directory beyond the reserve and all claims; negative if the reserve is breached. */
+    public long spareBytes(Path directory) {
+        return spareBytes(FileSystemSpace.of(directory), claim -> true);
+    }
+
+    private long spareBytes(FileSystemSpace space, Predicate<Claim> counts) {
+        if (space.freeBytes().isEmpty()) {
+            return Long.MAX_VALUE / 2;
+        }
+        return space.freeBytes().getAsLong()
+                - settings.reserveOf(space.sizeBytes())
+                - claimedBytes(counts.and(claim -> claim.fileSystem.equals(space.id())));
+    }
+
+    private long claimedBytes(Predicate<Claim> counts) {
+        return claims.values().stream()
+                .filter(counts)
+                .mapToLong(Claim::remainingBytes)
+                .sum();
+    }
+
+    private static Predicate<Claim> otherThan(Claim own) {
+        return claim -> !claim.file.equals(own.file);
+    }
+
+    void grant(Claim claim, long bytes, boolean mayEvict) throws NoSpaceException {
+        if (tryGrant(claim, bytes)) {
+            return;
+        }
+        synchronized (evicting) {
+            // Counts at once, so that other writers do not take the space that is evicted for this one.
+            long before = claims.containsKey(claim.file) ? claim.remainingBytes() : 0;
+            record(claim, bytes);
+            try {
+                // The limit first: if it refuses the content, nothing has been evicted.
+                enforceLimit(claim, bytes, mayEvict);
+                makeRoom(claim, bytes, otherThan(claim), mayEvict);
+            } catch (NoSpaceException e) {
+                record(claim, before);
+                throw e;
+            }
+        }
+    }
+
+    private synchronized boolean tryGrant(Claim claim, long bytes) {
+        long moreBytes = bytes - (claims.containsKey(claim.file) ? claim.remainingBytes() : 0);
+        boolean isBelowLimit = settings.limitBytes() == 0
+                || (moreBytes <= belowLimitBytes && System.nanoTime() - countedNanos < COUNT_VALID_NANOS);
+        if (moreBytes > 0
+                && !(isBelowLimit && bytes <= spareBytes(FileSystemSpace.of(claim.directory), otherThan(claim)))) {
+            return false;
+        }
+        belowLimitBytes -= Math.max(0, moreBytes);
+        record(claim, bytes);
+        return true;
+    }
+
+    private synchronized void record(Claim claim, long bytes) {
+        claim.granted(bytes);
+        if (bytes > 0) {
+            claims.put(claim.file, claim);
+        } else {
+            release(claim);
+        }
+    }
+
+    /** Fails if the next bytes of a granted claim would breach the reserve, because another program has taken the space. */
+    void protectReserve(Claim claim, long bytes) throws NoSpaceException {
+        if (spareBytes(FileSystemSpace.of(claim.directory), other -> false) < bytes) {
+            synchronized (evicting) {
+                makeRoom(claim, bytes, other -> false, true);
+            }
+        }
+    }
+
+    private void makeRoom(Claim claim, long bytes, Predicate<Claim> counts, boolean mayEvict) throws NoSpaceException {
+        FileSystemSpace before = FileSystemSpace.of(claim.directory);
+        long spareBefore = spareBytes(before, counts);
+        if (spareBefore >= bytes) {
+            return;
+        }
+        if (!mayEvict) {
+            throw new NoSpaceException("the disk is nearly full");
+        }
+        Eviction eviction = new Eviction(itemsOn(before.id()).filter(StoredItem::isEvictable));
+        LongSupplier spare = () -> {
+            long measured = spareBytes(FileSystemSpace.of(claim.directory), counts);
+            return Math.max(
+                    measured, Math.min(measured + eviction.delayedBytes(), spareBefore + eviction.freedBytes()));
+        };
+        if (spare.getAsLong() + eviction.possibleBytes() >= bytes) {
+            long wanted = bytes + settings.reserveOf(before.sizeBytes()) / HEADROOM_DIVISOR;
+            evict(eviction, () -> spare.getAsLong() < wanted, "to make room for " + claim.name);
+            awaitClosing(
+                    () -> spareBytes(FileSystemSpace.of(claim.directory), counts) < Math.min(bytes, spare.getAsLong()));
+        }
+        if (spare.getAsLong() < bytes) {
+            throw diskFull(claim, bytes, counts);
+        }
+    }
+
+    /** An evicted cache entry keeps its space until the transfer that offers it has closed it. */
+    private static void awaitClosing(BooleanSupplier isPending) {
+        for (int poll = 0; poll < CLOSING_POLLS_MAX && isPending.getAsBoolean(); poll++) {
+            LockSupport.parkNanos(CLOSING_POLL_NANOS);
+        }
+    }
+
+    /** Fails unless content would fit, if necessary after an eviction. Evicts and claims nothing. */
+    public void check(Path directory, String name, long bytes) throws NoSpaceException {
+        long missing = bytes - spareBytes(directory);
+        if (bytes > 0
+                && missing > 0
+                && new Eviction(itemsOn(FileSystemSpace.idOf(directory)).filter(StoredItem::isEvictable))
+                                .possibleBytes()
+                        < missing) {
+            throw diskFull(new Claim(this, directory.resolve("."), name), bytes, claim -> true);
+        }
+        if (bytes > 0 && settings.limitBytes() > 0) {
+            List<StoredItem> content = content();
+            long keptBytes = StorageUsage.entriesOf(content).stream()
+                    .mapToLong(entry -> entry.bytes() - entry.evictableBytes())
+                    .sum();
+            if (keptBytes + bytes > settings.limitBytes()) {
+                throw overLimit(name, bytes, content);
+            }
+        }
+    }
+
+    /** A member's result has room for 200 characters. */
+    private NoSpaceException diskFull(Claim claim, long bytes, Predicate<Claim> counts) {
+        FileSystemSpace space = FileSystemSpace.of(claim.directory);
+        long reserveBytes = settings.reserveOf(space.sizeBytes());
+        return new NoSpaceException("disk full: " + claim.name + " needs " + text(bytes) + ", but "
+                + text(Math.max(0, spareBytes(space, counts))) + " are available"
+                + (reserveBytes == 0 ? "" : " (reserve " + text(reserveBytes) + ")")
+                + usage(itemsOn(space.id()).toList()));
+    }
+
+    private NoSpaceException overLimit(String name, long bytes, List<StoredItem> content) {
+        return new NoSpaceException("disk full: " + name + " needs " + text(bytes) + ", but banyan.storage.limit is "
+                + text(settings.limitBytes()) + usage(content));
+    }
+
+    /** A write has failed although there seemed to be room, as when inodes or a quota run out. Frees what the node would delete anyway. */
+    void relieve(Claim claim) {
+        synchronized (evicting) {
+            Set<StorageKind> kinds = Set.of(StorageKind.VERSION, StorageKind.IMAGE, StorageKind.PARTIAL);
+            evict(
+                    new Eviction(itemsOn(claim.fileSystem).filter(item -> kinds.contains(item.kind()))),
+                    () -> true,
+                    "after a write of " + claim.name + " failed");
+        }
+    }
+
+    private void enforceLimit(Claim claim, long bytes, boolean mayEvict) throws NoSpaceException {
+        if (settings.limitBytes() == 0) {
+            return;
+        }
+        // Before the count, so that bytes which are written meanwhile count twice rather than not at all.
+        long claimed = claimedBytes(otherThan(claim));
+        List<StoredItem> content = content();
+        if (!evictBeyondLimit(content, claimed + bytes, mayEvict, false)) {
+            throw overLimit(claim.name, bytes, mayEvict ? content : List.of());
+        }
+    }
+
+    private List<StoredItem> content() {
+        return items().filter(item -> item.kind().isContent()).toList();
+    }
+
+    /** Returns whether the content and {@code moreBytes} are within the limit. */
+    private boolean evictBeyondLimit(
+            List<StoredItem> content, long moreBytes, boolean mayEvict, boolean evenIfTooLittle) {
+        Footprints sizes = new Footprints(content);
+        long excess = content.stream().mapToLong(sizes::bytes).sum() + moreBytes - settings.limitBytes();
+        Eviction eviction = new Eviction(content.stream().filter(item -> excess > 0 && mayEvict && item.isEvictable()));
+        if (evenIfTooLittle || eviction.possibleBytes() >= excess) {
+            long wanted = excess + settings.limitBytes() / LIMIT_HEADROOM_DIVISOR;
+            evict(eviction, () -> eviction.freedBytes() < wanted, "to stay within banyan.storage.limit");
+        }
+        hasCounted = true;
+        synchronized (this) {
+            belowLimitBytes = eviction.freedBytes() - excess;
+            countedNanos = System.nanoTime();
+        }
+        return eviction.freedBytes() >= excess;
+    }
+
+    private static void evict(Eviction eviction, BooleanSupplier isNeeded, String purpose) {
+        eviction.removeWhile(isNeeded, false);
+        PruneReport done = eviction.report(false);
+        if (done.count() > 0) {
+            LOG.info(
+                    "evicted {} {}: {} items of kind {}",
+                    text(done.freedBytes()),
+                    purpose,
+                    done.count(),
+                    done.removed().stream()
+                            .map(PruneReport.Item::kind)
+                            .distinct()
+                            .collect(Collectors.joining(", ")));
+        }
+    }
+
+    /** Evicts what it can until a directory's file system has its reserve again. Returns whether it has. */
+    public boolean restoreReserve(Path directory) {
+        return restoreReserve(directory, 0);
+    }
+
+    /** As {@link #restoreReserve(Path)}, with room for {@code moreBytes} of data that does not count against the limit. */
+    public boolean restoreReserve(Path directory, long moreBytes) {
+        BooleanSupplier isBreached = () -> spareBytes(FileSystemSpace.of(directory), claim -> false) < moreBytes;
+        if (isBreached.getAsBoolean()) {
+            synchronized (evicting) {
+                FileSystemSpace space = FileSystemSpace.of(directory);
+                long missing = moreBytes - spareBytes(space, claim -> false);
+                Eviction eviction = new Eviction(itemsOn(space.id()).filter(StoredItem::isEvictable));
+                evict(eviction, () -> eviction.freedBytes() < missing, "to restore the reserve of " + directory);
+            }
+        }
+        return !isBreached.getAsBoolean();
+    }
+
+    /** Evicts what it can until the content is within a limit that has been lowered since the last run. */
+    public void restoreLimit() {
+        synchronized (evicting) {
+            if (settings.limitBytes() > 0 && !hasCounted) {
+                evictBeyondLimit(content(), claimedBytes(claim -> true), true, true);
+            }
+        }
+    }
+
+    /** Removes all unprotected items of some kinds. */
+    public PruneReport prune(Set<StorageKind> kinds, boolean dryRun) {
+        synchronized (evicting) {
+            Eviction eviction = new Eviction(items().filter(item -> kinds.contains(item.kind())));
+            eviction.removeWhile(() -> true, dryRun);
+            return eviction.report(dryRun);
+        }
+    }
+
+    /**
+     * Measures all items.
+     *
+     * @param directories those that the node writes to
+     */
+    public StorageUsage usage(Collection<Path> directories) {
+        Map<Object, StorageUsage.Disk> disks = new LinkedHashMap<>();
+        for (Path directory : directories) {
+            FileSystemSpace space = FileSystemSpace.of(directory);
+            space.freeBytes()
+                    .ifPresent(free -> disks.putIfAbsent(
+                            space.id(),
+                            new StorageUsage.Disk(
+                                    directory.toAbsolutePath().normalize().toString(),
+                                    space.sizeBytes(),
+                                    free,
+                                    settings.reserveOf(space.sizeBytes()))));
+        }
+        List<StorageUsage.Entry> entries = StorageUsage.entriesOf(items().toList());
+        return new StorageUsage(
+                entries.stream().mapToLong(StorageUsage.Entry::bytes).sum(),
+                settings.limitBytes(),
+                List.copyOf(disks.values()),
+                entries);
+    }
+
+    private Stream<StoredItem> items() {
+        return areas.stream().flatMap(area -> area.items().stream());
+    }
+
+    private Stream<StoredItem> itemsOn(Object fileSystem) {
+        return items().filter(item -> FileSystemSpace.idOf(item.path()).equals(fileSystem));
+    }
+
+    /** Names the largest content, and the command that helps. Pushed images stay until a user removes them. */
+    private static String usage(List<StoredItem> items) {
+        List<StorageUsage.Entry> entries = StorageUsage.entriesOf(items);
+        long total = entries.stream().mapToLong(StorageUsage.Entry::bytes).sum();
+        String largest = total == 0
+                ? ""
+                : entries.stream()
+                        .limit(NAMED_MAX)
+                        .map(entry -> (entry.kind() + " " + entry.name()).strip() + " " + text(entry.bytes()))
+                        .collect(Collectors.joining(", ", NoSpaceException.USAGE + text(total) + " (", ")"));
+        boolean imagesLead = total > 0 && entries.get(0).kind().equals(StorageKind.IMAGE.text());
+        return largest + (imagesLead ? "; see 'banyan image remove'" : "; see 'banyan store usage'");
+    }
+
+    /** Formats a size for a message, in decimal units. */
+    public static String text(long bytes) {
+        int power = (String.valueOf(bytes).length() - 1) / 3;
+        return power == 0
+                ? bytes + " bytes"
+                : String.format(Locale.ROOT, "%.1f %cB", bytes / Math.pow(1000, power), "kMGTPE".charAt(power - 1));
+    }
+}

@@ -1,0 +1,77 @@
+package dev.banyan.overlay.base.storage;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One round of removals, in the order of eviction. Blocking; one thread. */
+final class Eviction {
+    private static final Logger LOG = LoggerFactory.getLogger(Eviction.class);
+
+    private final Footprints sizes;
+    private final Iterator<StoredItem> remaining;
+    private final List<PruneReport.Item> removed = new ArrayList<>();
+    private final List<String> failures = new ArrayList<>();
+    private long freedBytes;
+    private long cacheBytes;
+
+    /** @param candidates those that are protected are left out */
+    Eviction(Stream<StoredItem> candidates) {
+        this.sizes = new Footprints(candidates
+                .filter(item -> item.removal().isPresent())
+                .sorted(Comparator.comparing(StoredItem::kind).thenComparing(StoredItem::lastUse))
+                .toList());
+        this.remaining = sizes.items().iterator();
+    }
+
+    /** The space that removing all candidates would free. */
+    long possibleBytes() {
+        return sizes.items().stream().mapToLong(sizes::freedBytes).sum();
+    }
+
+    /** The space of the removed items. Clones may still occupy part of it. */
+    long freedBytes() {
+        return freedBytes;
+    }
+
+    /** The part of {@link #freedBytes} that is freed with a delay, when the transfers that offer cache entries have closed them. */
+    long delayedBytes() {
+        return cacheBytes;
+    }
+
+    /** Removes candidates while a condition holds. */
+    void removeWhile(BooleanSupplier isNeeded, boolean dryRun) {
+        while (remaining.hasNext() && isNeeded.getAsBoolean()) {
+            StoredItem item = remaining.next();
+            try {
+                if (dryRun || item.removal().orElseThrow().run()) {
+                    long bytes = sizes.freedBytes(item);
+                    freedBytes += bytes;
+                    cacheBytes += item.kind() == StorageKind.CACHE ? bytes : 0;
+                    removed.add(new PruneReport.Item(
+                            item.kind().text(), item.name(), item.path().toString(), bytes));
+                }
+            } catch (IOException e) {
+                LOG.warn("cannot remove {}: {}", item.path(), e.toString());
+                if (failures.size() < PruneReport.LISTED_MAX) {
+                    failures.add("cannot remove " + item.path() + ": " + e);
+                }
+            }
+        }
+    }
+
+    PruneReport report(boolean dryRun) {
+        return new PruneReport(
+                dryRun,
+                removed.size(),
+                freedBytes,
+                removed.subList(0, Math.min(removed.size(), PruneReport.LISTED_MAX)),
+                failures);
+    }
+}

@@ -1,0 +1,33 @@
+package dev.banyan.overlay.base.storage;
+
+import dev.banyan.overlay.base.platform.UnixAttributes;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.OptionalLong;
+
+/**
+ * The size and free space of the file system that contains a path, which need not exist.
+ *
+ * @param id equal for the paths of one file system
+ * @param freeBytes available to the node's user; empty if the file system does not report it
+ */
+record FileSystemSpace(Object id, long sizeBytes, OptionalLong freeBytes) {
+    /** Blocking. */
+    static FileSystemSpace of(Path path) {
+        Path existing = nearestExisting(path);
+        return new FileSystemSpace(idOf(existing), existing.toFile().getTotalSpace(), FreeSpace.of(existing.toFile()));
+    }
+
+    /** Blocking. */
+    static Object idOf(Path path) {
+        return UnixAttributes.device(nearestExisting(path));
+    }
+
+    private static Path nearestExisting(Path path) {
+        Path existing = path.toAbsolutePath();
+        while (!Files.exists(existing) && existing.getParent() != null) {
+            existing = existing.getParent();
+        }
+        return existing;
+    }
+}

@@ -1,0 +1,26 @@
+package dev.banyan.overlay.base.storage;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+
+/** The data of one feature, as its directories show it now. Blocking; any thread. Unreadable entries are omitted. */
+public interface StorageArea {
+    /** Lists the items. No file belongs to two of them, except through hard links. */
+    List<StoredItem> items();
+
+    /** Lists files that were stored with this SHA-256, given in hexadecimal digits. They may have changed since. */
+    default List<Path> withDigest(String hex) {
+        return List.of();
+    }
+
+    /** Lists more files like {@link #withDigest}, which may only be read, and only on behalf of a client that is authorized for the digest. */
+    default List<Path> readOnlyWithDigest(String hex) {
+        return List.of();
+    }
+
+    /** Lists files that were stored with one of these lengths, none of which is below {@link ContentIndex#FILE_BYTES_MIN}. */
+    default List<Path> withLength(Set<Long> lengths) {
+        return List.of();
+    }
+}

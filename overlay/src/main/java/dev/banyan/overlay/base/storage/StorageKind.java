@@ -1,0 +1,47 @@
+package dev.banyan.overlay.base.storage;
+
+import java.util.Locale;
+
+/** The kinds of stored data. The evictable ones come first, in the order of eviction. The names are part of the admin API. */
+public enum StorageKind {
+    /** A version of a directory or deployment. */
+    VERSION,
+    /** A pushed image. */
+    IMAGE,
+    /** A copy of sent content, as the base of a patch. */
+    SENT,
+    /** An entry of the download cache. */
+    CACHE,
+    /** An unfinished copy. */
+    PARTIAL,
+    /** A received file. */
+    FILE,
+    /** The shared paths of a deployment. */
+    SHARED,
+    /** Files that an application wrote into a version that has been pruned. Only an operator deletes them. */
+    UNSHARED,
+    /** Durable topics. */
+    TOPICS,
+    /** The rest of the state directory. */
+    STATE;
+
+    /** The name in reports and options. */
+    public String text() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+
+    /** Whether it counts towards {@code banyan.storage.limit}. */
+    boolean isContent() {
+        return compareTo(FILE) <= 0;
+    }
+
+    /** Whether its items can be evicted at all. */
+    boolean isEvictable() {
+        return compareTo(PARTIAL) <= 0;
+    }
+
+    /** Whether an operator can prune it. */
+    public boolean isPrunable() {
+        return isEvictable() || this == UNSHARED;
+    }
+}

@@ -1,0 +1,38 @@
+package dev.banyan.overlay.base.storage;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Files that are counted and removed together.
+ *
+ * @param name what users call it; empty if reports show only its kind
+ * @param paths files and directory trees, all on one file system; at least one
+ * @param lastUse the least recently used item of a kind is evicted first
+ * @param removal empty if the item is protected
+ */
+public record StoredItem(StorageKind kind, String name, List<Path> paths, Instant lastUse, Optional<Removal> removal) {
+    /** Deletes an item. Blocking. */
+    @FunctionalInterface
+    public interface Removal {
+        /** Returns false, and deletes nothing, if the item has become protected since it was listed. */
+        boolean run() throws IOException;
+    }
+
+    /** An item that is never removed. */
+    public static StoredItem kept(StorageKind kind, String name, List<Path> paths) {
+        return new StoredItem(kind, name, paths, Instant.EPOCH, Optional.empty());
+    }
+
+    /** The first of the paths. */
+    public Path path() {
+        return paths.get(0);
+    }
+
+    boolean isEvictable() {
+        return kind.isEvictable() && removal.isPresent();
+    }
+}

@@ -1,0 +1,53 @@
+package dev.banyan.overlay.base.storage;
+
+import dev.banyan.overlay.base.platform.Programs;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs a system utility on many files. Callers work without it, so a missing or failing one is not an error. Blocking. */
+final class SystemCommand {
+    private static final Logger LOG = LoggerFactory.getLogger(SystemCommand.class);
+
+    /** Keeps the arguments below the system's limit. */
+    private static final int OPERANDS_MAX = 200;
+
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+    private SystemCommand() {}
+
+    /** Returns the lines of the standard output. */
+    static List<String> run(List<String> command, List<String> operands, Optional<Path> directory) {
+        List<String> lines = new ArrayList<>();
+        try {
+            for (int from = 0; from < operands.size(); from += OPERANDS_MAX) {
+                List<String> words = new ArrayList<>(command);
+                words.addAll(operands.subList(from, Math.min(operands.size(), from + OPERANDS_MAX)));
+                Process process = Programs.builder(words)
+                        .directory(directory.map(Path::toFile).orElse(null))
+                        .redirectError(ProcessBuilder.Redirect.DISCARD)
+                        .start();
+                var unused = process.onExit()
+                        .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                        .exceptionally(timeout -> process.destroyForcibly());
+                process.getOutputStream().close();
+                try (InputStream out = process.getInputStream()) {
+                    new String(out.readAllBytes(), StandardCharsets.UTF_8)
+                            .lines()
+                            .forEach(lines::add);
+                }
+            }
+        } catch (IOException e) {
+            LOG.debug("cannot run {}", command.get(0), e);
+        }
+        return lines;
+    }
+}

@@ -1,0 +1,70 @@
+package dev.banyan.overlay.base.threads;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A feature that starts on first use, so that a node neither loads nor runs the code of the others. Thread-safe.
+ *
+ * <p>The factory runs on the first user's thread, which may be an event loop, while other callers wait. It must not wait for another thread, and
+ * may start only features that do not start this one. If it throws, the next use calls it again.
+ */
+public final class Lazy<T> implements Supplier<T> {
+    private final Supplier<T> factory;
+    private final List<Consumer<? super T>> deferred = new ArrayList<>();
+    private volatile @Nullable T value;
+
+    public Lazy(Supplier<T> factory) {
+        this.factory = factory;
+    }
+
+    /** Returns the feature, and starts it if necessary. */
+    @Override
+    public T get() {
+        T known = value;
+        return known == null ? create() : known;
+    }
+
+    /** Starts the feature, unless it has started. */
+    public void start() {
+        T unused = get();
+    }
+
+    private synchronized T create() {
+        T known = value;
+        if (known == null) {
+            known = factory.get();
+            for (Consumer<? super T> step : deferred) {
+                step.accept(known);
+            }
+            deferred.clear();
+            value = known;
+        }
+        return known;
+    }
+
+    /** Returns the feature without starting it. If the result is empty, a later start sees all that the caller has done so far. */
+    public synchronized Optional<T> ifStarted() {
+        return Optional.ofNullable(value);
+    }
+
+    /**
+     * Applies a step now if the feature has started, and otherwise when it starts, before its first user gets it. A feature that is closed this
+     * way rejects late users as usual. Steps are retained, so this is for the few steps of a lifecycle and not for events.
+     */
+    public void whenStarted(Consumer<? super T> step) {
+        T known;
+        synchronized (this) {
+            known = value;
+            if (known == null) {
+                deferred.add(step);
+                return;
+            }
+        }
+        step.accept(known);
+    }
+}

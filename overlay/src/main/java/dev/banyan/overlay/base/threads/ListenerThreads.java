@@ -1,0 +1,22 @@
+package dev.banyan.overlay.base.threads;
+
+import java.util.concurrent.Executor;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+/** The threads of the listeners of all nodes in this JVM. */
+public final class ListenerThreads {
+    private static final int IDLE_SECONDS = 10;
+
+    /** Starts a thread whenever all are busy, because a listener may wait for another. Each subscription or publisher uses at most one. */
+    public static final Executor POOL = LibraryThreads.drainedWithLastNode(new ThreadPoolExecutor(
+            0,
+            Integer.MAX_VALUE,
+            IDLE_SECONDS,
+            TimeUnit.SECONDS,
+            new SynchronousQueue<>(),
+            LibraryThreads.factory("banyan-listeners", true)));
+
+    private ListenerThreads() {}
+}

@@ -1,5 +1,0 @@
-/** SHA-256, checksums and the canonical encoding of signed data, for all layers, including the pure cores. Depends only on the JDK. */
-@NullMarked
-package dev.banyan.overlay.digest;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,157 @@
+package dev.banyan.overlay.engine.bulk;
+
+import dev.banyan.overlay.engine.bulk.disk.DirectoryCopy;
+import dev.banyan.overlay.engine.bulk.disk.IncomingFile;
+import dev.banyan.overlay.engine.bulk.disk.StoreException;
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.engine.bulk.transfer.TransferKind;
+import dev.banyan.overlay.net.link.pacing.Alarm;
+import java.io.IOException;
+import java.util.BitSet;
+import java.util.stream.IntStream;
+
+/**
+ * Supplies chunks of an incoming directory from files that the node already stores elsewhere, such as a layer that the
+ * incoming container image shares with a stored image.
+ *
+ * <p>The directory is transferred as one sequence of chunks, which begins with a <em>manifest</em>, the list of its
+ * files. This class first <em>holds back</em> all chunks after the manifest, that is, keeps peers from sending them
+ * ({@link Recovery#holdBack}). When the manifest has arrived, the {@link DirectoryCopy} <em>adopts</em> the stored
+ * files: it fills the incoming files from them. This class then verifies the resulting chunks, and finally reserves
+ * disk space for the remaining chunks.
+ */
+final class AdoptedFilesSource extends InPlaceSource {
+    /**
+     * The interval at which the hold-back is renewed. It is well below the default of the setting {@code
+     * compare-patience}, after which a hold-back expires.
+     */
+    private static final long RENEWAL_NANOS = 500_000_000;
+
+    private enum Stage {
+        IDLE,
+        AWAITING_MANIFEST,
+        WORKING,
+        CHECKING,
+        OVER
+    }
+
+    private final Alarm renewal;
+    private Stage stage = Stage.IDLE;
+    private Runnable afterWork = () -> {};
+
+    AdoptedFilesSource(TransferParts parts, Recovery recovery) {
+        super(parts, recovery);
+        this.renewal = new Alarm(parts.wiring().loop(), parts.wiring().nanoClock(), this::renew);
+    }
+
+    @Override
+    public boolean begin(IncomingFile copy) {
+        DirectoryCopy tree = copy.directory().filter(DirectoryCopy::adoptsFiles).orElse(null);
+        if (tree == null || copy.existing().isPresent() || stage != Stage.IDLE) {
+            return false;
+        }
+        stage = Stage.AWAITING_MANIFEST;
+        renew();
+        tree.manifestKnown().thenRun(() -> parts.driver().execute(() -> adopt(copy, tree)));
+        return true;
+    }
+
+    /**
+     * Renews the hold-back periodically. A hold-back expires after {@code compare-patience} without progress, and
+     * hashing a large stored file can take longer than that.
+     */
+    private void renew() {
+        if (!isCancelled() && (stage == Stage.AWAITING_MANIFEST || stage == Stage.WORKING)) {
+            holdBackContents();
+            renewal.at(parts.wiring().nanoClock().getAsLong() + RENEWAL_NANOS);
+        }
+    }
+
+    private void holdBackContents() {
+        TransferHeader header = recovery.header();
+        long manifestBytes = TransferKind.Directory.of(header).directory().manifestBytes();
+        recovery.holdBack(recovery.lacking((int) ((manifestBytes - 1) / header.chunkBytes()) + 1, header.chunkCount()));
+    }
+
+    private void adopt(IncomingFile copy, DirectoryCopy tree) {
+        if (isCancelled() || stage != Stage.AWAITING_MANIFEST) {
+            return;
+        }
+        stage = Stage.WORKING;
+        parts.disk()
+                .run(
+                        () -> {
+                            try {
+                                return tree.adoptFiles(copy::requireRoom);
+                            } catch (IOException e) {
+                                throw StoreException.of("prepare", copy.target(), e);
+                            }
+                        },
+                        chunks -> worked(() -> check(chunks)),
+                        failure -> worked(() -> fail(failure)));
+    }
+
+    private void worked(Runnable next) {
+        renewal.cancel();
+        boolean isFinished = stage == Stage.OVER;
+        stage = Stage.OVER;
+        if (isFinished) {
+            afterWork.run();
+        } else if (!isCancelled()) {
+            next.run();
+        }
+    }
+
+    private void check(BitSet chunks) {
+        stage = Stage.CHECKING;
+        chunks.and(recovery.lacking(0, recovery.header().chunkCount()));
+        addCandidates(chunks);
+        if (!chunks.isEmpty()) {
+            int pageCount = recovery.header().pageOf(chunks.length() - 1) + 1;
+            IntStream.range(0, pageCount).filter(parts.pages()::has).forEach(this::release);
+            holdBackContents();
+            recovery.tell((core, now) -> core.pagesWanted(now, pageCount));
+        }
+        checkNext();
+    }
+
+    @Override
+    void checked(int count, BitSet valid) {
+        recovery.found(valid);
+    }
+
+    @Override
+    void caughtUp() {
+        if (stage != Stage.CHECKING || awaitsPages()) {
+            return;
+        }
+        stage = Stage.OVER;
+        long bytes = recovery.bytesOf(recovery.lacking(0, recovery.header().chunkCount()));
+        parts.disk()
+                .run(
+                        () -> {
+                            parts.file().open().requireRoom(bytes);
+                            return true;
+                        },
+                        granted -> recovery.tryNextSource(),
+                        this::fail);
+    }
+
+    private void fail(StoreException failure) {
+        recovery.holdBack(new BitSet());
+        recovery.failed(failure);
+    }
+
+    @Override
+    public void finish(Runnable action) {
+        boolean isWorking = stage == Stage.WORKING;
+        stage = Stage.OVER;
+        dropCandidates();
+        if (isWorking) {
+            afterWork = action;
+        } else {
+            renewal.cancel();
+            action.run();
+        }
+    }
+}

@@ -1,0 +1,456 @@
+package dev.banyan.overlay.engine.bulk;
+
+import dev.banyan.overlay.engine.bulk.disk.Digests;
+import dev.banyan.overlay.engine.bulk.transfer.Bitmap;
+import dev.banyan.overlay.engine.bulk.transfer.BulkFrame;
+import dev.banyan.overlay.engine.bulk.transfer.StripeSet;
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.net.link.frame.Frame;
+import dev.banyan.overlay.net.link.frame.FrameTypes;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.zip.CRC32C;
+
+/**
+ * Encodes and decodes the frames of bulk links, the connections that carry a transfer's chunks. Numbers are big-endian.
+ * The payload of a chunk or of a <em>digest page</em> (the digests of consecutive chunks, see {@link Pages}) begins
+ * with its index as an unsigned 32-bit number, and is relayed unchanged. A <em>control frame</em> carries a protocol
+ * message ({@link BulkFrame}) instead of content. Chunk and page indexes and lengths from a peer are validated against
+ * the transfer's header. If the source reads the content from a pipe, so that its length is not known in advance, the
+ * header states the maximum length.
+ *
+ * <p>Immutable and thread-safe.
+ */
+final class BulkCodec {
+    static final int HAVE = FrameTypes.BULK_CONTROL_FIRST;
+    static final int UPSTREAM = FrameTypes.BULK_CONTROL_FIRST + 1;
+    static final int STOPPED = FrameTypes.BULK_CONTROL_FIRST + 2;
+    static final int GRANT = FrameTypes.BULK_CONTROL_FIRST + 3;
+    static final int REQUEST = FrameTypes.BULK_CONTROL_FIRST + 4;
+    static final int PURE_RELAY = FrameTypes.BULK_CONTROL_FIRST + 5;
+    static final int PAGE = FrameTypes.BULK_CONTROL_FIRST + 6;
+    static final int END = FrameTypes.BULK_CONTROL_FIRST + 7;
+    static final int PAGES_WANTED = FrameTypes.BULK_CONTROL_FIRST + 8;
+    static final int COMPRESSION_QUERY = FrameTypes.BULK_CONTROL_FIRST + 9;
+    static final int COMPRESSION_REPLY = FrameTypes.BULK_CONTROL_FIRST + 10;
+    static final int STATUS = FrameTypes.BULK_CONTROL_FIRST + 11;
+    static final int PULL = FrameTypes.BULK_CONTROL_FIRST + 12;
+    static final int DECLINE = FrameTypes.BULK_CONTROL_FIRST + 13;
+    static final int HAVE_LIST = FrameTypes.BULK_CONTROL_FIRST + 14;
+    static final int CHUNK = FrameTypes.BULK_CHUNK_FIRST;
+    /**
+     * The type of a <em>have-map</em>: the bitmaps of the chunks and pages that a node holds. Although it is a control
+     * frame, its type is in the range of chunk frames, because that range allows longer payloads. The largest have-map,
+     * with one page per chunk, takes 256 KiB.
+     */
+    static final int HAVE_MAP = FrameTypes.BULK_CHUNK_FIRST + 1;
+    /** The type of a chunk that is compressed with zstd; see {@link ChunkCompression}. */
+    static final int COMPRESSED_CHUNK = FrameTypes.BULK_CHUNK_FIRST + 2;
+
+    /**
+     * The type of a frame that carries a part of a large chunk. An ordinary chunk frame follows with the remainder; see
+     * {@link ChunkFragments}.
+     */
+    static final int FRAGMENT = FrameTypes.BULK_CHUNK_FIRST + 3;
+
+    /** The length of the index that precedes the content of a page or chunk. */
+    static final int INDEX_BYTES = 4;
+
+    /** The length of a page's trailer: a CRC32C of all preceding bytes, computed by the source. */
+    static final int PAGE_CHECK_BYTES = 4;
+
+    /** The maximum number of indexes in one frame. */
+    static final int REQUEST_MAX = 4096;
+
+    /**
+     * The maximum byte count in a {@link BulkFrame.Grant}, {@link BulkFrame.Stopped} or {@link BulkFrame.End}; far more
+     * than a link can ever carry.
+     */
+    static final long BYTES_MAX = 1L << 60;
+
+    private final TransferHeader header;
+
+    BulkCodec(TransferHeader header) {
+        this.header = header;
+    }
+
+    /** Whether {@link #decode} supports frames of this type. */
+    static boolean knows(int type) {
+        return (type >= HAVE && type <= HAVE_LIST) || (type >= CHUNK && type <= COMPRESSED_CHUNK);
+    }
+
+    /**
+     * Decodes a frame without consuming or releasing its payload. Trailing bytes in a control frame are fields of a
+     * later release, and are ignored.
+     *
+     * @return {@link DecodedFrame.Malformed} for an invalid frame; no exception is thrown
+     */
+    DecodedFrame decode(Frame frame) {
+        ByteBuf in = frame.payload().duplicate();
+        try {
+            return read(frame.type(), in);
+        } catch (IndexOutOfBoundsException e) {
+            return new DecodedFrame.Malformed("frame type " + frame.type() + " is truncated: "
+                    + frame.payload().readableBytes() + " bytes");
+        } catch (Refused e) {
+            return new DecodedFrame.Malformed(e.reason);
+        }
+    }
+
+    /** Returns the wire type of a control frame. */
+    static int typeOf(BulkFrame frame) {
+        return frame.accept(TYPE);
+    }
+
+    /**
+     * Encodes the payload of a control frame into a new buffer, which the caller releases.
+     *
+     * @param compression this node's support for compression, which is sent in a have-map
+     */
+    static ByteBuf encode(BulkFrame frame, CompressionSupport compression, ByteBufAllocator allocator) {
+        return frame.accept(new Encoder(allocator, compression));
+    }
+
+    private DecodedFrame read(int type, ByteBuf in) throws Refused {
+        return switch (type) {
+            case HAVE_MAP -> haveMap(in);
+            case HAVE -> have(in);
+            case UPSTREAM -> new DecodedFrame.Control(new BulkFrame.Upstream(stripes(in, "upstream")));
+            case STOPPED -> new DecodedFrame.Control(new BulkFrame.Stopped(sum(in, "stopped")));
+            case GRANT -> new DecodedFrame.Control(new BulkFrame.Grant(sum(in, "grant")));
+            case REQUEST -> new DecodedFrame.Control(new BulkFrame.Request(indexes(in, "request")));
+            case PULL -> new DecodedFrame.Control(new BulkFrame.Pull(indexes(in, "pull")));
+            case DECLINE -> new DecodedFrame.Control(new BulkFrame.Decline(indexes(in, "decline")));
+            case HAVE_LIST -> new DecodedFrame.Control(new BulkFrame.HaveList(indexes(in, "have-list")));
+            case STATUS ->
+                new DecodedFrame.Control(new BulkFrame.Status(
+                        stripes(in, "status"),
+                        in.readBoolean(),
+                        in.readBoolean(),
+                        in.readBoolean(),
+                        in.readBoolean(),
+                        in.readBoolean()));
+            case PURE_RELAY -> new DecodedFrame.Control(new BulkFrame.PureRelay());
+            case END -> end(in);
+            case PAGES_WANTED ->
+                new DecodedFrame.Control(new BulkFrame.PagesWanted(1 + index(in, "page request", header.pageCount())));
+            case PAGE -> page(in);
+            case CHUNK -> chunk(in, false);
+            case COMPRESSED_CHUNK -> chunk(in, true);
+            case COMPRESSION_QUERY -> new DecodedFrame.CompressionQuery();
+            case COMPRESSION_REPLY ->
+                new DecodedFrame.CompressionReply(in.readBoolean() ? CompressionSupport.YES : CompressionSupport.NO);
+            default -> throw new Refused("frame type " + type + " is unknown on a bulk link");
+        };
+    }
+
+    private DecodedFrame haveMap(ByteBuf in) throws Refused {
+        Bitmap chunks = bitmap(in, "chunks", header.chunkCount());
+        Bitmap pages = bitmap(in, "pages", header.pageCount());
+        CompressionSupport compression = CompressionSupport.of(in.readUnsignedByte());
+        return new DecodedFrame.Control(new BulkFrame.HaveMap(chunks, pages, in.readBoolean()), compression);
+    }
+
+    private DecodedFrame have(ByteBuf in) throws Refused {
+        int first = index(in, "have", header.chunkCount());
+        int last = index(in, "have", header.chunkCount());
+        if (first > last) {
+            throw new Refused("invalid have range: chunk " + first + " to " + last);
+        }
+        return new DecodedFrame.Control(new BulkFrame.Have(first, last));
+    }
+
+    private static StripeSet stripes(ByteBuf in, String what) throws Refused {
+        int count = in.readUnsignedByte();
+        long stripes = in.readLong();
+        try {
+            return new StripeSet(count, stripes);
+        } catch (IllegalArgumentException e) {
+            throw new Refused(what + ": " + e.getMessage());
+        }
+    }
+
+    private List<Integer> indexes(ByteBuf in, String what) throws Refused {
+        int count = in.readUnsignedShort();
+        if (count == 0 || count > REQUEST_MAX) {
+            throw new Refused(what + " of " + count + " chunks; the valid range is 1 to " + REQUEST_MAX);
+        }
+        List<Integer> indexes = new ArrayList<>(Math.min(count, in.readableBytes() / INDEX_BYTES));
+        int before = -1;
+        for (int i = 0; i < count; i++) {
+            int index = index(in, what, header.chunkCount());
+            if (index <= before) {
+                throw new Refused(what + " is out of order: chunk " + index + " after " + before);
+            }
+            indexes.add(index);
+            before = index;
+        }
+        return indexes;
+    }
+
+    private static DecodedFrame end(ByteBuf in) throws Refused {
+        long fileBytes = sum(in, "end");
+        byte[] digest = new byte[Digests.DIGEST_BYTES];
+        in.readBytes(digest);
+        BulkFrame.End end = new BulkFrame.End(fileBytes, HexFormat.of().formatHex(digest), in.readInt());
+        if (!end.isRight()) {
+            throw new Refused("checksum mismatch in the end-of-stream frame");
+        }
+        return new DecodedFrame.Control(end);
+    }
+
+    private DecodedFrame page(ByteBuf in) throws Refused {
+        int page = index(in, "page", header.pageCount());
+        int bytes = in.readableBytes() - PAGE_CHECK_BYTES;
+        int expected = header.pageBytes(page) + header.pageSumBytes(page);
+        if (bytes != expected) {
+            throw new Refused("page " + page + " has " + bytes + " instead of " + expected + " bytes");
+        }
+        int begin = in.readerIndex() - INDEX_BYTES;
+        int end = in.readerIndex() + bytes;
+        if (pageCheck(in.nioBuffer(begin, end - begin)) != in.getInt(end)) {
+            throw new Refused("page " + page + " has a checksum mismatch");
+        }
+        return new DecodedFrame.Page(page, header.pageBytes(page));
+    }
+
+    /**
+     * Computes a page's trailing checksum, which detects bit flips in the network or in memory. Without this check, one
+     * corrupt digest would make a node, and all nodes to which it relays the page, reject the valid chunk from every
+     * peer.
+     *
+     * @param frame the encoded page, without its checksum
+     */
+    static int pageCheck(ByteBuffer frame) {
+        CRC32C check = new CRC32C();
+        check.update(frame);
+        return (int) check.getValue();
+    }
+
+    private DecodedFrame chunk(ByteBuf in, boolean compressed) throws Refused {
+        int index = index(in, "chunk", header.chunkCount());
+        int most = header.chunkLength(index);
+        int wireBytes = in.readableBytes();
+        int bytes = compressed ? in.readInt() : wireBytes;
+        if (!header.allowsChunkLength(index, bytes)) {
+            throw new Refused("chunk " + index + " has " + bytes + " instead of " + most + " bytes");
+        }
+        if (compressed && (wireBytes >= bytes || !in.isReadable())) {
+            throw new Refused("chunk " + index + " of " + bytes + " bytes is compressed to " + in.readableBytes());
+        }
+        return new DecodedFrame.Chunk(index, bytes, compressed);
+    }
+
+    private static int index(ByteBuf in, String what, int count) throws Refused {
+        long index = in.readUnsignedInt();
+        if (index >= count) {
+            throw new Refused(what + " index " + index + " is out of range; the count is " + count);
+        }
+        return (int) index;
+    }
+
+    private static long sum(ByteBuf in, String what) throws Refused {
+        long bytes = in.readLong();
+        if (bytes < 0 || bytes > BYTES_MAX) {
+            throw new Refused(what + " of " + Long.toUnsignedString(bytes) + " bytes is out of range");
+        }
+        return bytes;
+    }
+
+    private static Bitmap bitmap(ByteBuf in, String what, int most) throws Refused {
+        long size = in.readUnsignedInt();
+        if (size > most) {
+            throw new Refused("have-map of " + size + " " + what + "; the maximum is " + most);
+        }
+        byte[] bytes = new byte[Bitmap.bytesFor((int) size)];
+        in.readBytes(bytes);
+        try {
+            return Bitmap.fromBytes((int) size, bytes);
+        } catch (IllegalArgumentException e) {
+            throw new Refused("have-map: " + e.getMessage());
+        }
+    }
+
+    /** Aborts the decoding of an invalid frame. Has no stack trace, because a peer can trigger it often. */
+    private static final class Refused extends Exception {
+        private static final long serialVersionUID = 1L;
+
+        private final String reason;
+
+        Refused(String reason) {
+            super(reason, null, false, false);
+            this.reason = reason;
+        }
+    }
+
+    private static final BulkFrame.Visitor<Integer> TYPE = new BulkFrame.Visitor<>() {
+        @Override
+        public Integer haveMap(BulkFrame.HaveMap frame) {
+            return HAVE_MAP;
+        }
+
+        @Override
+        public Integer have(BulkFrame.Have frame) {
+            return HAVE;
+        }
+
+        @Override
+        public Integer upstream(BulkFrame.Upstream frame) {
+            return UPSTREAM;
+        }
+
+        @Override
+        public Integer stopped(BulkFrame.Stopped frame) {
+            return STOPPED;
+        }
+
+        @Override
+        public Integer grant(BulkFrame.Grant frame) {
+            return GRANT;
+        }
+
+        @Override
+        public Integer request(BulkFrame.Request frame) {
+            return REQUEST;
+        }
+
+        @Override
+        public Integer pureRelay(BulkFrame.PureRelay frame) {
+            return PURE_RELAY;
+        }
+
+        @Override
+        public Integer end(BulkFrame.End frame) {
+            return END;
+        }
+
+        @Override
+        public Integer pagesWanted(BulkFrame.PagesWanted frame) {
+            return PAGES_WANTED;
+        }
+
+        @Override
+        public Integer status(BulkFrame.Status frame) {
+            return STATUS;
+        }
+
+        @Override
+        public Integer pull(BulkFrame.Pull frame) {
+            return PULL;
+        }
+
+        @Override
+        public Integer decline(BulkFrame.Decline frame) {
+            return DECLINE;
+        }
+
+        @Override
+        public Integer haveList(BulkFrame.HaveList frame) {
+            return HAVE_LIST;
+        }
+    };
+
+    private record Encoder(ByteBufAllocator allocator, CompressionSupport compression)
+            implements BulkFrame.Visitor<ByteBuf> {
+        @Override
+        public ByteBuf haveMap(BulkFrame.HaveMap frame) {
+            byte[] chunks = frame.chunks().toBytes();
+            byte[] pages = frame.pages().toBytes();
+            return allocator
+                    .buffer(2 * Integer.BYTES + chunks.length + pages.length + 2)
+                    .writeInt(frame.chunks().size())
+                    .writeBytes(chunks)
+                    .writeInt(frame.pages().size())
+                    .writeBytes(pages)
+                    .writeByte(compression.code())
+                    .writeBoolean(frame.supportsPulls());
+        }
+
+        @Override
+        public ByteBuf have(BulkFrame.Have frame) {
+            return allocator.buffer(8).writeInt(frame.first()).writeInt(frame.last());
+        }
+
+        @Override
+        public ByteBuf upstream(BulkFrame.Upstream frame) {
+            return stripes(frame.stripes());
+        }
+
+        @Override
+        public ByteBuf status(BulkFrame.Status frame) {
+            return stripes(frame.pulled())
+                    .writeBoolean(frame.serves())
+                    .writeBoolean(frame.lagging())
+                    .writeBoolean(frame.saturated())
+                    .writeBoolean(frame.backlogged())
+                    .writeBoolean(frame.lossy());
+        }
+
+        private ByteBuf stripes(StripeSet set) {
+            return allocator.buffer(2 * Long.BYTES).writeByte(set.count()).writeLong(set.stripes());
+        }
+
+        @Override
+        public ByteBuf stopped(BulkFrame.Stopped frame) {
+            return allocator.buffer(8).writeLong(frame.sentBytes());
+        }
+
+        @Override
+        public ByteBuf grant(BulkFrame.Grant frame) {
+            return allocator.buffer(8).writeLong(frame.bytes());
+        }
+
+        @Override
+        public ByteBuf request(BulkFrame.Request frame) {
+            return indexes(frame.indexes());
+        }
+
+        @Override
+        public ByteBuf pull(BulkFrame.Pull frame) {
+            return indexes(frame.indexes());
+        }
+
+        @Override
+        public ByteBuf decline(BulkFrame.Decline frame) {
+            return indexes(frame.indexes());
+        }
+
+        @Override
+        public ByteBuf haveList(BulkFrame.HaveList frame) {
+            return indexes(frame.indexes());
+        }
+
+        private ByteBuf indexes(List<Integer> indexes) {
+            int count = indexes.size();
+            if (count == 0 || count > REQUEST_MAX) {
+                throw new IllegalArgumentException("a request must have 1 to " + REQUEST_MAX + " indexes: " + count);
+            }
+            ByteBuf out = allocator.buffer(2 + count * INDEX_BYTES).writeShort(count);
+            indexes.forEach(out::writeInt);
+            return out;
+        }
+
+        @Override
+        public ByteBuf pureRelay(BulkFrame.PureRelay frame) {
+            return allocator.buffer(0);
+        }
+
+        @Override
+        public ByteBuf end(BulkFrame.End frame) {
+            return allocator
+                    .buffer(Long.BYTES + Digests.DIGEST_BYTES + Integer.BYTES)
+                    .writeLong(frame.fileBytes())
+                    .writeBytes(HexFormat.of().parseHex(frame.digest()))
+                    .writeInt(frame.check());
+        }
+
+        @Override
+        public ByteBuf pagesWanted(BulkFrame.PagesWanted frame) {
+            return allocator.buffer(INDEX_BYTES).writeInt(frame.end() - 1);
+        }
+    }
+}

@@ -1,0 +1,303 @@
+package dev.banyan.overlay.engine.bulk;
+
+import dev.banyan.overlay.engine.bulk.disk.CpuDemand;
+import dev.banyan.overlay.engine.bulk.transfer.BulkFrame;
+import dev.banyan.overlay.net.link.Link;
+import dev.banyan.overlay.net.link.LinkEnd;
+import dev.banyan.overlay.net.link.LinkListener;
+import dev.banyan.overlay.net.link.frame.Frame;
+import dev.banyan.overlay.net.link.frame.LinkReason;
+import dev.banyan.overlay.net.link.pacing.Pacer;
+import dev.banyan.tree.protocol.LinkRole;
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.Site;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The listener and state of one bulk link, a connection that carries the chunks of one transfer. The listener's methods
+ * run on the link's event loop, and all others on the transfer's. Each received frame is passed to the transfer's core
+ * in a separate task, so that a frame never interrupts the execution of an effect.
+ */
+final class BulkLinkPort implements LinkListener {
+    /**
+     * The properties of a link to a peer in another site (a location, such as a data centre).
+     *
+     * @param site the peer's site
+     * @param limit limits the rate of all chunks that this node sends to other sites. The members of a site share one
+     *     rate limit, so they take turns to send ({@code SiteSlot}). This pacer spreads the chunks over this node's
+     *     turn.
+     */
+    record Remote(Site site, Pacer limit) {}
+
+    /**
+     * The number of bytes that a queued control frame counts towards {@link BulkLinkPorts#inboxLimitBytes}, the limit
+     * on unprocessed received bytes. It is roughly the frame's memory footprint.
+     */
+    private static final int CONTROL_COST_BYTES = 256;
+
+    /** From this size, a chunk's encryption costs far more than its hand-off between threads. */
+    private static final int SPREAD_CHUNK_BYTES_MIN = 512 << 10;
+
+    /** A node with fewer loops has no idle processor for them, so the hand-offs would only cost time. */
+    private static final int SPREAD_LOOPS_MIN = 3;
+
+    private static final ByteBuf EMPTY = Unpooled.EMPTY_BUFFER;
+
+    private final BulkLinkPorts links;
+    private final CoreDriver driver;
+    private final EventLoop loop;
+    private final boolean sharesLoop;
+    private final NodeId peer;
+    private final LinkRole role;
+    private final Deque<ChunkSender.Outgoing> outbox = new ArrayDeque<>();
+    private final ChunkSender.Progress sending = new ChunkSender.Progress();
+    private final ChunkFragments fragments;
+    private final Optional<Remote> remote;
+    private final CompressionHandshake compression;
+    private final List<Pacer> pacers;
+    private boolean acceptsFragments;
+    private final AtomicLong inboxBytes = new AtomicLong();
+
+    /** The load of the link's event loop; null if that is the transfer's. */
+    private @Nullable LoopLoad load;
+
+    private int number = -1;
+    private @Nullable Link link;
+
+    /** @param remote present if the peer is in another site */
+    BulkLinkPort(BulkLinkPorts links, TransferParts parts, NodeId peer, LinkRole role, Optional<Remote> remote) {
+        TransferRunner.Wiring wiring = parts.wiring();
+        this.remote = remote;
+        this.links = links;
+        this.driver = parts.driver();
+        EventLoopGroup loops = wiring.loop().parent();
+        boolean spreads = driver.header().chunkBytes() >= SPREAD_CHUNK_BYTES_MIN
+                && StreamSupport.stream(loops.spliterator(), false).count() >= SPREAD_LOOPS_MIN;
+        this.loop = spreads ? loops.next() : wiring.loop();
+        this.sharesLoop = loop == wiring.loop();
+        this.peer = peer;
+        this.role = role;
+        this.fragments = new ChunkFragments(wiring.allocator(), driver.header().chunkBytes());
+        this.compression = new CompressionHandshake(wiring.settings().patch(), parts.disk());
+        Stream<Pacer> limits =
+                parts.file().isOriginal() ? Stream.of(wiring.limit(), wiring.sourceLimit()) : Stream.of(wiring.limit());
+        this.pacers = Stream.concat(limits, remote.map(Remote::limit).stream()).toList();
+    }
+
+    /**
+     * Returns the transfer's event loop if its chunks are small, which avoids hand-offs between threads. Links that carry
+     * large chunks are spread over all loops if the node has enough, so that several processors encrypt and copy them.
+     */
+    @Override
+    public Optional<EventLoop> loop() {
+        return Optional.of(loop);
+    }
+
+    @Override
+    public List<Pacer> pacers() {
+        return pacers;
+    }
+
+    @Override
+    public int weight() {
+        return driver.header().weight();
+    }
+
+    @Override
+    public void opened(Link opened) {
+        load = sharesLoop ? null : new LoopLoad(System.nanoTime(), CpuDemand.ofCurrentThread()::nanos);
+        driver.execute(() -> links.opened(this, opened));
+    }
+
+    /** Whether the link runs on another event loop than the transfer, and that loop is CPU-bound. */
+    boolean isCpuBound() {
+        return load != null && load.isCpuBound(System.nanoTime());
+    }
+
+    @Override
+    public void received(Link from, Frame frame) {
+        if (!fragments.concerns(frame)) {
+            receivedWhole(from, frame);
+        } else if (fragments.fits(frame)) {
+            Frame whole = fragments.add(frame);
+            if (whole != null) {
+                receivedWhole(from, whole);
+            }
+        } else {
+            frame.release();
+            refuse(from, "the fragments of a chunk exceed the chunk size");
+        }
+    }
+
+    private void receivedWhole(Link from, Frame frame) {
+        if (!BulkCodec.knows(frame.type())) {
+            frame.release();
+            from.ignored();
+            return;
+        }
+        DecodedFrame incoming = links.codec().decode(frame);
+        ByteBuf payload = frame.payload();
+        incoming.accept(new DecodedFrame.Visitor() {
+            @Override
+            public void control(DecodedFrame.Control control) {
+                payload.release();
+                handOver(from, CONTROL_COST_BYTES, EMPTY, () -> {
+                    compression.stated(control.compression());
+                    acceptsFragments |= control.frame() instanceof BulkFrame.HaveMap map && map.supportsPulls();
+                    links.received(BulkLinkPort.this, control.frame());
+                });
+            }
+
+            @Override
+            public void page(DecodedFrame.Page page) {
+                handOver(from, page.bytes(), payload, () -> links.receivedPage(BulkLinkPort.this, page, payload));
+            }
+
+            @Override
+            public void compressionQuery() {
+                payload.release();
+                handOver(from, CONTROL_COST_BYTES, EMPTY, () -> compression.answer(from));
+            }
+
+            @Override
+            public void compressionReply(DecodedFrame.CompressionReply reply) {
+                payload.release();
+                handOver(from, CONTROL_COST_BYTES, EMPTY, () -> {
+                    compression.stated(reply.support());
+                    links.drained(BulkLinkPort.this);
+                });
+            }
+
+            @Override
+            public void chunk(DecodedFrame.Chunk chunk) {
+                if (chunk.compressed() && compression.own() != CompressionSupport.YES) {
+                    malformed(
+                            new DecodedFrame.Malformed("chunk " + chunk.index() + " is compressed without agreement"));
+                    return;
+                }
+                handOver(from, chunk.bytes(), payload, () -> links.receivedChunk(BulkLinkPort.this, chunk, payload));
+            }
+
+            @Override
+            public void malformed(DecodedFrame.Malformed malformed) {
+                payload.release();
+                refuse(from, malformed.reason());
+            }
+        });
+    }
+
+    private void handOver(Link from, int costBytes, ByteBuf payload, Runnable task) {
+        long waiting = inboxBytes.get() + costBytes;
+        if (waiting > links.inboxLimitBytes()) {
+            payload.release();
+            refuse(from, waiting + " unprocessed bytes exceed the credit of the link");
+            return;
+        }
+        inboxBytes.addAndGet(costBytes);
+        driver.execute(() -> {
+            inboxBytes.addAndGet(-costBytes);
+            task.run();
+        });
+    }
+
+    private void refuse(Link from, String reason) {
+        driver.execute(links::countMalformed);
+        from.fail(LinkReason.MALFORMED_FRAME, "bulk link of " + driver.header().id() + ": " + reason);
+    }
+
+    @Override
+    public void drained(Link from) {
+        driver.executeInThisTurn(() -> links.drained(this));
+    }
+
+    @Override
+    public void suspected(Link from) {
+        driver.execute(() -> links.suspected(this, true));
+    }
+
+    @Override
+    public void recovered(Link from) {
+        driver.execute(() -> links.suspected(this, false));
+    }
+
+    @Override
+    public void closed(LinkEnd end) {
+        fragments.close();
+        driver.execute(() -> links.closed(this, end));
+    }
+
+    NodeId peer() {
+        return peer;
+    }
+
+    /** Whether the peer is in another site. */
+    boolean isRemote() {
+        return remote.isPresent();
+    }
+
+    /** The peer's site, if it differs from this node's. */
+    Optional<Site> otherSite() {
+        return remote.map(Remote::site);
+    }
+
+    CompressionHandshake compression() {
+        return compression;
+    }
+
+    /** The lowest limit of {@link #pacers}; {@link Long#MAX_VALUE} for none. */
+    long limitBitsPerSecond() {
+        long lowest = Long.MAX_VALUE;
+        for (Pacer pacer : pacers) {
+            long rate = pacer.rate();
+            lowest = rate > 0 ? Math.min(lowest, rate) : lowest;
+        }
+        return lowest;
+    }
+
+    LinkRole role() {
+        return role;
+    }
+
+    /** The number by which the core identifies the link; -1 until the link has opened. */
+    int number() {
+        return number;
+    }
+
+    @Nullable
+    Link link() {
+        return link;
+    }
+
+    void open(int newNumber, Link opened) {
+        number = newNumber;
+        link = opened;
+    }
+
+    /**
+     * Returns the outgoing chunks that wait to be read from disk or for the link to become writable, in sending order.
+     * The core bounds their number.
+     */
+    Deque<ChunkSender.Outgoing> outbox() {
+        return outbox;
+    }
+
+    ChunkSender.Progress sending() {
+        return sending;
+    }
+
+    /** Whether the peer can reassemble a chunk that is sent in several frames ({@link ChunkFragments}). */
+    boolean acceptsFragments() {
+        return acceptsFragments;
+    }
+}

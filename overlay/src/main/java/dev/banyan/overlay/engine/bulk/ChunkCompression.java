@@ -1,0 +1,113 @@
+package dev.banyan.overlay.engine.bulk;
+
+import dev.banyan.overlay.base.platform.NativeLibraries;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Compresses and decompresses the frames that carry the chunks of a file. An uncompressed frame is {@code u32 chunk
+ * index, data}. A compressed frame is {@code u32 chunk index, u32 uncompressed length, zstd frame}. Thread-safe.
+ */
+final class ChunkCompression {
+    private static final Logger LOG = LoggerFactory.getLogger(ChunkCompression.class);
+    private static final int HEADER_BYTES = BulkCodec.INDEX_BYTES + Integer.BYTES;
+
+    /** A chunk is sent uncompressed unless compression saves at least {@code 1 / SAVING_PARTS} of its size. */
+    private static final int SAVING_PARTS = 16;
+
+    private static volatile CompressionSupport support = CompressionSupport.UNKNOWN;
+
+    private ChunkCompression() {}
+
+    /**
+     * Whether the zstd library works in this process; {@link CompressionSupport#UNKNOWN} until {@link #load} has run.
+     */
+    static CompressionSupport support() {
+        return support;
+    }
+
+    /** Loads the zstd library, and returns whether it works. Only the first call loads it, and that call blocks. */
+    static synchronized CompressionSupport load() {
+        if (support == CompressionSupport.UNKNOWN) {
+            try {
+                NativeLibraries.load("ZstdTempFolder", ZstdLibrary::load);
+                support = CompressionSupport.YES;
+            } catch (NoClassDefFoundError e) {
+                LOG.info("transfers are not compressed: com.github.luben:zstd-jni is not on the class path");
+                support = CompressionSupport.NO;
+            } catch (IOException | LinkageError e) {
+                LOG.warn("transfers are not compressed, because zstd is unavailable: {}", e.getMessage());
+                support = CompressionSupport.NO;
+            }
+        }
+        return support;
+    }
+
+    /**
+     * Compresses a chunk frame into a new buffer; empty if too little is saved or the library does not work. May block.
+     */
+    static Optional<ByteBuf> compress(ByteBuf frame, ByteBufAllocator allocator) {
+        if (load() == CompressionSupport.NO) {
+            return Optional.empty();
+        }
+        int plainBytes = frame.readableBytes() - BulkCodec.INDEX_BYTES;
+        ByteBuf scratch = allocator.directBuffer(ZstdLibrary.bound(plainBytes));
+        try {
+            int bytes = withContiguous(
+                    TransferFile.content(frame),
+                    allocator,
+                    plain -> ZstdLibrary.compress(plain, scratch.nioBuffer(0, scratch.capacity())));
+            if (HEADER_BYTES + bytes >= frame.readableBytes() - plainBytes / SAVING_PARTS) {
+                return Optional.empty();
+            }
+            return Optional.of(allocator
+                    .directBuffer(HEADER_BYTES + bytes)
+                    .writeInt(frame.getInt(frame.readerIndex()))
+                    .writeInt(plainBytes)
+                    .writeBytes(scratch, 0, bytes));
+        } finally {
+            scratch.release();
+        }
+    }
+
+    /**
+     * Allocates the uncompressed frame that {@link #decompress} fills. {@link BulkCodec} must have validated the length
+     * that the compressed frame declares.
+     */
+    static ByteBuf allocatePlain(ByteBuf compressed, ByteBufAllocator allocator) {
+        int bytes = BulkCodec.INDEX_BYTES + compressed.getInt(compressed.readerIndex() + BulkCodec.INDEX_BYTES);
+        return allocator
+                .directBuffer(bytes, bytes)
+                .writeInt(compressed.getInt(compressed.readerIndex()))
+                .writerIndex(bytes);
+    }
+
+    /**
+     * Decompresses a chunk into {@code plain}. Returns false if the data is invalid or does not have the declared
+     * length.
+     */
+    static boolean decompress(ByteBuf compressed, ByteBuf plain) {
+        return withContiguous(
+                compressed.slice().skipBytes(HEADER_BYTES),
+                plain.alloc(),
+                data -> ZstdLibrary.decompress(data, TransferFile.content(plain).nioBuffer()));
+    }
+
+    private static <T> T withContiguous(ByteBuf bytes, ByteBufAllocator allocator, Function<ByteBuffer, T> use) {
+        if (bytes.isDirect() && bytes.nioBufferCount() == 1) {
+            return use.apply(bytes.nioBuffer());
+        }
+        ByteBuf copy = allocator.directBuffer(bytes.readableBytes());
+        try {
+            return use.apply(copy.writeBytes(bytes).nioBuffer());
+        } finally {
+            copy.release();
+        }
+    }
+}

@@ -1,0 +1,170 @@
+package dev.banyan.overlay.engine.bulk;
+
+import dev.banyan.overlay.engine.bulk.transfer.TransferCore;
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/**
+ * The receive path of a transfer. It holds received chunks and <em>digest pages</em> (the digests of consecutive
+ * chunks, see {@link Pages}) until the <em>core</em>, the transfer's state machine ({@link TransferCore}), decides
+ * whether to use them. It then verifies each chunk's digest, and passes valid chunks to {@link ChunkWrites}. A chunk is
+ * reported as verified before it is written, so that relaying does not wait for the disk. Used on the transfer's event
+ * loop only.
+ */
+final class ChunkIntake {
+    private final TransferHeader header;
+    private final DiskQueue disk;
+    private final ChunkWrites writes;
+    private final BooleanSupplier moreToCome;
+    private final ChunkMemory memory;
+    private final Pages pages;
+    private final TransferMeter meter;
+    private final LongSupplier nanoClock;
+    private final Consumer<TransferCore.Call> calls;
+    private final boolean checksAtOnce;
+    private final ByteBufAllocator allocator;
+    private final Map<Long, Payload> received = new HashMap<>();
+    private long lastHandle;
+
+    private record Payload(ByteBuf frame, boolean compressed) {}
+
+    /** @param moreToCome whether any chunks have yet to be received */
+    ChunkIntake(TransferParts parts, ChunkWrites writes, BooleanSupplier moreToCome, ChunkMemory memory) {
+        this.header = parts.driver().header();
+        this.disk = parts.disk();
+        this.writes = writes;
+        this.moreToCome = moreToCome;
+        this.memory = memory;
+        this.pages = parts.pages();
+        this.meter = parts.meter();
+        this.nanoClock = parts.wiring().nanoClock();
+        this.allocator = parts.wiring().allocator();
+        this.calls = parts.driver()::batch;
+        this.checksAtOnce = parts.wiring().settings().checksAtOnce(header.fileBytes(), header.chunkBytes());
+    }
+
+    /** Takes ownership of a received payload, and returns the handle by which the core refers to it. */
+    long hold(ByteBuf payload, boolean compressed) {
+        lastHandle++;
+        received.put(lastHandle, new Payload(payload, compressed));
+        return lastHandle;
+    }
+
+    /** Releases a received payload that the core does not need. */
+    void drop(long handle) {
+        take(handle).frame().release();
+    }
+
+    /** Adds a received page to {@link Pages}, and releases its payload. */
+    void keepPage(int page, long handle) {
+        ByteBuf frame = take(handle).frame();
+        try {
+            pages.keep(page, frame);
+        } finally {
+            frame.release();
+        }
+    }
+
+    /**
+     * Verifies a received chunk against the digest in its page. A chunk that cannot be decompressed counts as corrupt.
+     *
+     * @param store whether to write the chunk to the file if it is valid
+     */
+    void verify(int index, long handle, boolean store) {
+        Payload payload = take(handle);
+        ByteBuf wire = payload.frame();
+        ByteBuf frame = payload.compressed() ? ChunkCompression.allocatePlain(wire, allocator) : wire.retain();
+        memory.hold(index, frame);
+        Pages.ChunkCheck digest = pages.checkOf(index);
+        Pages.ChunkCheck check = payload.compressed()
+                ? plain -> ChunkCompression.decompress(wire, plain) && digest.matches(plain)
+                : digest;
+        if (!checksAtOnce) {
+            verifyOnPool(index, payload, frame.retain(), check, store);
+            return;
+        }
+        try {
+            boolean right = check.matches(frame);
+            if (right && store) {
+                writes.add(index, frame.retain(), !moreToCome.getAsBoolean());
+            }
+            checked(index, payload, frame, right);
+        } finally {
+            wire.release();
+        }
+    }
+
+    private void verifyOnPool(int index, Payload payload, ByteBuf shared, Pages.ChunkCheck check, boolean store) {
+        disk.run(
+                () -> check.matches(shared),
+                right -> {
+                    try {
+                        if (right && store) {
+                            writes.add(index, shared.retain(), true);
+                        }
+                        checked(index, payload, shared, right);
+                    } finally {
+                        shared.release();
+                        payload.frame().release();
+                    }
+                },
+                e -> {
+                    shared.release();
+                    payload.frame().release();
+                    // This is an internal error, not a fault of the peer or the disk. The exception fails the transfer,
+                    // so that this member still reports an outcome for the transfer.
+                    throw new IllegalStateException("chunk " + index + " could not be verified", e);
+                });
+    }
+
+    private void checked(int index, Payload payload, ByteBuf frame, boolean right) {
+        if (right) {
+            memory.heat(index, frame);
+            if (payload.compressed()) {
+                memory.heatCompressed(index, payload.frame());
+                meter.savings()
+                        .compressed(frame.readableBytes() - payload.frame().readableBytes());
+            }
+            meter.verified(nanoClock.getAsLong(), TransferFile.content(frame).readableBytes());
+            calls.accept((core, now) -> core.chunkVerified(now, index));
+        } else {
+            memory.letGo(index);
+            calls.accept((core, now) -> core.chunkRejected(now, index));
+        }
+    }
+
+    /** Releases a chunk that was verified but will not be stored. */
+    void forget(int index) {
+        memory.letGo(index);
+    }
+
+    /** Records that this node will not complete or read its copy of the file; see {@link ChunkWrites#abandon}. */
+    void abandon() {
+        writes.abandon();
+    }
+
+    /** See {@link ChunkWrites#whenWritten}. */
+    void whenWritten(Runnable then) {
+        writes.whenWritten(then);
+    }
+
+    /** Releases all payloads on which the core has not yet decided. */
+    void close() {
+        received.values().forEach(payload -> payload.frame().release());
+        received.clear();
+    }
+
+    private Payload take(long handle) {
+        Payload payload = received.remove(handle);
+        if (payload == null) {
+            throw new IllegalStateException("payload " + handle + " of " + header.id() + " is not in memory");
+        }
+        return payload;
+    }
+}

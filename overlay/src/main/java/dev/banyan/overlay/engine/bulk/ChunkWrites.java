@@ -1,0 +1,225 @@
+package dev.banyan.overlay.engine.bulk;
+
+import dev.banyan.overlay.engine.bulk.disk.ChunkRuns;
+import dev.banyan.overlay.engine.bulk.disk.StoreException;
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.net.link.pacing.Alarm;
+import io.netty.buffer.ByteBuf;
+import io.netty.util.concurrent.EventExecutor;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.IntConsumer;
+import java.util.function.LongSupplier;
+
+/**
+ * Writes verified chunks to the file in batches. Small chunks wait for each other, so that they share a disk task.
+ * Chunks that arrive during a write form the next batch, so writes grow when the disk is the bottleneck. Chunks that
+ * are unwritten when the process dies are received again after the restart. Used on the transfer's event loop.
+ */
+final class ChunkWrites {
+    /** A larger batch would withhold too much of the window's credit until it is written. */
+    private static final long BATCH_BYTES_MAX = 4 << 20;
+
+    /** Chunks of this size are written one by one, because joining them for direct I/O would cost a copy. */
+    private static final int ALONE_BYTES = 1 << 20;
+
+    /** The file is synced in the background after this many bytes, so that the commit finds little left to sync. */
+    private static final long WRITE_BACK_BYTES = 64 << 20;
+
+    /**
+     * The thresholds at which a batch is written.
+     *
+     * @param togetherBytes the size at which a batch is full
+     * @param withinNanos the maximum time that a chunk waits in a batch
+     */
+    record Pace(long togetherBytes, long withinNanos) {}
+
+    private final TransferHeader header;
+    private final TransferFile file;
+    private final DiskQueue disk;
+    private final ChunkMemory memory;
+    private final Pages pages;
+    private final IntConsumer stored;
+    private final Consumer<String> failed;
+    private final Pace pace;
+    private final LongSupplier nanoClock;
+    private final Alarm due;
+    private final NavigableMap<Integer, ByteBuf> waiting = new TreeMap<>();
+    private final Deque<Runnable> whenWritten = new ArrayDeque<>();
+    private long waitingBytes;
+    private long unsyncedBytes;
+    private int writingCount;
+
+    /** Whether the waiting chunks are due, and wait only for a running write. */
+    private boolean flushing;
+
+    private boolean syncing;
+    private boolean closed;
+    private boolean abandoned;
+
+    /**
+     * @param stored called with the index of each chunk that has been written
+     * @param failed called with the reason when a write fails
+     */
+    ChunkWrites(
+            TransferHeader header,
+            TransferFile file,
+            DiskQueue disk,
+            ChunkMemory memory,
+            Pages pages,
+            IntConsumer stored,
+            Consumer<String> failed,
+            Pace pace,
+            EventExecutor loop,
+            LongSupplier nanoClock) {
+        this.header = header;
+        this.file = file;
+        this.disk = disk;
+        this.memory = memory;
+        this.pages = pages;
+        this.stored = stored;
+        this.failed = failed;
+        this.pace = pace;
+        this.nanoClock = nanoClock;
+        this.due = new Alarm(loop, nanoClock, this::flush);
+    }
+
+    /**
+     * Queues a chunk.
+     *
+     * @param frame the chunk; this method takes ownership
+     * @param urgent whether to write it as soon as possible, instead of waiting for more chunks
+     */
+    void add(int index, ByteBuf frame, boolean urgent) {
+        waiting.put(index, frame);
+        waitingBytes += TransferFile.content(frame).readableBytes();
+        if (urgent || closed || waitingBytes >= pace.togetherBytes()) {
+            flush();
+        } else {
+            due.at(nanoClock.getAsLong() + pace.withinNanos());
+        }
+    }
+
+    private void flush() {
+        due.cancel();
+        flushing = !waiting.isEmpty();
+        // The kernel runs the writes to one file one at a time, so further tasks would only block threads.
+        int lanes = header.kind().isDirectory() ? disk.lanes() : 1;
+        while (flushing && writingCount < lanes) {
+            write(nextBatch());
+            flushing = !waiting.isEmpty();
+        }
+    }
+
+    private NavigableMap<Integer, ByteBuf> nextBatch() {
+        NavigableMap<Integer, ByteBuf> batch = new TreeMap<>();
+        long bytesLeft = waitingBytes - BATCH_BYTES_MAX;
+        while (!waiting.isEmpty() && waitingBytes > bytesLeft) {
+            Map.Entry<Integer, ByteBuf> chunk = waiting.pollFirstEntry();
+            batch.put(chunk.getKey(), chunk.getValue());
+            int bytes = TransferFile.content(chunk.getValue()).readableBytes();
+            waitingBytes -= bytes;
+            unsyncedBytes += bytes;
+        }
+        return batch;
+    }
+
+    private void write(NavigableMap<Integer, ByteBuf> batch) {
+        writingCount++;
+        disk.run(
+                () -> store(batch),
+                done -> ended(batch, () -> {
+                    writeBack();
+                    for (int index : batch.keySet()) {
+                        // An abandoned file cannot serve the chunk to peers, so the chunk must stay in memory.
+                        if (!abandoned) {
+                            memory.letGo(index);
+                        }
+                        stored.accept(index);
+                    }
+                }),
+                e -> ended(batch, () -> fail(e)));
+    }
+
+    /** Writes each run of consecutive chunks at once. Runs on the disk pool. */
+    private boolean store(NavigableMap<Integer, ByteBuf> batch) throws StoreException {
+        int countMax = header.chunkBytes() >= ALONE_BYTES ? 1 : batch.size();
+        for (List<Integer> run : ChunkRuns.of(List.copyOf(batch.keySet()), countMax)) {
+            List<ByteBuf> contents =
+                    run.stream().map(batch::get).map(TransferFile::content).toList();
+            file.storeRun(run.get(0), contents, pages::digests);
+        }
+        return true;
+    }
+
+    private void ended(Map<Integer, ByteBuf> batch, Runnable report) {
+        batch.values().forEach(ByteBuf::release);
+        writingCount--;
+        if (flushing) {
+            flush();
+        }
+        try {
+            report.run();
+        } finally {
+            notifyIfWritten();
+        }
+    }
+
+    private void writeBack() {
+        if (unsyncedBytes < WRITE_BACK_BYTES || syncing || closed || abandoned) {
+            return;
+        }
+        unsyncedBytes = 0;
+        syncing = true;
+        disk.run(
+                () -> {
+                    file.writeBack();
+                    return true;
+                },
+                done -> {
+                    syncing = false;
+                    notifyIfWritten();
+                },
+                e -> {
+                    syncing = false;
+                    fail(e);
+                    notifyIfWritten();
+                });
+    }
+
+    private void fail(StoreException e) {
+        failed.accept(String.valueOf(e.getMessage()));
+    }
+
+    /** Runs the callback once all chunks so far have been written or have failed, and no write-back is running. */
+    void whenWritten(Runnable then) {
+        whenWritten.add(then);
+        flush();
+        notifyIfWritten();
+    }
+
+    private void notifyIfWritten() {
+        while (writingCount == 0 && !syncing && !whenWritten.isEmpty()) {
+            whenWritten.remove().run();
+        }
+    }
+
+    /** As {@link #whenWritten}, at the end of the transfer. The written chunks need not be received again after a restart. */
+    void close(Runnable written) {
+        closed = true;
+        whenWritten(written);
+    }
+
+    /**
+     * Marks the file as abandoned: this node will not complete or read it. Written chunks then stay in memory until the
+     * transfer's state machine ({@code TransferCore}) releases them.
+     */
+    void abandon() {
+        abandoned = true;
+    }
+}

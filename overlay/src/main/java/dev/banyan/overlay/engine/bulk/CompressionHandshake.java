@@ -1,0 +1,76 @@
+package dev.banyan.overlay.engine.bulk;
+
+import dev.banyan.overlay.net.link.Link;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+
+/**
+ * Negotiates compression on one link of a transfer. Each end sends a frame that lists the chunks that it holds, and
+ * states in that frame whether it accepts compressed chunks. A node that has not loaded the zstd library yet states
+ * {@link CompressionSupport#UNKNOWN}. The peer then sends that node a query before the first compressed chunk, and the
+ * node tries to load the library before it replies. A recipient therefore loads the library only when it is needed.
+ * Used on the transfer's event loop only.
+ */
+final class CompressionHandshake {
+    private final PatchMode mode;
+    private final DiskQueue disk;
+    private CompressionSupport peer = CompressionSupport.UNKNOWN;
+    private boolean asked;
+    private boolean answered;
+
+    CompressionHandshake(PatchMode mode, DiskQueue disk) {
+        this.mode = mode;
+        this.disk = disk;
+    }
+
+    CompressionSupport own() {
+        return mode == PatchMode.NEVER ? CompressionSupport.NO : ChunkCompression.support();
+    }
+
+    CompressionSupport peer() {
+        return peer;
+    }
+
+    /** Whether neither end has ruled out compression. */
+    boolean isPossible() {
+        return own() != CompressionSupport.NO && peer != CompressionSupport.NO;
+    }
+
+    /**
+     * Records whether the peer accepts compressed chunks. The first value other than {@link CompressionSupport#UNKNOWN}
+     * is final for this link.
+     */
+    void stated(CompressionSupport support) {
+        if (peer == CompressionSupport.UNKNOWN) {
+            peer = support;
+        }
+    }
+
+    /** Sends the compression query, at most once. */
+    void ask(Link link) {
+        if (!asked) {
+            asked = true;
+            link.send(BulkCodec.COMPRESSION_QUERY, Unpooled.EMPTY_BUFFER);
+        }
+    }
+
+    /** Responds to the peer's query, once. */
+    void answer(Link link) {
+        if (!answered) {
+            answered = true;
+            disk.run(
+                    () -> mode == PatchMode.NEVER ? CompressionSupport.NO : ChunkCompression.load(),
+                    support -> reply(link, support),
+                    failure -> reply(link, CompressionSupport.NO));
+        }
+    }
+
+    private static void reply(Link link, CompressionSupport support) {
+        ByteBuf payload = Unpooled.copyBoolean(support == CompressionSupport.YES);
+        try {
+            link.send(BulkCodec.COMPRESSION_REPLY, payload);
+        } finally {
+            payload.release();
+        }
+    }
+}

@@ -1,0 +1,107 @@
+package dev.banyan.overlay.engine.bulk;
+
+import java.util.HashSet;
+import java.util.Set;
+
+/**
+ * Decides which chunks of one transfer this node compresses before it sends them on its links (connections to peers).
+ * Performs no I/O; not thread-safe.
+ */
+final class CompressionPolicy {
+    /**
+     * The rate below which links count as slow, so that compression pays off. It is about a quarter of the rate at
+     * which one CPU core compresses, so compressing needlessly costs little.
+     */
+    static final long SLOW_BITS_PER_SECOND = 320_000_000;
+
+    /**
+     * The speed of the links is measured in consecutive samples. A sample ends, and the links count as slow, when
+     * chunks have waited this long in total for links that were not writable. If {@link #SAMPLE_BYTES} are sent first,
+     * the sample ends and the links count as fast.
+     */
+    private static final long SAMPLE_NANOS = 100_000_000;
+
+    private static final long SAMPLE_BYTES = SLOW_BITS_PER_SECOND / Byte.SIZE * SAMPLE_NANOS / 1_000_000_000;
+
+    /**
+     * After compression has failed to shrink chunks, some chunks are skipped between attempts. One chunk is skipped for
+     * every this many bytes that have failed to shrink since the last success, up to {@link #SKIPS_MAX} chunks.
+     */
+    private static final long FAILED_BYTES_PER_SKIP = 256 * 1024;
+
+    private static final int SKIPS_MAX = 15;
+
+    private final PatchMode mode;
+    private final Set<Integer> fullLinks = new HashSet<>();
+    private long updatedNanos;
+    private long waitedNanos;
+    private long sentBytes;
+    private boolean slow;
+    private long failedBytes;
+    private int skips;
+
+    CompressionPolicy(PatchMode mode) {
+        this.mode = mode;
+    }
+
+    /**
+     * Whether compression pays off on a link.
+     *
+     * @param crossSite whether the peer is in another site (a location, such as a data centre)
+     * @param limitBitsPerSecond the link's lowest rate limit; {@link Long#MAX_VALUE} for none
+     */
+    boolean paysOn(boolean crossSite, long limitBitsPerSecond) {
+        return switch (mode) {
+            case ALWAYS -> true;
+            case NEVER -> false;
+            case AUTO -> crossSite || slow || limitBitsPerSecond <= SLOW_BITS_PER_SECOND;
+        };
+    }
+
+    /** Whether the links, rather than CPUs or disks, have held the transfer below {@link #SLOW_BITS_PER_SECOND}. */
+    boolean areLinksSlow() {
+        return slow;
+    }
+
+    /** Records whether the link is now full: it is not writable, and chunks are waiting for it. */
+    void linkFull(long nowNanos, int link, boolean full) {
+        waitedNanos += fullLinks.isEmpty() ? 0 : nowNanos - updatedNanos;
+        updatedNanos = nowNanos;
+        if (full) {
+            fullLinks.add(link);
+        } else {
+            fullLinks.remove(link);
+        }
+        if (waitedNanos >= SAMPLE_NANOS) {
+            endSample(true);
+        }
+    }
+
+    /**
+     * Records that a link has accepted a chunk. A sample that has reached {@link #SAMPLE_BYTES} ends only when the next
+     * chunk is accepted, so that it includes the time spent waiting for its last chunk to leave.
+     */
+    void sent(int wireBytes) {
+        if (sentBytes >= SAMPLE_BYTES) {
+            endSample(false);
+        }
+        sentBytes += wireBytes;
+    }
+
+    private void endSample(boolean wasSlow) {
+        slow = wasSlow;
+        waitedNanos = 0;
+        sentBytes = 0;
+    }
+
+    /** Whether to try to compress the next chunk. After failed attempts, only occasional chunks are tried. */
+    boolean attemptsNext() {
+        boolean attempts = skips >= failedBytes / FAILED_BYTES_PER_SKIP;
+        skips = attempts ? 0 : skips + 1;
+        return attempts;
+    }
+
+    void attempted(int plainBytes, boolean saved) {
+        failedBytes = saved ? 0 : Math.min(failedBytes + plainBytes, SKIPS_MAX * FAILED_BYTES_PER_SKIP);
+    }
+}

@@ -1,0 +1,179 @@
+package dev.banyan.overlay.engine.bulk;
+
+import dev.banyan.overlay.engine.bulk.transfer.MemberState;
+import dev.banyan.overlay.engine.bulk.transfer.TransferCore;
+import dev.banyan.overlay.engine.bulk.transfer.TransferEffect;
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.net.link.LinkLoops;
+import dev.banyan.overlay.net.link.pacing.Alarm;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Drives the <em>core</em>, which is the state machine of a transfer ({@link TransferCore}). An <em>input</em> is a
+ * call that reports an event to the core, and the core returns <em>effects</em>, the actions to perform. This class
+ * passes inputs and timer ticks to the core one at a time, and dispatches the effects. If applying an effect causes
+ * another input, that input is queued until the current effects have been applied. Used on the transfer's event loop,
+ * except where noted.
+ */
+final class CoreDriver {
+    private static final Logger LOG = LoggerFactory.getLogger(CoreDriver.class);
+
+    private final TransferRunner.Wiring wiring;
+    private final TransferCore core;
+    private final Consumer<TransferEffect> effects;
+    private final Runnable onSettled;
+    private final Runnable onEnd;
+    private final Deque<TransferCore.Call> calls = new ArrayDeque<>();
+    private final Alarm wake;
+    private boolean handling;
+    private boolean batchOpen;
+    private boolean over;
+
+    /**
+     * @param onSettled runs after each input or batch of inputs
+     * @param onEnd runs once, when the core has ended or an internal error has occurred
+     */
+    CoreDriver(
+            TransferRunner.Wiring wiring,
+            TransferCore core,
+            Consumer<TransferEffect> effects,
+            Runnable onSettled,
+            Runnable onEnd) {
+        this.wiring = wiring;
+        this.core = core;
+        this.effects = effects;
+        this.onSettled = onSettled;
+        this.onEnd = onEnd;
+        this.wake = new Alarm(wiring.loop(), wiring.nanoClock(), () -> handle(TransferCore::tick));
+    }
+
+    /**
+     * Returns the transfer's current header. If the source reads the content from a pipe, the header is replaced once
+     * the length of the content is known.
+     */
+    TransferHeader header() {
+        return core.header();
+    }
+
+    /**
+     * Whether this node is the file's source and has reached the upload limit {@code max-source-copies}; see {@link
+     * TransferCore#isAtCopiesCap}.
+     */
+    boolean isAtCopiesCap() {
+        return core.isAtCopiesCap();
+    }
+
+    /** Whether the transfer has ended on this node. Further inputs are ignored. */
+    boolean isOver() {
+        return over;
+    }
+
+    /** Passes an input to the core in a later task of the event loop. Any thread. */
+    void submit(TransferCore.Call call) {
+        execute(() -> handle(call));
+    }
+
+    /**
+     * Queues a task on the event loop, so that it never runs in the middle of an effect. An exception fails the
+     * transfer. The task is dropped if the loop has shut down. Any thread.
+     */
+    void execute(Runnable task) {
+        try {
+            wiring.loop().execute(guarded(task));
+        } catch (RejectedExecutionException e) {
+            LOG.debug("{}: the event loop has shut down", core.header().id());
+        }
+    }
+
+    /**
+     * As {@link #execute}, but a task that is submitted on the event loop runs at the end of the loop's current turn
+     * (iteration). It then runs before the received chunks that still wait for verification. Tasks that send chunks
+     * need this priority. A relaying node that is short of CPU time would otherwise send almost nothing until it has
+     * verified all those chunks, and would report that low rate as the capacity of its uplink.
+     */
+    void executeInThisTurn(Runnable task) {
+        if (wiring.loop().inEventLoop() && !wiring.loop().isShuttingDown()) {
+            LinkLoops.atEndOfTurn(wiring.loop(), guarded(task));
+        } else {
+            execute(task);
+        }
+    }
+
+    private Runnable guarded(Runnable task) {
+        return () -> {
+            try {
+                task.run();
+            } catch (RuntimeException e) {
+                crash(e);
+            }
+        };
+    }
+
+    /** Passes an input to the core, after any queued ones, and applies the effects. */
+    void handle(TransferCore.Call call) {
+        if (over) {
+            return;
+        }
+        calls.add(call);
+        if (handling) {
+            return;
+        }
+        handling = true;
+        try {
+            TransferCore.Call next = calls.poll();
+            while (next != null) {
+                next.on(core, wiring.nanoClock().getAsLong()).forEach(effects);
+                if (core.isOver()) {
+                    end();
+                }
+                next = calls.poll();
+            }
+        } catch (RuntimeException e) {
+            crash(e);
+        } finally {
+            handling = false;
+        }
+        if (!over && !batchOpen) {
+            wake.at(core.nextWakeNanos());
+            onSettled.run();
+        }
+    }
+
+    /**
+     * As {@link #handle}, for the frequent inputs that every chunk causes. The inputs of one turn of the event loop
+     * form a batch, and the core decides what to send only once, at the end of the batch.
+     */
+    void batch(TransferCore.Call call) {
+        if (!batchOpen && !over) {
+            batchOpen = true;
+            executeInThisTurn(() -> {
+                batchOpen = false;
+                handle(TransferCore::tick);
+            });
+        }
+        handle((core, now) -> core.batch(now, call));
+    }
+
+    /** Fails the transfer on this node after an internal error. The node keeps running. */
+    void crash(RuntimeException fault) {
+        LOG.error("transfer {} failed on this node with an internal error", header().id(), fault);
+        if (!over) {
+            end();
+            wiring.listener().stateChanged(new MemberState.Failed("internal error: " + fault));
+        }
+    }
+
+    private void end() {
+        if (!over) {
+            over = true;
+            calls.clear();
+            wake.cancel();
+            onEnd.run();
+        }
+    }
+}

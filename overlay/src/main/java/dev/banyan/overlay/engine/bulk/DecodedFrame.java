@@ -1,0 +1,88 @@
+package dev.banyan.overlay.engine.bulk;
+
+import dev.banyan.overlay.engine.bulk.transfer.BulkFrame;
+
+/** The result of decoding, with {@link BulkCodec}, a frame that a peer has sent during a file transfer. */
+sealed interface DecodedFrame {
+    /** Calls the visitor's method for this type of frame. */
+    void accept(Visitor visitor);
+
+    /**
+     * A control frame: a protocol message that carries neither a chunk nor chunk digests. The record holds no reference
+     * to the buffer from which it was decoded.
+     *
+     * @param compression whether the peer accepts compressed chunks. Only a {@link BulkFrame.HaveMap} states this; for
+     *     all other frames it is {@link CompressionSupport#UNKNOWN}
+     */
+    record Control(BulkFrame frame, CompressionSupport compression) implements DecodedFrame {
+        Control(BulkFrame frame) {
+            this(frame, CompressionSupport.UNKNOWN);
+        }
+
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.control(this);
+        }
+    }
+
+    /**
+     * A digest page (the digests of consecutive chunks, see {@link Pages}) with a valid length. Its content starts at
+     * offset {@link BulkCodec#INDEX_BYTES} of the payload.
+     */
+    record Page(int page, int bytes) implements DecodedFrame {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.page(this);
+        }
+    }
+
+    /**
+     * A chunk with a valid length. Its data starts at offset {@link BulkCodec#INDEX_BYTES} of the payload, and {@code
+     * bytes} is its uncompressed length.
+     */
+    record Chunk(int index, int bytes, boolean compressed) implements DecodedFrame {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.chunk(this);
+        }
+    }
+
+    /** The peer asks whether this node accepts compressed chunks. */
+    record CompressionQuery() implements DecodedFrame {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.compressionQuery();
+        }
+    }
+
+    /** The response to a {@link CompressionQuery}. */
+    record CompressionReply(CompressionSupport support) implements DecodedFrame {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.compressionReply(this);
+        }
+    }
+
+    /** An invalid frame; {@code reason} names the frame type and the offending value. */
+    record Malformed(String reason) implements DecodedFrame {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.malformed(this);
+        }
+    }
+
+    /** Has one method for each type of frame. */
+    interface Visitor {
+        void control(Control incoming);
+
+        void page(Page incoming);
+
+        void chunk(Chunk incoming);
+
+        void compressionQuery();
+
+        void compressionReply(CompressionReply incoming);
+
+        void malformed(Malformed incoming);
+    }
+}

@@ -1,0 +1,203 @@
+package dev.banyan.overlay.engine.bulk;
+
+import dev.banyan.overlay.engine.bulk.disk.IncomingFile;
+import dev.banyan.overlay.engine.bulk.disk.StoreException;
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import java.util.BitSet;
+import java.util.stream.IntStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Searches the previous version of a file for chunks of the new version, at any offset. During the search, it <em>holds
+ * back</em> the missing chunks, that is, keeps peers from sending them ({@link Recovery#holdBack}).
+ *
+ * <p>The search needs the digests of all chunks first. They arrive in <em>pages</em> ({@link Pages}), each of which
+ * holds the digests of consecutive chunks. Pages are small compared with the chunks. For a large file, this node first
+ * searches for a <em>sample</em>, the first chunks of the new version. If it finds none of them, it gives up instead of
+ * waiting for the sender to hash the whole file. Chunks that consist of one repeated byte do not count as found in that
+ * test.
+ *
+ * <p>Used only on the transfer's event loop.
+ */
+final class DeltaSource implements ChunkSource {
+    private static final Logger LOG = LoggerFactory.getLogger(DeltaSource.class);
+
+    /**
+     * The minimum file size for which this node searches for a sample first. At this size, the sender may need ten
+     * seconds to compute all digests. The sample is skipped if this node has already found chunks of the file in other
+     * local data.
+     */
+    private static final long SAMPLE_FROM_BYTES = 4L << 30;
+    /** The number of leading pages whose chunks form the sample. */
+    private static final int SAMPLE_PAGES = 4;
+
+    private enum Stage {
+        IDLE,
+        SAMPLE,
+        ALL,
+        OVER
+    }
+
+    private final TransferHeader header;
+    private final TransferFile file;
+    private final DiskQueue disk;
+    private final Pages pages;
+    private final Recovery recovery;
+    private Stage stage = Stage.IDLE;
+    private boolean searching;
+    /** Whether the latest step of the search found no chunk. */
+    private boolean foundNothing;
+
+    private boolean stopped;
+    private Runnable afterwards = () -> {};
+    private long foundBytes;
+
+    DeltaSource(TransferParts parts, Recovery recovery) {
+        this.header = parts.driver().header();
+        this.file = parts.file();
+        this.disk = parts.disk();
+        this.pages = parts.pages();
+        this.recovery = recovery;
+    }
+
+    @Override
+    public boolean begin(IncomingFile copy) {
+        if (!copy.hasPrevious() || !header.supportsDelta() || !header.isWorthReusing() || stopped) {
+            return false;
+        }
+        holdBackMissing();
+        if (recovery.hasFoundAny() || header.fileBytes() < SAMPLE_FROM_BYTES) {
+            lookForAll();
+        } else {
+            stage = Stage.SAMPLE;
+            wantPages(SAMPLE_PAGES);
+        }
+        return true;
+    }
+
+    private void holdBackMissing() {
+        recovery.holdBack(recovery.lacking(0, header.chunkCount()));
+    }
+
+    private void wantPages(int count) {
+        recovery.tell((core, now) -> core.pagesWanted(now, Math.min(count, header.pageCount())));
+        searchIfReady();
+    }
+
+    @Override
+    public void pageCame(int page) {
+        searchIfReady();
+    }
+
+    private void searchIfReady() {
+        if (searching || stopped) {
+            return;
+        }
+        if (stage == Stage.SAMPLE && isSampleHeld()) {
+            BitSet lacking = recovery.lacking(0, Math.min(header.chunkCount(), SAMPLE_PAGES * header.chunksPerPage()));
+            if (lacking.isEmpty()) {
+                lookForAll();
+            } else {
+                search(lacking);
+            }
+        } else if (stage == Stage.ALL && pages.areAllHeld()) {
+            search(recovery.lacking(0, header.chunkCount()));
+        }
+    }
+
+    private boolean isSampleHeld() {
+        return IntStream.range(0, Math.min(SAMPLE_PAGES, header.pageCount())).allMatch(pages::has);
+    }
+
+    private void lookForAll() {
+        stage = Stage.ALL;
+        wantPages(header.pageCount());
+    }
+
+    private void search(BitSet lacking) {
+        searching = true;
+        Pages held = pages.snapshot();
+        disk.run(
+                () -> PreviousVersion.of(header, file, held, lacking),
+                previous -> previous.ifPresentOrElse(this::goOn, this::end),
+                this::failed);
+    }
+
+    private void goOn(PreviousVersion previous) {
+        boolean isAlike = stage == Stage.SAMPLE && previous.isAlike();
+        if (stopped || previous.isOver() || isAlike) {
+            disk.run(previous::close, closed -> searched(isAlike), this::failed);
+            return;
+        }
+        disk.run(
+                previous::next,
+                chunks -> {
+                    took(chunks);
+                    goOn(previous);
+                },
+                failure -> {
+                    LOG.info("stopped reusing the previous version of {}: {}", header.fileName(), failure.getMessage());
+                    disk.run(previous::close, closed -> end(), this::failed);
+                });
+    }
+
+    private void took(BitSet chunks) {
+        foundBytes += chunks.stream().mapToLong(header::chunkLength).sum();
+        if (!stopped && !chunks.isEmpty()) {
+            recovery.found(chunks);
+            if (foundNothing) {
+                // The hold-back expires after a time without progress, so it may have expired while the search found
+                // nothing.
+                holdBackMissing();
+            }
+        }
+        foundNothing = chunks.isEmpty();
+    }
+
+    private void searched(boolean isAlike) {
+        if (isAlike && !stopped) {
+            searching = false;
+            lookForAll();
+        } else {
+            end();
+        }
+    }
+
+    private void failed(StoreException failure) {
+        LOG.info("cannot reuse the previous version of {}: {}", header.fileName(), failure.getMessage());
+        end();
+    }
+
+    private void end() {
+        searching = false;
+        stage = Stage.OVER;
+        if (!stopped) {
+            LOG.info(
+                    "transfer {} reused {} of {} bytes from the previous version of {}",
+                    header.id(),
+                    foundBytes,
+                    header.fileBytes(),
+                    header.fileName());
+            recovery.tryNextSource();
+        }
+        Runnable next = afterwards;
+        afterwards = () -> {};
+        next.run();
+    }
+
+    @Override
+    public void cancel() {
+        stopped = true;
+    }
+
+    @Override
+    public void finish(Runnable then) {
+        stopped = true;
+        if (searching) {
+            afterwards = then;
+        } else {
+            then.run();
+        }
+    }
+}

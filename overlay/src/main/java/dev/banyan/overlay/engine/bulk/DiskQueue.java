@@ -1,0 +1,156 @@
+package dev.banyan.overlay.engine.bulk;
+
+import dev.banyan.overlay.engine.bulk.disk.DiskPool;
+import dev.banyan.overlay.engine.bulk.disk.StoreException;
+import io.netty.util.concurrent.EventExecutor;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Submits the disk tasks of one file transfer to the node's pool of disk threads, and queues them while the pool is
+ * full. Used on the transfer's event loop only, where the callbacks also run.
+ *
+ * <p>The queue needs no limit of its own, because the transfer bounds the work that it submits. That work concerns the
+ * received chunks that fit in the flow-control window, the chunks that have been assigned to a connection for sending,
+ * and the computation of chunk digests.
+ */
+final class DiskQueue {
+    private static final Logger LOG = LoggerFactory.getLogger(DiskQueue.class);
+    private static final long RETRY_MILLIS = 2;
+
+    private final DiskPool pool;
+    private final EventExecutor loop;
+    private final Consumer<RuntimeException> onFault;
+    private final Deque<Task<?>> waiting = new ArrayDeque<>();
+    private int running;
+    private boolean retryPlanned;
+    private Runnable whenIdle = () -> {};
+
+    /** @param onFault called if a task's callback throws, which indicates a bug */
+    DiskQueue(DiskPool pool, EventExecutor loop, Consumer<RuntimeException> onFault) {
+        this.pool = pool;
+        this.loop = loop;
+        this.onFault = onFault;
+    }
+
+    /** Blocking work that may fail with a {@link StoreException}. */
+    @FunctionalInterface
+    interface Work<T> {
+        T run() throws StoreException;
+    }
+
+    /**
+     * Runs {@code work} on the disk pool, and then either {@code done} or {@code failed} on the event loop. If the pool
+     * is closed, runs {@code failed}.
+     */
+    <T> void run(Work<T> work, Consumer<T> done, Consumer<StoreException> failed) {
+        waiting.add(new Task<>(work, done, failed));
+        handOver();
+    }
+
+    /** The number of tasks that one kind of work should run at once, so that it leaves threads for the others. */
+    int lanes() {
+        return Math.max(1, pool.threads() / 2);
+    }
+
+    /** The number of queued and running tasks. */
+    int pending() {
+        return running + waiting.size();
+    }
+
+    /**
+     * Runs the callback once on the event loop, as soon as no task is pending, which may be immediately. Replaces any
+     * earlier callback that has not run yet.
+     */
+    void whenIdle(Runnable callback) {
+        whenIdle = callback;
+        tellIfIdle();
+    }
+
+    private void handOver() {
+        while (!waiting.isEmpty()) {
+            Task<?> task = waiting.element();
+            if (pool.offer(() -> execute(task))) {
+                waiting.remove();
+                running++;
+            } else if (pool.isClosed()) {
+                waiting.remove();
+                running++;
+                StoreException stopping = new StoreException(StoreException.Kind.IO, "the node is stopping");
+                onLoop(() -> back(() -> task.failed.accept(stopping)));
+            } else {
+                retryLater();
+                return;
+            }
+        }
+    }
+
+    private void retryLater() {
+        // If any task of this queue is running, its completion triggers the retry.
+        if (running == 0 && !retryPlanned) {
+            retryPlanned = true;
+            var unused = loop.schedule(
+                    () -> {
+                        retryPlanned = false;
+                        handOver();
+                    },
+                    RETRY_MILLIS,
+                    TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private <T> void execute(Task<T> task) {
+        Runnable result;
+        try {
+            T value = task.work.run();
+            result = () -> task.done.accept(value);
+        } catch (StoreException e) {
+            result = () -> task.failed.accept(e);
+        } catch (RuntimeException | Error e) {
+            LOG.error("a disk task of a transfer failed unexpectedly", e);
+            StoreException failure = new StoreException(StoreException.Kind.IO, "disk task failed: " + e, e);
+            result = () -> task.failed.accept(failure);
+        }
+        Runnable told = result;
+        onLoop(() -> back(told));
+    }
+
+    /**
+     * Posts a result to the event loop. If the loop has shut down, the node has stopped and the result is no longer
+     * needed.
+     */
+    private void onLoop(Runnable task) {
+        try {
+            loop.execute(task);
+        } catch (RejectedExecutionException e) {
+            LOG.debug("the event loop has shut down", e);
+        }
+    }
+
+    private void back(Runnable result) {
+        running--;
+        try {
+            result.run();
+        } catch (RuntimeException e) {
+            onFault.accept(e);
+        } finally {
+            handOver();
+            tellIfIdle();
+        }
+    }
+
+    private void tellIfIdle() {
+        if (pending() == 0) {
+            Runnable callback = whenIdle;
+            whenIdle = () -> {};
+            callback.run();
+        }
+    }
+
+    private record Task<T>(Work<T> work, Consumer<T> done, Consumer<StoreException> failed) {}
+}

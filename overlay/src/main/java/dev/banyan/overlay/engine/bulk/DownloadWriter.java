@@ -1,0 +1,224 @@
+package dev.banyan.overlay.engine.bulk;
+
+import dev.banyan.overlay.base.digest.Sha256;
+import dev.banyan.overlay.engine.bulk.disk.CommitListener;
+import dev.banyan.overlay.engine.bulk.disk.Digests;
+import dev.banyan.overlay.engine.bulk.disk.IncomingFile;
+import dev.banyan.overlay.engine.bulk.disk.PartialCopy;
+import dev.banyan.overlay.engine.bulk.disk.StoreException;
+import dev.banyan.overlay.engine.bulk.disk.VerifiedFile;
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.Unpooled;
+import java.security.MessageDigest;
+import java.util.Arrays;
+import java.util.zip.CRC32;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes content to disk while this node downloads it from an <em>origin</em>, a server outside the group. Other
+ * members receive the written chunks during the download. The writer works sequentially. If an earlier download has
+ * left a partial copy, the writer resumes after the prefix that it can verify.
+ *
+ * <p>The <em>cache key</em> identifies the content in the members' caches. If it is a SHA-256 digest ({@value
+ * Digests#KEY} and 64 hexadecimal digits), the last chunk is made available only if the content matches that digest.
+ *
+ * <p>The methods block. Only one thread at a time may call them.
+ */
+public final class DownloadWriter {
+    /** Observes the progress of the download, on the writing thread. */
+    interface Listener {
+        /**
+         * Called when a chunk has been written.
+         *
+         * @param digests the chunk's digest, with which recipients verify the chunk. For the last chunk, it is followed
+         *     by the SHA-256 of all chunk digests in order.
+         */
+        void chunk(int index, byte[] digests);
+
+        /** Called when the complete content is durable and has been committed under its final name. */
+        void finished();
+
+        /**
+         * Called when the download has failed.
+         *
+         * @param keepsCopy whether a later download may resume the partial copy
+         */
+        void failed(String reason, boolean keepsCopy);
+    }
+
+    private final TransferHeader header;
+    private final TransferFile file;
+    private final ByteBufAllocator allocator;
+    private final Listener listener;
+    private final @Nullable MessageDigest content;
+    private final MessageDigest chunk = Sha256.create();
+    private final CRC32 checksum = new CRC32();
+    private final MessageDigest all = Sha256.create();
+    private final ContentSink sink;
+    /**
+     * The digests by chunk index. Other threads read only the entries of chunks that have been reported as readable to
+     * {@link #sink}.
+     */
+    private final byte[][] chunkDigests;
+
+    private final VerifiedFile verified;
+    private long position;
+    private boolean wrong;
+
+    DownloadWriter(
+            TransferHeader header, TransferFile file, ByteBufAllocator allocator, ContentSink sink, Listener listener) {
+        this.header = header;
+        this.file = file;
+        this.allocator = allocator;
+        this.listener = listener;
+        this.content = key().startsWith(Digests.KEY) ? Sha256.create() : null;
+        this.sink = sink;
+        this.chunkDigests = new byte[header.chunkCount()][];
+        this.verified = file.verified(index -> chunkDigests[index]);
+    }
+
+    /** Whether the content's digest differs from its cache key. In that case, the copy has been discarded. */
+    public boolean isWrong() {
+        return wrong;
+    }
+
+    private String key() {
+        return header.kind().cacheKey().orElseThrow();
+    }
+
+    /** The header of the transfer that distributes the content. */
+    public TransferHeader header() {
+        return header;
+    }
+
+    /**
+     * Verifies the prefix that an earlier download has left on disk. Must be called before {@link #append}.
+     *
+     * @return the offset at which the download continues
+     * @throws StoreException if this node cannot store the content
+     */
+    public long resume() throws StoreException {
+        PartialCopy earlier = file.open().earlier().orElse(null);
+        if (earlier != null) {
+            int index = 0;
+            while (index < header.chunkCount() && takeUp(index, earlier)) {
+                index++;
+            }
+        }
+        finishIfWhole();
+        return position;
+    }
+
+    private boolean takeUp(int index, PartialCopy earlier) throws StoreException {
+        byte[] digests = earlier.pages().get(index);
+        if (digests == null || !earlier.claimed().get(index)) {
+            return false;
+        }
+        int length = header.chunkLength(index);
+        ByteBuf bytes = allocator.buffer(length, length);
+        try {
+            file.open().read(header.chunkOffset(index), length, bytes);
+            byte[] digest = Digests.ofChunk(bytes);
+            boolean right = Arrays.equals(digest, 0, digest.length, digests, 0, digest.length);
+            if (right) {
+                byte[] array = new byte[length];
+                bytes.getBytes(0, array);
+                digest(array, 0, length);
+            }
+            return right;
+        } finally {
+            bytes.release();
+        }
+    }
+
+    /**
+     * Appends downloaded bytes, and commits the content once it is complete.
+     *
+     * @throws StoreException if the write fails, the content exceeds the announced length, or its digest differs from
+     *     its cache key
+     */
+    public void append(byte[] bytes, int length) throws StoreException {
+        if (length > header.fileBytes() - position) {
+            throw new StoreException(
+                    StoreException.Kind.SOURCE_CHANGED,
+                    "the origin sent more than the announced " + header.fileBytes() + " bytes");
+        }
+        IncomingFile store = file.open();
+        long chunksBefore = position / header.chunkBytes();
+        int done = 0;
+        while (done < length) {
+            int part = (int) Math.min(length - done, header.chunkBytes() - position % header.chunkBytes());
+            store.write(position, Unpooled.wrappedBuffer(bytes, done, part));
+            digest(bytes, done, part);
+            done += part;
+        }
+        if (position / header.chunkBytes() > chunksBefore || position == header.fileBytes()) {
+            finishIfWhole();
+        }
+    }
+
+    private void digest(byte[] bytes, int from, int length) throws StoreException {
+        chunk.update(bytes, from, length);
+        checksum.update(bytes, from, length);
+        if (content != null) {
+            content.update(bytes, from, length);
+        }
+        position += length;
+        boolean ended = position % header.chunkBytes() == 0 || position == header.fileBytes();
+        if (ended) {
+            chunkEnded((int) ((position - 1) / header.chunkBytes()));
+        }
+    }
+
+    private void chunkEnded(int index) throws StoreException {
+        byte[] digest = chunk.digest();
+        all.update(digest);
+        chunkDigests[index] = digest;
+        file.checksums().put(index, checksum);
+        checksum.reset();
+        byte[] digests = digest;
+        if (index == header.chunkCount() - 1) {
+            requireRightContent();
+            digests = Arrays.copyOf(digest, 2 * digest.length);
+            System.arraycopy(all.digest(), 0, digests, digest.length, digest.length);
+        }
+        byte[] page = digests;
+        file.open().claim(index, () -> page);
+        listener.chunk(index, page);
+    }
+
+    private void requireRightContent() throws StoreException {
+        if (content == null) {
+            return;
+        }
+        try {
+            Digests.requireKey(key(), content);
+        } catch (StoreException e) {
+            wrong = true;
+            file.forget();
+            throw e;
+        }
+    }
+
+    private void finishIfWhole() throws StoreException {
+        if (position < header.fileBytes()) {
+            sink.readable(verified, position - position % header.chunkBytes());
+            return;
+        }
+        if (position == 0) {
+            requireRightContent();
+        }
+        sink.complete(verified, true);
+        file.finish(CommitListener.UNHEARD);
+        listener.finished();
+    }
+
+    /**
+     * Reports that the download has failed. A later download can resume the partial copy, unless the digest was wrong.
+     */
+    public void fail(String reason) {
+        listener.failed(reason, !wrong);
+    }
+}

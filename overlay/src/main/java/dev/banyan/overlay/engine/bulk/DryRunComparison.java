@@ -1,0 +1,149 @@
+package dev.banyan.overlay.engine.bulk;
+
+import dev.banyan.overlay.engine.bulk.delta.ChunkSearch;
+import dev.banyan.overlay.engine.bulk.disk.Destination;
+import dev.banyan.overlay.engine.bulk.disk.SourceContent;
+import dev.banyan.overlay.engine.bulk.disk.StoreException;
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.BitSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Computes how many bytes of a file's new version this node would have to receive if it reused its previous version.
+ * This serves a <em>dry run</em>, a transfer that only reports what would be sent. The comparison looks for the new
+ * version's chunks in the previous version, first at the same offsets and then at any offset, and writes nothing.
+ * Chunks are recognised by their digests, which the sender supplies in lists called <em>digest pages</em> ({@link
+ * Pages}).
+ *
+ * <p>The methods block, and only one thread may call them at a time.
+ */
+final class DryRunComparison {
+    private static final long PIECE_BYTES = 1 << 20;
+
+    private final TransferHeader header;
+    private final Destination destination;
+    private final Pages pages;
+    private final @Nullable SourceContent previous;
+    private final BitSet lacking = new BitSet();
+    private int next;
+    private @Nullable ChunkSearch search;
+
+    private DryRunComparison(
+            TransferHeader header, Destination destination, Pages pages, @Nullable SourceContent previous) {
+        this.header = header;
+        this.destination = destination;
+        this.pages = pages;
+        this.previous = previous;
+        lacking.set(0, header.chunkCount());
+    }
+
+    /**
+     * Creates a comparison, and opens the previous version if there is one.
+     *
+     * @param pages a snapshot that holds all digest pages of the new version
+     * @throws StoreException if a real transfer could not store the file at its target, or the previous version cannot
+     *     be opened
+     */
+    static DryRunComparison of(TransferHeader header, Destination destination, Pages pages) throws StoreException {
+        Path target = destination.requireTarget();
+        try {
+            SourceContent previous = destination.previousVersion(target).orElse(null);
+            return new DryRunComparison(header, destination, pages, previous);
+        } catch (IOException e) {
+            throw StoreException.of("inspect", target, e);
+        }
+    }
+
+    /**
+     * Performs the next bounded step of the comparison, and returns whether more steps remain. If no chunk has matched
+     * at all, the search at any offset gives up once it has covered the number of bytes that {@link
+     * PreviousVersion#isInVain} specifies.
+     */
+    boolean compareNext() throws StoreException {
+        SourceContent content = previous;
+        if (content == null || lacking.isEmpty()) {
+            return false;
+        }
+        if (next < header.chunkCount()) {
+            comparePiece(content);
+            return true;
+        }
+        ChunkSearch present = search;
+        if (present == null) {
+            present = PreviousVersion.searchFor(lacking, header, pages, content.sizeBytes());
+            search = present;
+        }
+        boolean more = present.next(
+                (position, into, from, length) -> content.read(
+                        position,
+                        length,
+                        Unpooled.wrappedBuffer(into, from, length).clear()),
+                new ChunkSearch.Hit<StoreException>() {
+                    @Override
+                    public boolean isRight(int chunk, byte[] bytes, int from, int length) {
+                        boolean right = pages.isRight(chunk, Unpooled.wrappedBuffer(bytes, from, length));
+                        lacking.set(chunk, !right);
+                        return right;
+                    }
+
+                    @Override
+                    public void alike(int right, int other) {
+                        lacking.clear(other);
+                    }
+                });
+        boolean foundNone = lacking.cardinality() == header.chunkCount();
+        if (more && !(foundNone && PreviousVersion.isInVain(present.searchedBytes(), content.sizeBytes()))) {
+            return true;
+        }
+        compareEnd(content);
+        return false;
+    }
+
+    /**
+     * Compares the last chunk with the end of the previous version, where it usually matches. The search at any offset
+     * looks only for full-size chunks, so it misses a shorter last chunk.
+     */
+    private void compareEnd(SourceContent content) throws StoreException {
+        int last = header.chunkCount() - 1;
+        int length = header.chunkLength(last);
+        if (lacking.get(last) && length <= content.sizeBytes()) {
+            ByteBuf chunk = Unpooled.buffer(length, length);
+            content.read(content.sizeBytes() - length, length, chunk);
+            lacking.set(last, !pages.isRight(last, chunk));
+        }
+    }
+
+    private void comparePiece(SourceContent content) throws StoreException {
+        ByteBuf chunk = Unpooled.buffer(header.chunkBytes(), header.chunkBytes());
+        for (long done = 0; done < PIECE_BYTES && next < header.chunkCount(); next++) {
+            int length = header.chunkLength(next);
+            if (header.chunkOffset(next) + length > content.sizeBytes()) {
+                next = header.chunkCount();
+                return;
+            }
+            content.read(header.chunkOffset(next), length, chunk.clear());
+            lacking.set(next, !pages.isRight(next, chunk));
+            done += length;
+        }
+    }
+
+    /**
+     * Closes the previous version.
+     *
+     * @return the total size of the chunks that were not found
+     * @throws StoreException if chunks are missing and the disk has no room for the new version
+     */
+    long close() throws StoreException {
+        if (previous != null) {
+            previous.close();
+        }
+        if (!lacking.isEmpty()) {
+            destination.requireSpace();
+        }
+        return lacking.stream().mapToLong(header::chunkLength).sum();
+    }
+}

@@ -1,0 +1,102 @@
+package dev.banyan.overlay.engine.bulk;
+
+import dev.banyan.overlay.engine.bulk.disk.ExistingFile;
+import dev.banyan.overlay.engine.bulk.disk.IncomingFile;
+import dev.banyan.overlay.engine.bulk.transfer.Bitmap;
+import java.util.BitSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A {@link ChunkSource} (a local supply of chunks that peers then need not send) for the file that already exists at
+ * the transfer's target path. It compares that file with the incoming content, chunk by chunk. If they are identical,
+ * nothing is written. At the first difference, the next chunk source takes over, and the chunks that matched are copied
+ * into the new file that will replace the existing one.
+ */
+final class ExistingFileSource extends InPlaceSource {
+    private @Nullable ExistingFile existing;
+    private boolean streamEnded;
+    private boolean copying;
+    private Runnable afterCopy = () -> {};
+
+    ExistingFileSource(TransferParts parts, Recovery recovery) {
+        super(parts, recovery);
+    }
+
+    @Override
+    public boolean begin(IncomingFile copy) {
+        copy.existing().ifPresent(this::compare);
+        return awaitsPages();
+    }
+
+    private void compare(ExistingFile file) {
+        existing = file;
+        addCandidates(Bitmap.all(file.chunkCount()).toBitSet());
+        compareLength();
+        recovery.holdBack(candidates());
+    }
+
+    @Override
+    public void streamEnded() {
+        super.streamEnded();
+        streamEnded = true;
+        compareLength();
+    }
+
+    /**
+     * Compares the length of the incoming content with that of the existing file. This is for content that the sender
+     * reads from a pipe, whose length is known only when it ends. Matching chunks alone do not prove that the content
+     * and the file are identical, because one may be a prefix of the other.
+     */
+    private void compareLength() {
+        if (streamEnded && existing != null) {
+            existing.endsAt(recovery.header().fileBytes());
+        }
+    }
+
+    @Override
+    void checked(int count, BitSet valid) {
+        recovery.found(valid);
+        if (valid.cardinality() < count) {
+            dropCandidates();
+            recovery.tryNextSource();
+            copyNext();
+        }
+    }
+
+    @Override
+    void caughtUp() {
+        if (existing != null && !awaitsPages() && recovery.foundBytes() > 0) {
+            logReuse(existing.sizeBytes());
+        }
+    }
+
+    @Override
+    public void finish(Runnable action) {
+        if (existing == null) {
+            action.run();
+        } else if (copying) {
+            afterCopy = () -> finish(action);
+        } else {
+            afterCopy = action;
+            copyNext();
+        }
+    }
+
+    private void copyNext() {
+        copying = !isCancelled();
+        if (copying) {
+            parts.disk().run(() -> parts.file().copyOver(PIECE_BYTES, parts.pages()), this::copied, recovery::failed);
+        }
+    }
+
+    private void copied(boolean more) {
+        if (more) {
+            copyNext();
+            return;
+        }
+        copying = false;
+        Runnable next = afterCopy;
+        afterCopy = () -> {};
+        next.run();
+    }
+}

@@ -1,0 +1,109 @@
+package dev.banyan.overlay.engine.bulk;
+
+import dev.banyan.overlay.engine.bulk.disk.StreamedFile;
+import dev.banyan.overlay.engine.bulk.transfer.BulkFrame;
+import dev.banyan.overlay.engine.bulk.transfer.MemberState;
+import java.util.function.BiConsumer;
+
+/**
+ * Supplies the <em>digest pages</em> (the digests of the chunks, see {@link Pages}) on a source that is still
+ * downloading the transfer's content or reading it from a pipe. Each page covers one chunk, and becomes available when
+ * that chunk has been read. The listeners that this class creates may be called from any thread; everything else runs
+ * on the transfer's event loop.
+ */
+final class GrowingContent {
+    private static final int NONE = -1;
+
+    private final TransferParts parts;
+    private final CoreDriver driver;
+    private final ProgressPublisher progress;
+    private int awaitedPage = NONE;
+
+    GrowingContent(TransferParts parts, ProgressPublisher progress) {
+        this.parts = parts;
+        this.driver = parts.driver();
+        this.progress = progress;
+    }
+
+    /**
+     * Notifies the transfer's state machine (the <em>core</em>, see {@link CoreDriver}) as soon as the page is
+     * available.
+     */
+    void await(int page) {
+        awaitedPage = page;
+        notifyIfReady();
+    }
+
+    /** Whether the core waits for content that has not arrived. */
+    boolean awaitsInput() {
+        return awaitedPage != NONE;
+    }
+
+    /**
+     * Creates the listener for a download.
+     *
+     * @param onFailure called on the event loop with the reason for the failure, and with whether the partly downloaded
+     *     file should be kept
+     */
+    DownloadWriter.Listener downloadListener(BiConsumer<String, Boolean> onFailure) {
+        return new DownloadWriter.Listener() {
+            @Override
+            public void chunk(int index, byte[] digests) {
+                driver.execute(() -> {
+                    if (!driver.isOver()) {
+                        long nowNanos = parts.wiring().nanoClock().getAsLong();
+                        parts.meter().verified(nowNanos, driver.header().chunkLength(index));
+                        add(index, digests);
+                    }
+                });
+            }
+
+            @Override
+            public void finished() {
+                driver.execute(() -> parts.wiring().listener().stateChanged(new MemberState.Verified()));
+            }
+
+            @Override
+            public void failed(String reason, boolean keeps) {
+                driver.execute(() -> onFailure.accept(reason, keeps));
+            }
+        };
+    }
+
+    StreamedFile.Listener streamListener() {
+        return new StreamedFile.Listener() {
+            @Override
+            public void chunk(int index, byte[] digest) {
+                driver.execute(() -> {
+                    if (!driver.isOver()) {
+                        add(index, digest);
+                    }
+                });
+            }
+
+            @Override
+            public void ended(BulkFrame.End end) {
+                driver.submit((core, now) -> core.streamEnded(now, end));
+            }
+
+            @Override
+            public void failed(String reason) {
+                driver.submit((core, now) -> core.sourceFailed(now, reason));
+            }
+        };
+    }
+
+    private void add(int page, byte[] digests) {
+        parts.pages().keep(page, parts.pages().frameOf(page, digests));
+        notifyIfReady();
+        progress.publishSoon();
+    }
+
+    private void notifyIfReady() {
+        int page = awaitedPage;
+        if (page != NONE && parts.pages().has(page)) {
+            awaitedPage = NONE;
+            driver.handle((core, now) -> core.pageReady(now, page));
+        }
+    }
+}

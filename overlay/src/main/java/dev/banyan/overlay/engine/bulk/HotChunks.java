@@ -1,0 +1,134 @@
+package dev.banyan.overlay.engine.bulk;
+
+import io.netty.buffer.ByteBuf;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Caches the most recently verified chunks of one transfer that a neighbour still needs. They are kept as encoded
+ * frames, so relaying them costs neither a copy nor a read. Other chunks are read from the file. Used on the transfer's
+ * event loop only.
+ *
+ * <p>The oldest chunk is evicted if no neighbour needs it, even if the cache has room. Its buffer can then be reused
+ * for another chunk while that memory is still in the CPU caches.
+ */
+final class HotChunks {
+    private final HotBudget budget;
+    private final IntPredicate owed;
+    private final Map<Integer, ByteBuf> frames = new LinkedHashMap<>();
+    /** The compressed forms of some of {@link #frames}. */
+    private final Map<Integer, ByteBuf> compressed = new HashMap<>();
+
+    private long heldBytes;
+    private boolean closed;
+
+    /**
+     * @param budget the node's memory for such caches, of which each transfer may use an equal share
+     * @param owed tests, by chunk index, whether a neighbour still needs the chunk from this node
+     */
+    HotChunks(HotBudget budget, IntPredicate owed) {
+        this.budget = budget;
+        this.owed = owed;
+        budget.enter();
+    }
+
+    /**
+     * Retains and caches a frame, if the budget allows. First evicts the oldest chunks that are no longer needed, and
+     * more if necessary to make room.
+     */
+    void put(int index, ByteBuf frame) {
+        evictSettled();
+        int bytes = frame.readableBytes();
+        if (closed || frames.containsKey(index) || bytes > budget.shareBytes()) {
+            return;
+        }
+        evictTo(budget.shareBytes() - bytes);
+        while (!budget.reserve(bytes)) {
+            if (frames.isEmpty()) {
+                return; // Other transfers temporarily exceed their shares of the budget.
+            }
+            evictOldest();
+        }
+        frames.put(index, frame.retain());
+        heldBytes += bytes;
+    }
+
+    /** Returns the frame of a chunk without retaining it; null if the chunk is not cached. */
+    @Nullable
+    ByteBuf get(int index) {
+        return frames.get(index);
+    }
+
+    /** Retains the compressed form of a cached chunk until that chunk is evicted, if the budget allows. */
+    void putCompressed(int index, ByteBuf frame) {
+        if (!frames.containsKey(index) || compressed.containsKey(index)) {
+            return;
+        }
+        int bytes = frame.readableBytes();
+        evictTo(Math.max(0, budget.shareBytes() - bytes));
+        if (frames.containsKey(index) && budget.reserve(bytes)) {
+            compressed.put(index, frame.retain());
+            heldBytes += bytes;
+        }
+    }
+
+    /** As {@link #get}, for the compressed form. */
+    @Nullable
+    ByteBuf getCompressed(int index) {
+        return compressed.get(index);
+    }
+
+    /** Evicts the oldest chunks that no neighbour needs, and any that exceed this transfer's share. */
+    void trim() {
+        evictSettled();
+        evictTo(budget.shareBytes());
+    }
+
+    long heldBytes() {
+        return heldBytes;
+    }
+
+    /** Releases all chunks. Nothing is cached afterwards. */
+    void close() {
+        if (!closed) {
+            closed = true;
+            evictTo(0);
+            budget.leave();
+        }
+    }
+
+    /**
+     * Evicts the oldest chunks, and stops at the first chunk that a neighbour still needs. Neighbours receive the
+     * chunks roughly in the order in which they were cached, so later chunks are probably needed too.
+     */
+    private void evictSettled() {
+        while (!frames.isEmpty() && !owed.test(frames.keySet().iterator().next())) {
+            evictOldest();
+        }
+    }
+
+    private void evictTo(long bytes) {
+        while (heldBytes > bytes) {
+            evictOldest();
+        }
+    }
+
+    private void evictOldest() {
+        int oldest = frames.keySet().iterator().next();
+        release(frames.remove(oldest));
+        release(compressed.remove(oldest));
+    }
+
+    private void release(@Nullable ByteBuf frame) {
+        if (frame == null) {
+            return;
+        }
+        int bytes = frame.readableBytes();
+        heldBytes -= bytes;
+        budget.giveBack(bytes);
+        frame.release();
+    }
+}

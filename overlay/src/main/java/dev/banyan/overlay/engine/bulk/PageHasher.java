@@ -1,0 +1,75 @@
+package dev.banyan.overlay.engine.bulk;
+
+import dev.banyan.overlay.engine.bulk.disk.Fingerprints;
+import dev.banyan.overlay.engine.bulk.disk.StoreException;
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import io.netty.buffer.ByteBuf;
+import java.util.function.Consumer;
+
+/**
+ * Computes the digests and checksums of one page at the source. Several disk threads hash a large page at once, but
+ * they read its chunks in order, which spares the disk seeks.
+ *
+ * <p>The chunks are not kept, because the source hashes up to 256 of them ahead. It reads them again to send them, from
+ * the page cache.
+ */
+final class PageHasher {
+    /** A smaller share of a page is not worth another thread. */
+    private static final int BYTES_PER_THREAD_MIN = 4 << 20;
+
+    private final TransferHeader header;
+    private final TransferFile file;
+    private final int first;
+    private final int count;
+    private final Fingerprints chunks;
+
+    /** The number of chunks that have been read. Guarded by this object. */
+    private int readCount;
+
+    /** The tasks that have not succeeded yet. Used on the event loop. */
+    private long unfinishedCount;
+
+    PageHasher(TransferHeader header, TransferFile file, int page) {
+        this.header = header;
+        this.file = file;
+        this.first = header.firstChunk(page);
+        this.count = header.pageChunks(page);
+        this.chunks = new Fingerprints(count);
+    }
+
+    /** Starts the computation. The callbacks run on the event loop; {@code failed} may run more than once. */
+    void start(DiskQueue disk, Consumer<Fingerprints> done, Consumer<StoreException> failed) {
+        unfinishedCount =
+                Math.max(1, Math.min(disk.lanes(), (long) count * header.chunkBytes() / BYTES_PER_THREAD_MIN));
+        for (long task = unfinishedCount; task > 0; task--) {
+            disk.run(
+                    this::hash,
+                    result -> {
+                        if (--unfinishedCount == 0) {
+                            done.accept(result);
+                        }
+                    },
+                    failed);
+        }
+    }
+
+    /** Hashes chunks until none is left. The result is complete when all calls have returned. Blocking. */
+    Fingerprints hash() throws StoreException {
+        while (true) {
+            int slot;
+            ByteBuf frame;
+            synchronized (this) {
+                if (readCount == count) {
+                    return chunks;
+                }
+                slot = readCount++;
+                frame = file.read(first + slot);
+            }
+            try {
+                chunks.set(slot, TransferFile.content(frame));
+            } finally {
+                frame.release();
+            }
+        }
+    }
+}

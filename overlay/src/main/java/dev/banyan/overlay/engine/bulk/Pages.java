@@ -1,0 +1,224 @@
+package dev.banyan.overlay.engine.bulk;
+
+import dev.banyan.overlay.engine.bulk.delta.ChunkSums;
+import dev.banyan.overlay.engine.bulk.disk.Digests;
+import dev.banyan.overlay.engine.bulk.disk.Fingerprints;
+import dev.banyan.overlay.engine.bulk.transfer.BulkFrame;
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.nio.ByteBuffer;
+import java.util.AbstractList;
+import java.util.Arrays;
+import java.util.HexFormat;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The digest pages that this node holds, in their wire format. A <em>digest page</em> lets a node verify a range of
+ * consecutive chunks. <em>Piped input</em> is content whose length is unknown when its transfer starts. A page consists
+ * of:
+ *
+ * <ul>
+ *   <li>its {@code u32} index;
+ *   <li>the digests of its chunks;
+ *   <li>the file's digest, only in the last page and not for piped input;
+ *   <li>the checksums ({@link ChunkSums}) with which a recipient searches its previous version of the file for each
+ *       chunk, only if the sender has the whole content when the transfer starts;
+ *   <li>a checksum of the page.
+ * </ul>
+ *
+ * <p>Pages are copied to the heap, so that they do not pin socket buffers. They are added on the transfer's event loop.
+ * Their arrays never change afterwards, so the threads that do disk I/O may read them.
+ */
+final class Pages {
+    /** The initial capacity. Piped input may have a million pages, but usually has few. */
+    private static final int PAGES_AT_FIRST = 1024;
+
+    private TransferHeader header;
+    private volatile byte[] @Nullable [] frames;
+    private int heldCount;
+    /** The file's digest for piped input; null until the stream has ended. */
+    private byte @Nullable [] streamDigest;
+
+    Pages(TransferHeader header) {
+        this.header = header;
+        this.frames = new byte[Math.min(header.pageCount(), PAGES_AT_FIRST)][];
+    }
+
+    /** Records the final header and the file's digest when piped input has ended. */
+    void endsAt(TransferHeader exact, BulkFrame.End end) {
+        header = exact;
+        streamDigest = HexFormat.of().parseHex(end.digest());
+    }
+
+    private void put(int page, byte[] frame) {
+        if (page >= frames.length) {
+            frames = Arrays.copyOf(frames, Math.min(header.pageCount(), Math.max(page + 1, 2 * frames.length)));
+        }
+        heldCount += frames[page] == null ? 1 : 0;
+        frames[page] = frame;
+    }
+
+    /** Stores a copy of a received page. The caller keeps ownership of the buffer. */
+    void keep(int page, ByteBuf frame) {
+        byte[] bytes = new byte[frame.readableBytes()];
+        frame.getBytes(frame.readerIndex(), bytes);
+        put(page, bytes);
+    }
+
+    /**
+     * Encodes a page from the digests and checksums of its chunks, without storing it. The last page includes the
+     * file's digest, so it can be built only when all other pages are held.
+     */
+    byte[] build(int page, Fingerprints chunks) {
+        byte[] digests = Arrays.copyOf(chunks.digests(), header.pageBytes(page));
+        byte[] sums = Arrays.copyOf(chunks.sums(), header.pageSumBytes(page));
+        byte[] frame = frameOf(page, digests, sums);
+        if (page == header.pageCount() - 1) {
+            byte[] file = fileDigest(frame);
+            System.arraycopy(file, 0, digests, digests.length - file.length, file.length);
+            frame = frameOf(page, digests, sums);
+        }
+        return frame;
+    }
+
+    /** Stores a page from {@link #build} or {@link #frameOf}. */
+    void keep(int page, byte[] frame) {
+        put(page, frame);
+    }
+
+    /**
+     * Encodes a page without storing it. {@code digests} has the format that {@link #digests} returns. The checksums of
+     * the page's chunks are set to {@link ChunkSums#UNKNOWN}.
+     */
+    byte[] frameOf(int page, byte[] digests) {
+        return frameOf(page, digests, new byte[header.pageSumBytes(page)]);
+    }
+
+    private static byte[] frameOf(int page, byte[] digests, byte[] sums) {
+        int bytes = BulkCodec.INDEX_BYTES + digests.length + sums.length + BulkCodec.PAGE_CHECK_BYTES;
+        ByteBuffer frame = ByteBuffer.allocate(bytes).putInt(page).put(digests).put(sums);
+        return frame.putInt(BulkCodec.pageCheck(frame.duplicate().flip())).array();
+    }
+
+    /** Returns a copy of a held page's digests, including the file's digest if the page has it. */
+    byte[] digests(int page) {
+        return digests(page, frame(page));
+    }
+
+    /** Returns a copy of the digests in an encoded page, which need not be held. */
+    byte[] digests(int page, byte[] frame) {
+        return Arrays.copyOfRange(frame, BulkCodec.INDEX_BYTES, BulkCodec.INDEX_BYTES + header.pageBytes(page));
+    }
+
+    /** The checksums of a chunk, or {@link ChunkSums#UNKNOWN}; its page must be held. */
+    long sumsOf(int index) {
+        int page = header.pageOf(index);
+        int at = BulkCodec.INDEX_BYTES + header.pageBytes(page);
+        return ByteBuffer.wrap(frame(page)).getLong(at + (index - header.firstChunk(page)) * ChunkSums.BYTES);
+    }
+
+    /** An exclusive upper bound on the indexes of the held pages. */
+    int end() {
+        return Math.min(header.pageCount(), frames.length);
+    }
+
+    /** Whether all pages are held. */
+    boolean areAllHeld() {
+        return heldCount == header.pageCount();
+    }
+
+    /** Returns a snapshot of the held pages, which any thread may read. */
+    Pages snapshot() {
+        Pages now = new Pages(header);
+        now.frames = frames.clone();
+        now.heldCount = heldCount;
+        now.streamDigest = streamDigest;
+        return now;
+    }
+
+    /** Removes a page if it is held. */
+    void forget(int page) {
+        if (has(page)) {
+            frames[page] = null;
+            heldCount--;
+        }
+    }
+
+    boolean has(int page) {
+        return page < frames.length && frames[page] != null;
+    }
+
+    /** The payload of a page to send; the caller releases it. */
+    ByteBuf payload(int page) {
+        return Unpooled.wrappedBuffer(frame(page));
+    }
+
+    /** Returns the digest of a chunk whose page is held. May be called on any thread. */
+    byte[] digestOf(int index) {
+        int from = BulkCodec.INDEX_BYTES + (index - header.firstChunk(header.pageOf(index))) * Digests.DIGEST_BYTES;
+        return Arrays.copyOfRange(frame(header.pageOf(index)), from, from + Digests.DIGEST_BYTES);
+    }
+
+    /** Returns a verifier for one chunk, which may run on any thread. The chunk's page must be held. */
+    ChunkCheck checkOf(int index) {
+        byte[] frame = frame(header.pageOf(index));
+        return chunk -> isRight(index, frame, TransferFile.content(chunk));
+    }
+
+    /** Whether the content matches the chunk's digest. */
+    boolean isRight(int index, ByteBuf content) {
+        return isRight(index, frame(header.pageOf(index)), content);
+    }
+
+    private boolean isRight(int index, byte[] frame, ByteBuf content) {
+        int from = BulkCodec.INDEX_BYTES + (index - header.firstChunk(header.pageOf(index))) * Digests.DIGEST_BYTES;
+        byte[] digest = Digests.ofChunk(content);
+        return Arrays.equals(digest, 0, digest.length, frame, from, from + Digests.DIGEST_BYTES);
+    }
+
+    /** Verifies an encoded chunk frame against the digest in its page. */
+    @FunctionalInterface
+    interface ChunkCheck {
+        boolean matches(ByteBuf frame);
+    }
+
+    /** SHA-256 over the digests of all chunks, or an empty array if there are none; all pages must be held. */
+    byte[] fileDigest() {
+        return header.pageCount() == 0 ? new byte[0] : fileDigest(frame(header.pageCount() - 1));
+    }
+
+    private byte[] fileDigest(byte[] lastFrame) {
+        return Digests.ofAll(new AbstractList<>() {
+            @Override
+            public byte[] get(int page) {
+                byte[] frame = page == header.pageCount() - 1 ? lastFrame : frame(page);
+                int from = BulkCodec.INDEX_BYTES;
+                return Arrays.copyOfRange(frame, from, from + header.pageChunks(page) * Digests.DIGEST_BYTES);
+            }
+
+            @Override
+            public int size() {
+                return header.pageCount();
+            }
+        });
+    }
+
+    /** The file's digest as stated by the last page, or by the end-of-stream frame for piped input. */
+    byte[] claimedFileDigest() {
+        byte[] told = streamDigest;
+        if (told != null) {
+            return told;
+        }
+        byte[] last = digests(header.pageCount() - 1);
+        return Arrays.copyOfRange(last, last.length - Digests.DIGEST_BYTES, last.length);
+    }
+
+    private byte[] frame(int page) {
+        byte[] frame = page < frames.length ? frames[page] : null;
+        if (frame == null) {
+            throw new IllegalStateException("page " + page + " of " + header.id() + " is not available");
+        }
+        return frame;
+    }
+}

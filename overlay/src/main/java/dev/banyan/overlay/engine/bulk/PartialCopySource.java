@@ -1,0 +1,136 @@
+package dev.banyan.overlay.engine.bulk;
+
+import dev.banyan.overlay.engine.bulk.disk.IncomingFile;
+import dev.banyan.overlay.engine.bulk.disk.PartialCopy;
+import dev.banyan.overlay.engine.bulk.transfer.Bitmap;
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import java.util.BitSet;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Supplies the chunks of a partial copy, which an interrupted transfer has left on disk together with a state file that
+ * lists them. Chunks are verified against <em>digest pages</em> ({@link Pages}), each of which holds the digests of a
+ * range of chunks.
+ *
+ * <p>If the same transfer continues after a restart, the state file also has its digest pages. {@link #resume} then
+ * verifies the chunks before the node announces to its peers which chunks it holds. If the copy is from an earlier
+ * transfer of the file, its chunks are verified after {@link #begin}, as the new transfer's pages arrive.
+ */
+final class PartialCopySource extends InPlaceSource {
+    private static final Logger LOG = LoggerFactory.getLogger(PartialCopySource.class);
+
+    /** The chunks that match the digest pages in the state file. */
+    private final BitSet resumed = new BitSet();
+    /** The action to run when {@link #resume} has finished; null unless it is in progress. */
+    private @Nullable Runnable afterResume;
+
+    private int checkedChunks;
+    private long candidateBytes;
+
+    PartialCopySource(TransferParts parts, Recovery recovery) {
+        super(parts, recovery);
+    }
+
+    /**
+     * Verifies the chunks whose digest pages are in the state file. Then runs the action, unless this source has been
+     * cancelled.
+     */
+    void resume(IncomingFile copy, Runnable action) {
+        afterResume = action;
+        copy.earlier().ifPresent(this::load);
+        checkNext();
+    }
+
+    private void load(PartialCopy earlier) {
+        addCandidates(earlier.claimed());
+        earlier.pages().headMap(recovery.header().pageCount()).forEach((page, digests) -> {
+            parts.pages().keep(page, parts.pages().frameOf(page, digests));
+            release(page);
+        });
+        recovery.holdBack(candidates());
+    }
+
+    boolean hasResumed(int index) {
+        return resumed.get(index);
+    }
+
+    boolean hasResumedAny() {
+        return !resumed.isEmpty();
+    }
+
+    /**
+     * Passes the result of {@link #resume} to the transfer's state machine. A stored page that matches none of its
+     * chunks may be corrupt, so it is discarded and requested again.
+     */
+    void reportResumed() {
+        TransferHeader header = recovery.header();
+        Pages pages = parts.pages();
+        BitSet held = new BitSet();
+        for (int page = 0; page < pages.end(); page++) {
+            int first = header.firstChunk(page);
+            int firstValid = resumed.nextSetBit(first);
+            if (firstValid >= 0 && firstValid < first + header.pageChunks(page)) {
+                held.set(page);
+            } else {
+                pages.forget(page);
+            }
+        }
+        long bytes = recovery.bytesOf(resumed);
+        parts.meter().resumed(bytes, resumed.cardinality());
+        if (checkedChunks > 0) {
+            LOG.info(
+                    "transfer {} resumes with {} of {} bytes of {}; {} stored chunks failed verification",
+                    header.id(),
+                    bytes,
+                    header.fileBytes(),
+                    header.fileName(),
+                    checkedChunks - resumed.cardinality());
+        }
+        Bitmap chunks = Bitmap.of(header.chunkCount(), resumed);
+        recovery.tell((core, now) -> core.recovered(now, chunks, Bitmap.of(header.pageCount(), held)));
+    }
+
+    @Override
+    public boolean begin(IncomingFile copy) {
+        candidateBytes = recovery.bytesOf(candidates());
+        return awaitsPages();
+    }
+
+    @Override
+    void checked(int count, BitSet valid) {
+        if (afterResume == null) {
+            recovery.found(valid);
+        } else {
+            checkedChunks += count;
+            resumed.or(valid);
+        }
+        if (valid.cardinality() < count) {
+            recovery.holdBack(candidates());
+        }
+    }
+
+    @Override
+    void caughtUp() {
+        Runnable action = afterResume;
+        afterResume = null;
+        if (action != null) {
+            action.run();
+        } else if (!awaitsPages()) {
+            logReuse(candidateBytes);
+            recovery.tryNextSource();
+        }
+    }
+
+    @Override
+    public void streamEnded() {
+        super.streamEnded();
+        clearBeyondEnd(resumed);
+    }
+
+    @Override
+    public void finish(Runnable action) {
+        action.run();
+    }
+}

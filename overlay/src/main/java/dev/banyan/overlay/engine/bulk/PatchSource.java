@@ -1,0 +1,308 @@
+package dev.banyan.overlay.engine.bulk;
+
+import dev.banyan.overlay.engine.bulk.disk.IncomingFile;
+import dev.banyan.overlay.engine.bulk.disk.StoreException;
+import dev.banyan.overlay.engine.bulk.transfer.Bitmap;
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.net.link.pacing.Alarm;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.channels.ClosedChannelException;
+import java.util.BitSet;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Restores the chunks of a transfer by applying a patch to an earlier version of the content on this node, the
+ * <em>base</em>. Meanwhile this class <em>holds back</em> the chunks: it keeps peers from sending them. A hold-back
+ * expires if, for the duration of the setting {@code compare-patience}, it is not renewed and this node obtains no
+ * chunks or chunk digests.
+ *
+ * <p>Each restored chunk is verified against its digest, so a wrong base or patch only leaves chunks missing. The
+ * digests arrive from peers in <em>pages</em> ({@link Pages}), each of which covers a range of chunks. Used on the
+ * transfer's event loop, except where noted.
+ */
+final class PatchSource implements ChunkSource {
+    private static final Logger LOG = LoggerFactory.getLogger(PatchSource.class);
+
+    /** The bytes that one disk task verifies and writes, unless a single chunk is larger. */
+    private static final int BATCH_BYTES = 1 << 20;
+
+    /** The interval at which the hold-back is renewed; well below the default of {@code compare-patience}. */
+    private static final long RENEWAL_NANOS = 500_000_000;
+
+    /**
+     * If the content is a download from an external server, such as a container registry, the hold-back shrinks after
+     * each such interval: one more chunk at the start of the content is left to the peers. The reason is that container
+     * runtimes read the download while it arrives, and give up after 30 s without a byte.
+     */
+    private static final long TRICKLE_NANOS = 8_000_000_000L;
+
+    private enum Stage {
+        IDLE,
+        AWAITING_PATCH,
+        AWAITING_PAGES,
+        RESTORING,
+        OVER
+    }
+
+    private final TransferParts parts;
+    private final Recovery recovery;
+    private final TransferHeader header;
+    private final PatchSupplier supplier;
+    private final Alarm renewal;
+    private final CompletableFuture<Void> over = new CompletableFuture<>();
+
+    private Stage stage = Stage.IDLE;
+    private PatchSupplier.@Nullable Patch patch;
+    private long startNanos;
+    private boolean restoredAny;
+    private boolean writing;
+    private Runnable afterWrite = () -> {};
+
+    PatchSource(TransferParts parts, Recovery recovery) {
+        this.parts = parts;
+        this.recovery = recovery;
+        this.header = parts.driver().header();
+        this.supplier = parts.wiring().listener().patches();
+        this.renewal = new Alarm(parts.wiring().loop(), parts.wiring().nanoClock(), this::holdBack);
+    }
+
+    @Override
+    public boolean begin(IncomingFile copy) {
+        if (stage == Stage.IDLE && IntStream.range(0, header.chunkCount()).anyMatch(recovery::lacks)) {
+            Optional<String> none = supplier.request(new Progress());
+            startNanos = parts.wiring().nanoClock().getAsLong();
+            none.ifPresent(parts.meter().savings()::notPatched);
+            stage = none.isPresent() ? Stage.OVER : Stage.AWAITING_PATCH;
+            holdBack();
+        }
+        return stage != Stage.IDLE && stage != Stage.OVER;
+    }
+
+    /**
+     * Holds chunks back, and renews the hold-back periodically while the patch is awaited or applied. The {@link
+     * PatchSupplier} bounds the wait for the patch. The hold-back is not renewed while pages are awaited, so {@code
+     * compare-patience} bounds that wait.
+     */
+    private void holdBack() {
+        if (stage == Stage.AWAITING_PATCH || stage == Stage.RESTORING) {
+            recovery.tell((core, now) -> core.mayHave(now, heldBack(now)));
+            renewal.at(parts.wiring().nanoClock().getAsLong() + RENEWAL_NANOS);
+        }
+    }
+
+    private Bitmap heldBack(long nowNanos) {
+        long takenCount = header.isOpen() ? (nowNanos - startNanos) / TRICKLE_NANOS : 0;
+        BitSet chunks = new BitSet();
+        chunks.set((int) Math.min(takenCount, header.chunkCount()), header.chunkCount());
+        return Bitmap.of(header.chunkCount(), chunks);
+    }
+
+    @Override
+    public void pageCame(int page) {
+        restoreIfReady();
+    }
+
+    private void restoreIfReady() {
+        if (stage != Stage.AWAITING_PAGES || patch == null || !parts.pages().areAllHeld()) {
+            return;
+        }
+        stage = Stage.RESTORING;
+        patch.restore(new Batches(parts.pages().snapshot(), patch.sizeBytes()))
+                .whenComplete((done, failure) -> during(Stage.RESTORING, () -> whenWritten(() -> restored(failure))));
+        holdBack();
+    }
+
+    private void restored(@Nullable Throwable failure) {
+        if (stage != Stage.RESTORING) {
+            return;
+        }
+        int missing = recovery.lacking(0, header.chunkCount()).cardinality();
+        if (missing == 0) {
+            cancel();
+            return;
+        }
+        LOG.info(
+                "the patch for {} left {} of {} chunks to receive{}",
+                header.fileName(),
+                missing,
+                header.chunkCount(),
+                failure == null ? "" : ": " + failure.getMessage());
+        giveUp(failure == null ? "the previous version was modified" : "it could not be applied");
+    }
+
+    private void giveUp(String reason) {
+        cancel();
+        parts.meter().savings().notPatched(reason);
+        recovery.tryNextSource();
+    }
+
+    @Override
+    public void cancel() {
+        stage = Stage.OVER;
+        renewal.cancel();
+        if (over.complete(null)) {
+            supplier.release();
+        }
+    }
+
+    @Override
+    public void finish(Runnable action) {
+        cancel();
+        whenWritten(action);
+    }
+
+    private void whenWritten(Runnable action) {
+        if (writing) {
+            afterWrite = action;
+        } else {
+            action.run();
+        }
+    }
+
+    /**
+     * Runs a task on the event loop, but only if the stage is still {@code required} by then. May be called on any
+     * thread.
+     */
+    private void during(Stage required, Runnable task) {
+        parts.driver().execute(() -> {
+            if (stage == required) {
+                task.run();
+            }
+        });
+    }
+
+    private final class Progress implements PatchSupplier.Listener {
+        @Override
+        public void expected() {
+            during(Stage.AWAITING_PATCH, () -> recovery.tell((core, now) -> core.pagesWanted(now, header.pageCount())));
+        }
+
+        @Override
+        public void arrived(PatchSupplier.Patch arrived) {
+            during(Stage.AWAITING_PATCH, () -> {
+                patch = arrived;
+                stage = Stage.AWAITING_PAGES;
+                restoreIfReady();
+            });
+        }
+
+        @Override
+        public void declined(String reason) {
+            during(Stage.AWAITING_PATCH, () -> giveUp(reason));
+        }
+    }
+
+    /**
+     * Receives the restored content in two alternating buffers. The thread that applies the patch fills one buffer
+     * while a disk thread stores the other.
+     */
+    private final class Batches extends OutputStream {
+        private final Pages pages;
+        private final long patchBytes;
+        private byte[] filling = new byte[0];
+        private byte[] storing = new byte[0];
+        private int filledBytes;
+        private long position;
+        private CompletableFuture<Void> stored = CompletableFuture.completedFuture(null);
+
+        Batches(Pages pages, long patchBytes) {
+            this.pages = pages;
+            this.patchBytes = patchBytes;
+        }
+
+        @Override
+        public void write(int value) throws IOException {
+            write(new byte[] {(byte) value}, 0, 1);
+        }
+
+        @Override
+        public void write(byte[] bytes, int from, int length) throws IOException {
+            Objects.checkFromIndexSize(position + filledBytes, length, header.fileBytes());
+            for (int done = 0; done < length; ) {
+                if (filling.length == 0) {
+                    filling = new byte[Math.max(1, BATCH_BYTES / header.chunkBytes()) * header.chunkBytes()];
+                }
+                int part = Math.min(length - done, filling.length - filledBytes);
+                System.arraycopy(bytes, from + done, filling, filledBytes, part);
+                done += part;
+                filledBytes += part;
+                if (filledBytes == filling.length || position + filledBytes == header.fileBytes()) {
+                    handOver();
+                }
+            }
+        }
+
+        private void handOver() throws IOException {
+            CompletableFuture.anyOf(stored, over).join();
+            if (over.isDone()) {
+                throw new ClosedChannelException();
+            }
+            ByteBuf batch = Unpooled.wrappedBuffer(filling, 0, filledBytes);
+            int first = (int) (position / header.chunkBytes());
+            CompletableFuture<Void> done = new CompletableFuture<>();
+            stored = done;
+            during(Stage.RESTORING, () -> submit(batch, first, done));
+            byte[] free = storing;
+            storing = filling;
+            filling = free;
+            position += filledBytes;
+            filledBytes = 0;
+        }
+
+        private void submit(ByteBuf batch, int first, CompletableFuture<Void> done) {
+            BitSet wanted = recovery.lacking(first, first + (batch.readableBytes() - 1) / header.chunkBytes() + 1);
+            writing = true;
+            parts.disk()
+                    .run(
+                            () -> store(batch, first, wanted),
+                            chunks -> {
+                                if (stage == Stage.RESTORING && !chunks.isEmpty()) {
+                                    report(chunks);
+                                }
+                                done.complete(null);
+                                written();
+                            },
+                            failure -> {
+                                done.completeExceptionally(failure);
+                                written();
+                            });
+        }
+
+        private void report(BitSet chunks) {
+            if (!restoredAny) {
+                restoredAny = true;
+                parts.meter().savings().patched(patchBytes);
+            }
+            recovery.found(chunks);
+        }
+
+        private void written() {
+            writing = false;
+            Runnable next = afterWrite;
+            afterWrite = () -> {};
+            next.run();
+        }
+
+        /** Stores the wanted chunks that match their digests, and returns them. Runs on a disk thread. */
+        private BitSet store(ByteBuf batch, int first, BitSet wanted) throws StoreException {
+            BitSet right = new BitSet();
+            for (int index : wanted.stream().toArray()) {
+                ByteBuf content = batch.slice((index - first) * header.chunkBytes(), header.chunkLength(index));
+                if (pages.isRight(index, content)) {
+                    parts.file().storeContent(index, content, () -> pages.digests(header.pageOf(index)));
+                    right.set(index);
+                }
+            }
+            return right;
+        }
+    }
+}

@@ -1,0 +1,128 @@
+package dev.banyan.overlay.engine.bulk;
+
+import dev.banyan.overlay.engine.bulk.disk.StoreException;
+import dev.banyan.overlay.engine.bulk.disk.VerifiedFile;
+import dev.banyan.overlay.engine.bulk.transfer.MemberState;
+import dev.banyan.overlay.engine.bulk.transfer.TransferCore;
+import dev.banyan.overlay.net.link.pacing.Alarm;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reports the progress of one transfer. It passes statistics ({@link TransferSnapshot}s) to the transfer's listener. If
+ * the group downloads the content from an external server, local clients read the content while it arrives. This class
+ * then also tells the {@link ContentSink}, which serves these clients, how many bytes are readable. Used on the
+ * transfer's event loop, except where noted.
+ */
+final class ProgressPublisher {
+    private final TransferRunner.Wiring wiring;
+    private final TransferMeter meter;
+    private final TransferCore core;
+    private final BulkLinkPorts links;
+    private final ChunkMemory memory;
+    private final LongSupplier knownBytes;
+    private final VerifiedFile verified;
+    private final Alarm snapshots;
+    /** Whether clients read the content while it arrives from other members. */
+    private final boolean feedsSink;
+
+    private long readableBytes;
+    private boolean receiving;
+    private @Nullable MemberState unreported;
+    private volatile TransferSnapshot published;
+
+    /** @param knownBytes the size of the content, as far as it is known */
+    ProgressPublisher(
+            TransferParts parts, TransferCore core, BulkLinkPorts links, ChunkMemory memory, LongSupplier knownBytes) {
+        this.wiring = parts.wiring();
+        this.meter = parts.meter();
+        this.core = core;
+        this.links = links;
+        this.memory = memory;
+        this.knownBytes = knownBytes;
+        this.verified = parts.file().verified(parts.pages()::digestOf);
+        this.snapshots = new Alarm(wiring.loop(), wiring.nanoClock(), this::tick);
+        this.feedsSink = !parts.file().isOriginal() && wiring.listener().sink() != ContentSink.NONE;
+        this.published = snapshot();
+    }
+
+    /** Notifies the sink if the stored prefix of the content has grown. */
+    void publishReadable() {
+        if (feedsSink && core.bytesFromBegin() > readableBytes) {
+            readableBytes = core.bytesFromBegin();
+            wiring.listener().sink().readable(verified, readableBytes);
+        }
+    }
+
+    /** Notifies the sink that the copy is complete. Called on a disk thread. */
+    void publishComplete() throws StoreException {
+        wiring.listener().sink().complete(verified, false);
+    }
+
+    /** Schedules a snapshot to be published within {@link BulkSettings#snapshotInterval}. */
+    void publishSoon() {
+        snapshots.at(wiring.nanoClock().getAsLong()
+                + wiring.settings().snapshotInterval().toNanos());
+    }
+
+    /** Reports this node's state. Mere progress waits for the next snapshot, because each report runs the group's coordinator. */
+    void stateChanged(MemberState state) {
+        boolean wasReceiving = receiving;
+        receiving = state instanceof MemberState.Receiving;
+        unreported = wasReceiving && receiving ? state : null;
+        if (unreported != null) {
+            publishSoon();
+            return;
+        }
+        if (state.isFinal()) {
+            // Listeners read the final statistics when they see the final state.
+            publish();
+        }
+        wiring.listener().stateChanged(state);
+    }
+
+    private void tick() {
+        memory.trim();
+        publish();
+        MemberState state = unreported;
+        unreported = null;
+        if (state != null) {
+            wiring.listener().stateChanged(state);
+        }
+    }
+
+    /** Publishes a snapshot now. */
+    void publish() {
+        published = snapshot();
+        wiring.listener().snapshot(published);
+    }
+
+    /** Returns the last published snapshot with the current byte counts. Any thread. */
+    TransferSnapshot recount() {
+        TransferSnapshot last = published;
+        return meter.snapshot(
+                wiring.nanoClock().getAsLong(),
+                last.state(),
+                last.fileBytes(),
+                last.growing(),
+                last.stats(),
+                last.links(),
+                last.hotBytes());
+    }
+
+    TransferSnapshot snapshot() {
+        return meter.snapshot(
+                wiring.nanoClock().getAsLong(),
+                core.memberState(),
+                knownBytes.getAsLong(),
+                core.isGrowing(),
+                core.stats(),
+                links.count(),
+                memory.hotBytes());
+    }
+
+    /** Cancels the scheduled snapshot. */
+    void cancel() {
+        snapshots.cancel();
+    }
+}

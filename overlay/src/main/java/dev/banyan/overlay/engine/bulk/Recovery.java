@@ -1,0 +1,196 @@
+package dev.banyan.overlay.engine.bulk;
+
+import dev.banyan.overlay.engine.bulk.coordinator.InlineContent;
+import dev.banyan.overlay.engine.bulk.disk.IncomingFile;
+import dev.banyan.overlay.engine.bulk.disk.StoreException;
+import dev.banyan.overlay.engine.bulk.transfer.Bitmap;
+import dev.banyan.overlay.engine.bulk.transfer.TransferCore;
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Opens the <em>copy</em>, the file in which a recipient stores an incoming transfer. It then fills the copy from local
+ * data, so that peers need to send only the remaining chunks. It tries an ordered list of {@link ChunkSource}s
+ * (<em>sources</em> in this class), and reports the chunks that they supply to the <em>core</em>, the transfer's state
+ * machine ({@link TransferCore}). Used on the transfer's event loop only.
+ *
+ * <p><em>Piped input</em> is content that the sender reads from a pipe, so its length is unknown until it ends.
+ */
+final class Recovery {
+    private final TransferParts parts;
+    private final IntPredicate coreLacks;
+    private final PartialCopySource partialCopy;
+    /** The sources, in the order in which they are tried. */
+    private final List<ChunkSource> sources;
+
+    private TransferHeader header;
+    private @Nullable IncomingFile copy;
+    private int nextSource;
+    private long foundBytes;
+    private boolean cancelled;
+
+    /** @param coreLacks tests, by chunk index, whether the core still waits for the chunk */
+    Recovery(TransferParts parts, IntPredicate coreLacks) {
+        this.parts = parts;
+        this.coreLacks = coreLacks;
+        this.header = parts.driver().header();
+        this.partialCopy = new PartialCopySource(parts, this);
+        this.sources = List.of(
+                partialCopy,
+                new ExistingFileSource(parts, this),
+                new AdoptedFilesSource(parts, this),
+                new SameFileSource(parts, this),
+                new PatchSource(parts, this),
+                new DeltaSource(parts, this));
+    }
+
+    /**
+     * Opens the copy. Unless cancelled, this ends in a call of {@link TransferCore#recovered} or {@link
+     * TransferCore#storeFailed}.
+     */
+    void begin() {
+        parts.disk().run(parts.file()::open, this::opened, this::failed);
+    }
+
+    /**
+     * Replaces {@link #begin} for a small file whose content arrived in the message that announced the transfer. Writes
+     * that content to the copy, and tries no source.
+     */
+    void fill(InlineContent content) {
+        parts.disk().run(() -> parts.file().fill(content.bytes(), parts.pages()), this::filled, this::failed);
+    }
+
+    private void filled(byte[] page) {
+        parts.pages().keep(0, page);
+        parts.meter().came(header.fileBytes(), header.chunkCount());
+        tell((core, now) -> core.recovered(now, Bitmap.all(header.chunkCount()), Bitmap.all(header.pageCount())));
+    }
+
+    private void opened(IncomingFile opened) {
+        copy = opened;
+        partialCopy.resume(opened, () -> {
+            // The order matters: reportResumed makes the core permit peers to send, so the first source must have
+            // called holdBack by then.
+            tryNextSource();
+            partialCopy.reportResumed();
+        });
+    }
+
+    /** Notifies the sources that piped input has ended. {@code exact} is the header with the final length. */
+    void endsAt(TransferHeader exact) {
+        header = exact;
+        sources.forEach(ChunkSource::streamEnded);
+    }
+
+    /** Notifies the sources that a digest page (the digests of consecutive chunks) has been added to {@link Pages}. */
+    void pageCame(int page) {
+        // An indexed loop avoids allocating an iterator. Piped input and content that the sender is downloading have
+        // one page per chunk, so this method then runs for every chunk.
+        for (int i = 0; i < sources.size(); i++) {
+            sources.get(i).pageCame(page);
+        }
+    }
+
+    /** Stops the sources, and runs the action once they have written every chunk that they found to the copy. */
+    void whenInPlace(Runnable action) {
+        finishFrom(sources.size() - 1, action);
+    }
+
+    /**
+     * Finishes the sources from the last to the first, so that a source later in the list cannot start work while an
+     * earlier one completes its writes.
+     */
+    private void finishFrom(int index, Runnable action) {
+        sources.get(index).finish(index == 0 ? action : () -> finishFrom(index - 1, action));
+    }
+
+    /** Stops the sources, and passes nothing more to the core. Idempotent. */
+    void cancel() {
+        cancelled = true;
+        sources.forEach(ChunkSource::cancel);
+    }
+
+    // ---- Methods for the sources
+
+    /** Starts the next source that has something to supply. If none is left, peers may send every missing chunk. */
+    void tryNextSource() {
+        while (!cancelled && nextSource < sources.size()) {
+            if (sources.get(nextSource++).begin(Objects.requireNonNull(copy))) {
+                return;
+            }
+        }
+        holdBack(new BitSet());
+    }
+
+    TransferHeader header() {
+        return header;
+    }
+
+    /** Whether the chunk has been neither received from a peer nor supplied by a source. */
+    boolean lacks(int index) {
+        return coreLacks.test(index) && !partialCopy.hasResumed(index);
+    }
+
+    /** The missing chunks from {@code from}, inclusive, to {@code to}, exclusive. */
+    BitSet lacking(int from, int to) {
+        BitSet lacking = new BitSet();
+        IntStream.range(from, to).filter(this::lacks).forEach(lacking::set);
+        return lacking;
+    }
+
+    /**
+     * Keeps peers from sending these chunks, which replace the chunks of the previous call. The restriction expires if
+     * no progress is made for the time set by {@code compare-patience}. Another call, or the arrival of a digest page
+     * or a chunk, counts as progress.
+     */
+    void holdBack(BitSet chunks) {
+        Bitmap held = Bitmap.of(header.chunkCount(), chunks);
+        tell((core, now) -> core.mayHave(now, held));
+    }
+
+    /** Reports verified chunks that can now be read from the copy. Those that a peer has delivered meanwhile are ignored. */
+    void found(BitSet found) {
+        BitSet lacking = new BitSet();
+        found.stream().filter(coreLacks).forEach(lacking::set);
+        if (!lacking.isEmpty() && !cancelled) {
+            long bytes = bytesOf(lacking);
+            foundBytes += bytes;
+            parts.meter().resumed(bytes, lacking.cardinality());
+            Bitmap chunks = Bitmap.of(header.chunkCount(), lacking);
+            tell((core, now) -> core.chunksFound(now, chunks));
+        }
+    }
+
+    /** The total size of the chunks that {@link #found} has accepted. */
+    long foundBytes() {
+        return foundBytes;
+    }
+
+    /** Whether any source has supplied a chunk, including chunks of a partial copy from before a restart. */
+    boolean hasFoundAny() {
+        return foundBytes > 0 || partialCopy.hasResumedAny();
+    }
+
+    long bytesOf(BitSet chunks) {
+        return chunks.stream().mapToLong(header::chunkLength).sum();
+    }
+
+    /**
+     * Reports that the copy is unusable. The transfer fails on this member, which continues to relay chunks to others.
+     */
+    void failed(StoreException failure) {
+        tell((core, now) -> core.storeFailed(now, String.valueOf(failure.getMessage())));
+    }
+
+    /** Makes the given call on the core, unless {@link #cancel} has been called. */
+    void tell(TransferCore.Call call) {
+        if (!cancelled) {
+            parts.driver().handle(call);
+        }
+    }
+}

@@ -1,0 +1,104 @@
+package dev.banyan.overlay.engine.bulk;
+
+import dev.banyan.overlay.engine.bulk.disk.IncomingFile;
+import dev.banyan.overlay.engine.bulk.disk.Positional;
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Looks for the content of an incoming file among the node's stored files of the same length, whatever their names. The
+ * stored files are checked against the first <em>digest page</em> ({@link Pages}), which holds the digests of the
+ * incoming file's first chunks. Unlike other {@link ChunkSource}s, this class supplies no chunk itself. It marks a
+ * matching file as the previous version of the incoming file, and {@link DeltaSource} then copies the chunks from that
+ * file. Used on the transfer's event loop, except where noted.
+ */
+final class SameFileSource implements ChunkSource {
+    private static final Logger LOG = LoggerFactory.getLogger(SameFileSource.class);
+
+    private final TransferParts parts;
+    private final Recovery recovery;
+    private final TransferHeader header;
+
+    /** The stored files to compare; non-empty only while the first page is awaited. */
+    private List<Path> candidates = List.of();
+
+    private boolean stopped;
+
+    SameFileSource(TransferParts parts, Recovery recovery) {
+        this.parts = parts;
+        this.recovery = recovery;
+        this.header = parts.driver().header();
+    }
+
+    @Override
+    public boolean begin(IncomingFile copy) {
+        if (stopped || recovery.hasFoundAny() || copy.sameLength().isEmpty()) {
+            return false;
+        }
+        candidates = copy.sameLength();
+        recovery.holdBack(recovery.lacking(0, header.chunkCount()));
+        recovery.tell((core, now) -> core.pagesWanted(now, 1));
+        pageCame(0);
+        return true;
+    }
+
+    @Override
+    public void pageCame(int page) {
+        if (stopped || candidates.isEmpty() || !parts.pages().has(0)) {
+            return;
+        }
+        List<Path> files = candidates;
+        candidates = List.of();
+        Pages pages = parts.pages().snapshot();
+        parts.disk()
+                .run(
+                        () -> {
+                            files.stream()
+                                    .filter(file -> matches(file, pages))
+                                    .findFirst()
+                                    .ifPresent(parts.file().open()::reuse);
+                            return true;
+                        },
+                        done -> recovery.tryNextSource(),
+                        recovery::failed);
+    }
+
+    /**
+     * Whether the file's chunks match the first and the last digest of the first page. The first chunk alone is not
+     * enough, because many files begin alike. Runs on a disk thread.
+     */
+    private boolean matches(Path file, Pages pages) {
+        ByteBuf chunk = Unpooled.buffer(header.chunkBytes());
+        try (FileChannel channel = FileChannel.open(file, LinkOption.NOFOLLOW_LINKS)) {
+            for (int index : new int[] {0, header.pageChunks(0) - 1}) {
+                Positional.read(channel, header.chunkOffset(index), header.chunkLength(index), chunk.clear());
+                if (!pages.isRight(index, chunk)) {
+                    return false;
+                }
+            }
+            return true;
+        } catch (IOException e) {
+            LOG.debug("cannot compare {} with {}", file, header.fileName(), e);
+            return false;
+        }
+    }
+
+    @Override
+    public void finish(Runnable action) {
+        stopped = true;
+        action.run();
+    }
+
+    @Override
+    public void cancel() {
+        stopped = true;
+    }
+}

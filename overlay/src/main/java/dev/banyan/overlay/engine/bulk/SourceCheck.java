@@ -1,0 +1,37 @@
+package dev.banyan.overlay.engine.bulk;
+
+import dev.banyan.overlay.engine.bulk.disk.StoreException;
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Decides whether the complete content of one transfer is authentic, that is, comes from its stated source. Only
+ * authentic content may be <em>committed</em> (given its final name) on this node.
+ */
+public interface SourceCheck {
+    /** Accepts everything. */
+    SourceCheck NONE = (exact, digest, step) -> step.run();
+
+    /** The action that commits the content. */
+    @FunctionalInterface
+    interface Step {
+        void run() throws StoreException;
+    }
+
+    /**
+     * Returns a future that completes when {@link #commit} can decide without waiting. The future may complete on any
+     * thread, and never fails. This method is called when all of the content has arrived.
+     */
+    default CompletableFuture<?> ready() {
+        return CompletableFuture.completedFuture(null);
+    }
+
+    /**
+     * Runs the step if the transfer is authentic, and otherwise throws an exception that states the reason. This method
+     * blocks.
+     *
+     * @param exact the transfer's header, with the exact length of the content instead of an upper bound
+     * @param digest the digest of all chunk digests, as computed on this node; empty if there is no content
+     */
+    void commit(TransferHeader exact, byte[] digest, Step step) throws StoreException;
+}

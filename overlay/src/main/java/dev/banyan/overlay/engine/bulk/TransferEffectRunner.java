@@ -1,0 +1,265 @@
+package dev.banyan.overlay.engine.bulk;
+
+import dev.banyan.overlay.engine.bulk.disk.CpuDemand;
+import dev.banyan.overlay.engine.bulk.disk.Fingerprints;
+import dev.banyan.overlay.engine.bulk.disk.StoreException;
+import dev.banyan.overlay.engine.bulk.transfer.TransferCore;
+import dev.banyan.overlay.engine.bulk.transfer.TransferEffect;
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.net.link.Link;
+import io.netty.buffer.ByteBuf;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Executes the {@link TransferEffect}s that a transfer's state machine, the {@link TransferCore}, returns. Used on the
+ * transfer's event loop only.
+ */
+final class TransferEffectRunner implements TransferEffect.Visitor {
+    private final TransferRunner runner;
+    private final TransferRunner.Wiring wiring;
+    private final CoreDriver driver;
+    private final BulkLinkPorts links;
+    private final TransferFile file;
+    private final DiskQueue disk;
+    private final Pages pages;
+    private final ChunkIntake intake;
+    private final Recovery recovery;
+    private final ChunkSender sender;
+    private final GrowingContent growing;
+    private final ProgressPublisher progress;
+    private @Nullable LoopLoad load;
+
+    TransferEffectRunner(
+            TransferRunner runner,
+            TransferParts parts,
+            BulkLinkPorts links,
+            ChunkIntake intake,
+            Recovery recovery,
+            ChunkSender sender,
+            GrowingContent growing,
+            ProgressPublisher progress) {
+        this.runner = runner;
+        this.wiring = parts.wiring();
+        this.driver = parts.driver();
+        this.links = links;
+        this.file = parts.file();
+        this.disk = parts.disk();
+        this.pages = parts.pages();
+        this.intake = intake;
+        this.recovery = recovery;
+        this.sender = sender;
+        this.growing = growing;
+        this.progress = progress;
+    }
+
+    @Override
+    public void sendFrame(TransferEffect.SendFrame effect) {
+        BulkLinkPort port = links.get(effect.link());
+        Link link = linkOf(effect.link());
+        if (port != null && link != null) {
+            send(
+                    link,
+                    BulkCodec.typeOf(effect.frame()),
+                    BulkCodec.encode(effect.frame(), port.compression().own(), wiring.allocator()));
+        }
+    }
+
+    @Override
+    public void sendPage(TransferEffect.SendPage effect) {
+        Link link = linkOf(effect.link());
+        if (link != null) {
+            send(link, BulkCodec.PAGE, pages.payload(effect.page()));
+        }
+    }
+
+    private @Nullable Link linkOf(int number) {
+        BulkLinkPort port = links.get(number);
+        return port == null ? null : port.link();
+    }
+
+    private static void send(Link link, int type, ByteBuf payload) {
+        try {
+            link.send(type, payload);
+        } finally {
+            payload.release();
+        }
+    }
+
+    @Override
+    public void sendChunk(TransferEffect.SendChunk effect) {
+        BulkLinkPort port = links.get(effect.link());
+        if (port != null) {
+            sender.send(port, effect.index());
+        }
+    }
+
+    @Override
+    public void verify(TransferEffect.Verify effect) {
+        intake.verify(effect.index(), effect.handle(), effect.store());
+    }
+
+    @Override
+    public void forget(TransferEffect.Forget effect) {
+        intake.forget(effect.index());
+    }
+
+    @Override
+    public void keepPage(TransferEffect.KeepPage effect) {
+        intake.keepPage(effect.page(), effect.handle());
+        runner.pageCame(effect.page());
+    }
+
+    @Override
+    public void drop(TransferEffect.Drop effect) {
+        intake.drop(effect.handle());
+    }
+
+    @Override
+    public void makePage(TransferEffect.MakePage effect) {
+        int page = effect.page();
+        if (file.grows()) {
+            growing.await(page);
+            return;
+        }
+        new PageHasher(driver.header(), file, page).start(disk, chunks -> pageMade(page, chunks), this::sourceFailed);
+    }
+
+    private void pageMade(int page, Fingerprints chunks) {
+        pages.keep(page, pages.build(page, chunks));
+        if (page < driver.header().pageCount() - 1) {
+            driver.handle((core, now) -> core.pageReady(now, page));
+            return;
+        }
+        // No recipient can commit without the last page. Any later change contradicts the digests.
+        disk.run(
+                () -> {
+                    file.checkOriginal(pages);
+                    return true;
+                },
+                done -> {
+                    wiring.listener().digested(driver.header(), pages.claimedFileDigest());
+                    driver.handle((core, now) -> core.pageReady(now, page));
+                },
+                this::sourceFailed);
+    }
+
+    private void sourceFailed(StoreException e) {
+        driver.handle((core, now) -> core.sourceFailed(now, String.valueOf(e.getMessage())));
+    }
+
+    @Override
+    public void finish(TransferEffect.Finish effect) {
+        SourceCheck source = wiring.listener().sourceCheck();
+        CompletableFuture<?> ready = source.ready();
+        Runnable commit = () -> recovery.whenInPlace(() -> intake.whenWritten(() -> commit(source)));
+        if (ready.isDone()) {
+            commit.run();
+        } else {
+            var unused = ready.thenRun(() -> driver.execute(commit));
+        }
+    }
+
+    private void commit(SourceCheck source) {
+        if (driver.isOver()) {
+            return;
+        }
+        TransferHeader exact = driver.header();
+        disk.run(
+                () -> {
+                    file.check(pages);
+                    source.commit(exact, pages.fileDigest(), () -> {
+                        progress.publishComplete();
+                        file.finish(wiring.listener()::naming);
+                    });
+                    return true;
+                },
+                done -> driver.handle(TransferCore::finished),
+                e -> driver.handle((core, now) -> e.kind() == StoreException.Kind.COPY_DAMAGED
+                        // This member's copy of the file is damaged, but other members may still depend on this member
+                        // as a relay. The transfer therefore keeps running here, and relays chunks from memory instead
+                        // of from the copy.
+                        ? core.storeFailed(now, String.valueOf(e.getMessage()))
+                        : core.finishFailed(now, String.valueOf(e.getMessage()))));
+    }
+
+    @Override
+    public void abandonFile(TransferEffect.AbandonFile effect) {
+        intake.abandon();
+        recovery.cancel();
+        runner.closeFile();
+    }
+
+    @Override
+    public void streamEnds(TransferEffect.StreamEnds effect) {
+        TransferHeader exact = driver.header();
+        file.endsAt(exact);
+        pages.endsAt(exact, effect.end());
+        recovery.endsAt(exact);
+        if (file.isOriginal()) {
+            wiring.listener().digested(exact, pages.claimedFileDigest());
+        }
+        progress.publish();
+        wiring.listener().streamEnded();
+    }
+
+    @Override
+    public void closeLink(TransferEffect.CloseLink effect) {
+        links.close(effect);
+    }
+
+    @Override
+    public void linkDone(TransferEffect.LinkDone effect) {
+        BulkLinkPort port = links.get(effect.link());
+        if (port != null) {
+            wiring.listener().linkDone(port.peer());
+        }
+    }
+
+    @Override
+    public void linksWanted(TransferEffect.LinksWanted effect) {
+        wiring.listener().linksWanted();
+    }
+
+    @Override
+    public void peersWanted(TransferEffect.PeersWanted effect) {
+        wiring.listener().peersWanted();
+    }
+
+    @Override
+    public void parallelLinksWanted(TransferEffect.ParallelLinksWanted effect) {
+        wiring.listener().parallelLinksWanted(effect.peer());
+    }
+
+    @Override
+    public void checkPath(TransferEffect.CheckPath effect) {
+        BulkLinkPort port = links.get(effect.link());
+        Link link = linkOf(effect.link());
+        if (!isCpuBound() && port != null && link != null && !port.isCpuBound() && link.isPathLimited()) {
+            driver.batch((core, now) -> core.pathLimited(now, effect.link(), link.isLossLimited()));
+        }
+    }
+
+    private boolean isCpuBound() {
+        long nowNanos = System.nanoTime();
+        if (load == null) {
+            load = new LoopLoad(nowNanos, CpuDemand.ofCurrentThread()::nanos);
+        }
+        return load.isCpuBound(nowNanos);
+    }
+
+    @Override
+    public void measured(TransferEffect.Measured effect) {
+        wiring.listener().measured(effect.rate());
+    }
+
+    @Override
+    public void slotWanted(TransferEffect.SlotWanted effect) {
+        wiring.listener().slotWanted(effect.request());
+    }
+
+    @Override
+    public void progressed(TransferEffect.Progressed effect) {
+        progress.stateChanged(effect.state());
+    }
+}

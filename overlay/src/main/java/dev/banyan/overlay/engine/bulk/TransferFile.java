@@ -1,0 +1,588 @@
+package dev.banyan.overlay.engine.bulk;
+
+import dev.banyan.overlay.base.storage.DiskBudget;
+import dev.banyan.overlay.engine.bulk.delta.ChunkSums;
+import dev.banyan.overlay.engine.bulk.disk.ChunkChecksums;
+import dev.banyan.overlay.engine.bulk.disk.ChunkFile;
+import dev.banyan.overlay.engine.bulk.disk.CommitGuard;
+import dev.banyan.overlay.engine.bulk.disk.CommitListener;
+import dev.banyan.overlay.engine.bulk.disk.Destination;
+import dev.banyan.overlay.engine.bulk.disk.DirectFile;
+import dev.banyan.overlay.engine.bulk.disk.DirectoryStore;
+import dev.banyan.overlay.engine.bulk.disk.ExistingFile;
+import dev.banyan.overlay.engine.bulk.disk.FileOpener;
+import dev.banyan.overlay.engine.bulk.disk.Fingerprints;
+import dev.banyan.overlay.engine.bulk.disk.IncomingFile;
+import dev.banyan.overlay.engine.bulk.disk.PartialCopyCleaner;
+import dev.banyan.overlay.engine.bulk.disk.SourceContent;
+import dev.banyan.overlay.engine.bulk.disk.SourceFile;
+import dev.banyan.overlay.engine.bulk.disk.StoreException;
+import dev.banyan.overlay.engine.bulk.disk.StreamedFile;
+import dev.banyan.overlay.engine.bulk.disk.VerifiedFile;
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.Unpooled;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.BiPredicate;
+import java.util.function.IntFunction;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Chunk-level access to the file of one transfer on one node. The file is either the <em>original</em> on the node that
+ * sends it (the <em>source</em>), or a recipient's <em>copy</em>. A copy is written to a temporary file, and is finally
+ * committed to its <em>target</em> path. A <em>frame</em> is a chunk's index followed by its content. A <em>page</em>
+ * ({@link Pages}) holds the digests of consecutive chunks. An <em>origin</em> is a server outside the group from which
+ * the source downloads the content.
+ *
+ * <p>Except where noted, methods that access the file are blocking, and must run on the pool of disk threads. Several
+ * of these threads may call them concurrently.
+ */
+final class TransferFile {
+    private static final Logger LOG = LoggerFactory.getLogger(TransferFile.class);
+
+    /** A positional read, like {@link ChunkFile#read}. */
+    @FunctionalInterface
+    private interface Reading {
+        void read(long position, int length, ByteBuf into) throws StoreException;
+    }
+
+    /**
+     * The transfer's header. If the source reads the content from a pipe, the length is unknown at first. The header is
+     * then replaced by one with the exact length when the content ends.
+     */
+    private volatile TransferHeader header;
+
+    private final ByteBufAllocator allocator;
+    private final @Nullable ChunkFile source;
+    /** Whether this node is the source, and receives the content from a pipe or an origin during the transfer. */
+    private final boolean grows;
+
+    private final @Nullable Path directory;
+    private final PartialCopyCleaner cleaner;
+    private final DirectoryStore directories;
+    private final FileOpener opener;
+    private final ChunkChecksums checksums = new ChunkChecksums();
+    private volatile CommitGuard admission = CommitGuard.ALWAYS;
+    private volatile DiskBudget budget = DiskBudget.plain();
+    /**
+     * Whether the copy serves only to relay chunks to other nodes, and is never committed. Set before the first use.
+     */
+    private boolean unnamed;
+
+    private @Nullable IncomingFile copy;
+    private @Nullable StoreException failure;
+    private boolean closed;
+
+    private TransferFile(
+            TransferHeader header,
+            ByteBufAllocator allocator,
+            @Nullable ChunkFile source,
+            boolean grows,
+            @Nullable Path directory,
+            PartialCopyCleaner cleaner,
+            DirectoryStore directories,
+            FileOpener opener) {
+        this.header = header;
+        this.allocator = allocator;
+        this.source = source;
+        this.grows = grows;
+        this.directory = directory;
+        this.cleaner = cleaner;
+        this.directories = directories;
+        this.opener = opener;
+    }
+
+    /** Wraps the source's complete content. */
+    static TransferFile original(TransferHeader header, ChunkFile source, ByteBufAllocator allocator) {
+        return new TransferFile(
+                header,
+                allocator,
+                source,
+                false,
+                null,
+                PartialCopyCleaner.NONE,
+                DirectoryStore.NONE,
+                FileOpener.SYSTEM);
+    }
+
+    /** Wraps content that the source is still reading from a pipe. */
+    static TransferFile streamed(TransferHeader header, StreamedFile source, ByteBufAllocator allocator) {
+        return new TransferFile(
+                header, allocator, source, true, null, PartialCopyCleaner.NONE, DirectoryStore.NONE, FileOpener.SYSTEM);
+    }
+
+    /** Creates a recipient's copy in a directory. The disk is not accessed before {@link #open}. */
+    static TransferFile copy(
+            TransferHeader header,
+            Path directory,
+            PartialCopyCleaner cleaner,
+            DirectoryStore directories,
+            FileOpener opener,
+            ByteBufAllocator allocator) {
+        return new TransferFile(header, allocator, null, false, directory, cleaner, directories, opener);
+    }
+
+    /** As {@link #copy}, for a copy that this node keeps only to relay it. */
+    static TransferFile unnamed(TransferHeader header, Path directory, FileOpener opener, ByteBufAllocator allocator) {
+        TransferFile file = copy(header, directory, PartialCopyCleaner.NONE, DirectoryStore.NONE, opener, allocator);
+        file.unnamed = true;
+        return file;
+    }
+
+    /** As {@link #copy}, for content that this node downloads from an origin. */
+    static TransferFile growing(
+            TransferHeader header,
+            Path directory,
+            PartialCopyCleaner cleaner,
+            FileOpener opener,
+            ByteBufAllocator allocator) {
+        return new TransferFile(header, allocator, null, true, directory, cleaner, DirectoryStore.NONE, opener);
+    }
+
+    /** Sets the guard that decides whether the copy may be committed. Call before {@link #open}; any thread. */
+    TransferFile admittedBy(CommitGuard decider) {
+        admission = decider;
+        return this;
+    }
+
+    /**
+     * Sets the disk budget, which decides whether there is room for the copy. Call before {@link #open}; any thread.
+     */
+    void within(DiskBudget node) {
+        budget = node;
+    }
+
+    /**
+     * Replaces the header by one with the exact length, once content from a pipe has ended. May be called on any
+     * thread.
+     */
+    void endsAt(TransferHeader exact) {
+        header = exact;
+    }
+
+    /**
+     * Whether this node is the source, and receives the content from a pipe or an origin during the transfer. The
+     * result stays true after the content has ended. The pages of such content come from {@link GrowingContent}.
+     */
+    boolean grows() {
+        return grows;
+    }
+
+    /**
+     * Returns a view of the copy that verifies each chunk as it is read, for use by this node's clients. Closing the
+     * view has no effect.
+     */
+    VerifiedFile verified(VerifiedFile.ChunkDigests digests) {
+        ChunkFile chunks = new ChunkFile() {
+            @Override
+            public void read(long position, int length, ByteBuf into) throws StoreException {
+                readCopy(position, length, into);
+            }
+
+            @Override
+            public void close() {}
+        };
+        return new VerifiedFile(chunks, header.fileBytes(), header.chunkBytes(), digests, checksums);
+    }
+
+    ChunkChecksums checksums() {
+        return checksums;
+    }
+
+    /** Whether this is the source's file. */
+    boolean isOriginal() {
+        return source != null || grows;
+    }
+
+    /**
+     * Returns the copy. The first call creates its temporary file or resumes a partial copy; if that fails, all later
+     * calls throw the same exception.
+     *
+     * @throws StoreException if this node cannot store the file
+     */
+    synchronized IncomingFile open() throws StoreException {
+        if (failure != null) {
+            throw failure;
+        }
+        if (closed || directory == null) {
+            throw new StoreException(StoreException.Kind.IO, "the file of " + header.id() + " is not open for writing");
+        }
+        if (copy == null) {
+            try {
+                copy = create(directory);
+            } catch (StoreException e) {
+                failure = e;
+                throw e;
+            }
+        }
+        return copy;
+    }
+
+    private IncomingFile create(Path in) throws StoreException {
+        if (unnamed) {
+            return IncomingFile.unnamed(
+                    in, header.fileBytes(), header.kind().sendsChunks() ? header.bytesMin() : 0, opener, budget);
+        }
+        cleaner.sweep(in);
+        admission.require();
+        IncomingFile file = destination(in).open(cleaner.areKept());
+        if (isReadBack() && header.fileBytes() > DirectFile.CACHED_BYTES) {
+            file.watch();
+        }
+        return file;
+    }
+
+    /**
+     * Whether the copy is checked for other programs' changes before its commit. Content from an origin and copies that
+     * are only relayed are verified later: by this node when a client reads them, and by each peer that receives them.
+     * A dry run, which sends only digests, has no chunks.
+     */
+    private boolean isReadBack() {
+        return !unnamed
+                && header.kind().sendsChunks()
+                && header.kind().cacheKey().isEmpty();
+    }
+
+    /**
+     * Writes a verified chunk from its frame, and records it for resumption after a restart.
+     *
+     * @param page supplies the digests of the chunk's page in wire format; called once per page
+     */
+    void store(int index, ByteBuf frame, Supplier<byte[]> page) throws StoreException {
+        storeContent(index, content(frame), page);
+    }
+
+    /** As {@link #store}, for a chunk's content without the frame's index. */
+    void storeContent(int index, ByteBuf content, Supplier<byte[]> page) throws StoreException {
+        storeRun(index, List.of(content), number -> page.get());
+    }
+
+    /**
+     * As {@link #storeContent}, for consecutive chunks, in one write.
+     *
+     * @param page supplies the digests of a page, given its number
+     */
+    void storeRun(int first, List<ByteBuf> contents, IntFunction<byte[]> page) throws StoreException {
+        IncomingFile store = open();
+        ByteBuf run = contents.size() == 1
+                ? contents.get(0)
+                : Unpooled.wrappedUnmodifiableBuffer(contents.toArray(ByteBuf[]::new));
+        store.write(header.chunkOffset(first), run.duplicate());
+        for (int index = first; index < first + contents.size(); index++) {
+            int number = header.pageOf(index);
+            recordChecksum(index, contents.get(index - first));
+            store.claim(index, () -> page.apply(number));
+        }
+    }
+
+    /**
+     * Syncs the chunks that have been stored so far. A failure is final, because the kernel reports it only once, and
+     * a later sync would succeed without the data.
+     */
+    void writeBack() throws StoreException {
+        try {
+            if (!unnamed) {
+                open().writeBack();
+            }
+        } catch (StoreException e) {
+            synchronized (this) {
+                failure = e;
+            }
+            throw e;
+        }
+    }
+
+    /** Records the checksum of a chunk that this node expects to read and check again. */
+    private void recordChecksum(int index, ByteBuf content) {
+        boolean mayBeSmall = Math.max(header.bytesMin(), header.chunkOffset(index)) <= DirectFile.CACHED_BYTES;
+        if (header.kind().cacheKey().isPresent() || (mayBeSmall && isReadBack())) {
+            checksums.put(index, content);
+        }
+    }
+
+    /**
+     * Writes a small file whose content arrived inside the message that announced the transfer. Writes nothing if the
+     * file at the target is identical.
+     *
+     * @param pages used to build the file's only digest page
+     * @return that page, which has not yet been added to {@code pages}
+     */
+    byte[] fill(byte[] content, Pages pages) throws StoreException {
+        List<ByteBuf> frames = new ArrayList<>();
+        Fingerprints chunks = new Fingerprints(header.chunkCount());
+        for (int index = 0; index < header.chunkCount(); index++) {
+            int length = header.chunkLength(index);
+            ByteBuf frame = Unpooled.buffer(BulkCodec.INDEX_BYTES + length).writeInt(index);
+            frame.writeBytes(content, (int) header.chunkOffset(index), length);
+            chunks.set(index, content(frame));
+            frames.add(frame);
+        }
+        byte[] page = pages.build(0, chunks);
+        Optional<ExistingFile> existing = open().existing();
+        if (existing.isPresent() && existing.get().is(content)) {
+            return page;
+        }
+        for (int index = 0; index < frames.size(); index++) {
+            store(index, frames.get(index), () -> pages.digests(0, page));
+        }
+        return page;
+    }
+
+    /**
+     * Verifies chunks that are already on disk. They are read from the file at the target if this transfer may reuse
+     * that file ({@link IncomingFile#existing}), and otherwise from the partial copy. Valid chunks count as stored from
+     * now on; unreadable chunks are invalid.
+     *
+     * @param pages must hold the pages of all these chunks
+     * @return the valid chunks
+     */
+    BitSet takeUp(Map<Integer, Pages.ChunkCheck> chunks, Pages pages) throws StoreException {
+        IncomingFile store = open();
+        BitSet right = new BitSet();
+        Optional<ExistingFile> existing = store.existing();
+        Reading reading = existing.<Reading>map(file -> file::look).orElse(store::read);
+        chunks.forEach((index, check) -> {
+            Pages.ChunkCheck recording = frame -> {
+                boolean valid = check.matches(frame);
+                if (valid && existing.isEmpty()) {
+                    recordChecksum(index, content(frame));
+                }
+                return valid;
+            };
+            if (isRight(index, reading, recording)) {
+                right.set(index);
+                existing.ifPresentOrElse(
+                        file -> file.found(index), () -> store.claim(index, () -> pages.digests(header.pageOf(index))));
+            }
+        });
+        return right;
+    }
+
+    private Destination destination(Path in) {
+        return Destination.of(in, header, directories, opener).within(budget);
+    }
+
+    /**
+     * Opens the previous version, from which chunks can be reused; empty if there is none. If {@link SameFileSource}
+     * has found a stored file of the same length whose sampled chunks match the transfer's digests, that file is used.
+     * Otherwise {@link Destination#previousVersion} chooses the version. The caller closes the result.
+     */
+    Optional<SourceContent> previous() throws StoreException {
+        Path target = open().target();
+        Optional<Path> twin = open().reused();
+        try {
+            return twin.isPresent()
+                    ? Optional.of(SourceFile.open(twin.get(), opener))
+                    : destination(Objects.requireNonNull(directory)).previousVersion(target);
+        } catch (IOException e) {
+            throw StoreException.of("inspect", target, e);
+        }
+    }
+
+    private boolean isRight(int index, Reading reading, Pages.ChunkCheck check) {
+        try {
+            ByteBuf frame = read(index, reading);
+            try {
+                return check.matches(frame);
+            } finally {
+                frame.release();
+            }
+        } catch (StoreException e) {
+            LOG.debug("cannot read the stored chunk {} of {}", index, header.id(), e);
+            return false;
+        }
+    }
+
+    /**
+     * Copies verified chunks from the existing file at the target into the copy that will replace it.
+     *
+     * @param bytes the number of bytes after which no further chunk is started
+     * @param pages must hold the pages of all these chunks
+     * @return whether more chunks remain to be copied
+     */
+    boolean copyOver(long bytes, Pages pages) throws StoreException {
+        ExistingFile existing = open().existing().orElse(null);
+        long room = bytes;
+        int index = existing == null ? -1 : existing.nextToCopy();
+        while (existing != null && index >= 0 && room > 0) {
+            copyOver(index, existing, pages);
+            room -= header.chunkLength(index);
+            index = existing.nextToCopy();
+        }
+        return index >= 0;
+    }
+
+    private void copyOver(int index, ExistingFile existing, Pages pages) throws StoreException {
+        ByteBuf frame = read(index, existing::look);
+        try {
+            if (!pages.checkOf(index).matches(frame)) {
+                throw new StoreException(
+                        StoreException.Kind.SOURCE_CHANGED,
+                        "the previous version of " + header.fileName()
+                                + " was modified during the transfer; send the file again");
+            }
+            store(index, frame, () -> pages.digests(header.pageOf(index)));
+        } finally {
+            frame.release();
+        }
+        existing.copied(index);
+    }
+
+    /** Reads a chunk into a new frame, which the caller releases. */
+    ByteBuf read(int index) throws StoreException {
+        return read(index, source == null ? this::readCopy : source::read);
+    }
+
+    /** Reads one chunk: from the existing file at the target if it was verified there, and otherwise from the copy. */
+    private void readCopy(long position, int length, ByteBuf into) throws StoreException {
+        IncomingFile store = open();
+        Optional<ExistingFile> existing = store.existing();
+        if (existing.isEmpty()
+                || !existing.get().read((int) (position / header.chunkBytes()), position, length, into)) {
+            store.read(position, length, into);
+        }
+    }
+
+    private ByteBuf read(int index, Reading file) throws StoreException {
+        int length = header.chunkLength(index);
+        ByteBuf frame = allocator.directBuffer(BulkCodec.INDEX_BYTES + length, BulkCodec.INDEX_BYTES + length);
+        boolean whole = false;
+        try {
+            frame.writeInt(index);
+            file.read(header.chunkOffset(index), length, frame);
+            whole = true;
+            return frame;
+        } finally {
+            if (!whole) {
+                frame.release();
+            }
+        }
+    }
+
+    /**
+     * Checks that the hashed chunks of the original belong to one version of it, by reading those again that may have
+     * changed.
+     *
+     * @param pages must hold all pages
+     */
+    void checkOriginal(Pages pages) throws StoreException {
+        if (source instanceof OriginalWatch original) {
+            long end = original.doubtfulBytes();
+            IntStream chunks = IntStream.range(0, header.chunkCount()).takeWhile(n -> header.chunkOffset(n) < end);
+            BiPredicate<Integer, ByteBuf> isUnchanged =
+                    header.supportsDelta() ? (n, read) -> ChunkSums.of(read) == pages.sumsOf(n) : pages::isRight;
+            ByteBuf buffer = allocator.directBuffer(header.chunkBytes());
+            try {
+                original.content().requireUnchanged(chunks, header.chunkBytes(), buffer, isUnchanged);
+            } finally {
+                buffer.release();
+            }
+        }
+    }
+
+    /**
+     * Checks the digest of the whole copy. Then checks that no other program has changed it: by reading it back
+     * if it is small enough to be in the page cache, and otherwise only if its metadata leaves a doubt.
+     *
+     * @throws StoreException of kind {@link StoreException.Kind#COPY_DAMAGED} if a chunk has changed
+     */
+    void check(Pages pages) throws StoreException {
+        if (header.pageCount() > 0 && !Arrays.equals(pages.fileDigest(), pages.claimedFileDigest())) {
+            throw new StoreException(
+                    StoreException.Kind.IO,
+                    "the digest of " + header.fileName() + " does not match the source's; send it again");
+        }
+        if (isReadBack()) {
+            readBack(pages);
+        }
+    }
+
+    private void readBack(Pages pages) throws StoreException {
+        IncomingFile store = open();
+        if (store.existing().filter(ExistingFile::isWhole).isPresent()) {
+            return; // The identical content at the target is kept, and this copy is not committed.
+        }
+        // The metadata can miss a program that has emptied or overwritten a file, but its first chunk cannot.
+        int count = header.fileBytes() > DirectFile.CACHED_BYTES && store.isUntouched() ? 1 : header.chunkCount();
+        ByteBuf chunk = allocator.directBuffer(header.chunkBytes(), header.chunkBytes());
+        try {
+            for (int index = 0; index < count; index++) {
+                readBack(store, index, chunk.clear(), pages);
+            }
+        } finally {
+            chunk.release();
+        }
+    }
+
+    private void readBack(IncomingFile store, int index, ByteBuf chunk, Pages pages) throws StoreException {
+        try {
+            store.read(header.chunkOffset(index), header.chunkLength(index), chunk);
+        } catch (StoreException e) {
+            throw new StoreException(StoreException.Kind.COPY_DAMAGED, String.valueOf(e.getMessage()), e);
+        }
+        if (!ChunkChecksums.matches(checksums.find(index), chunk) && !pages.isRight(index, chunk)) {
+            throw new StoreException(
+                    StoreException.Kind.COPY_DAMAGED,
+                    "the partial copy of " + store.target() + " was corrupted in the chunk at offset "
+                            + header.chunkOffset(index) + "; check the disk, and send it again");
+        }
+    }
+
+    /**
+     * Makes the complete copy durable and commits it under its final name, unless the copy is only relayed. The
+     * listener is called just before the commit.
+     */
+    void finish(CommitListener naming) throws StoreException {
+        IncomingFile store = open();
+        if (!header.kind().announcesLength()) {
+            store.endsAt(header.fileBytes());
+        }
+        if (!unnamed) {
+            store.finish(header.metadata(), naming, admission);
+        }
+    }
+
+    /** Discards an invalid copy, so that no later transfer resumes it. */
+    synchronized void forget() throws StoreException {
+        if (copy != null) {
+            copy.discard();
+        }
+    }
+
+    /** Closes the file, and removes an unfinished copy. Idempotent. */
+    synchronized void close() throws StoreException {
+        closed = true;
+        if (source != null) {
+            source.close();
+        }
+        if (copy != null) {
+            copy.discard();
+        }
+    }
+
+    /** As {@link #close}, but keeps an unfinished copy for resumption, if partial copies are kept at all. */
+    synchronized void keep() throws StoreException {
+        if (copy != null && !closed) {
+            copy.keep();
+        }
+        close();
+    }
+
+    /** Returns the content of a chunk frame as a slice, without retaining it. */
+    static ByteBuf content(ByteBuf frame) {
+        return frame.slice(frame.readerIndex() + BulkCodec.INDEX_BYTES, frame.readableBytes() - BulkCodec.INDEX_BYTES);
+    }
+}

@@ -1,0 +1,121 @@
+package dev.banyan.overlay.engine.bulk;
+
+import dev.banyan.overlay.engine.bulk.disk.CommitGuard;
+import dev.banyan.overlay.engine.bulk.disk.CommitListener;
+import dev.banyan.overlay.engine.bulk.disk.StoreException;
+import dev.banyan.overlay.engine.bulk.transfer.AccessRate;
+import dev.banyan.overlay.engine.bulk.transfer.MemberState;
+import dev.banyan.overlay.engine.bulk.transfer.SiteSlot;
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.net.link.LinkEnd;
+import dev.banyan.tree.protocol.NodeId;
+import java.nio.file.Path;
+
+/**
+ * Receives the events of a {@link TransferRunner}, which performs one file transfer on this node. Except where noted,
+ * calls run on the transfer's event loop and must not block; {@link #ended} is the last.
+ *
+ * <p>A <em>bulk link</em> is a connection that carries the transfer's chunks. The <em>source</em> is the member that
+ * sends the content. To <em>commit</em> received content is to give it its final name.
+ */
+public interface TransferListener {
+    /** Reports this member's progress or result. A final result is reported immediately. */
+    void stateChanged(MemberState state);
+
+    /** Reports this node's download and upload rates over the last measurement window, which lasts at least a second. */
+    void measured(AccessRate rate);
+
+    /**
+     * Requests a {@link SiteSlot}, a period in which the transfer may send to other sites (locations, such as data
+     * centres) or receive from them. The members of a site take turns in this way, because they share one rate limit.
+     * The response is {@link TransferRunner#slotGranted}.
+     */
+    void slotWanted(SiteSlot.Request request);
+
+    /**
+     * Reports the transfer's statistics: at most once per {@code snapshotInterval}, and also just before a final
+     * {@link #stateChanged} and at the end.
+     */
+    void snapshot(TransferSnapshot snapshot);
+
+    /**
+     * Returns the sink that receives the content as it arrives, if the group downloads the content from an external
+     * server.
+     */
+    default ContentSink sink() {
+        return ContentSink.NONE;
+    }
+
+    /**
+     * Returns the supplier of a patch that converts an earlier version on this node into the transfer's content. Called
+     * once, by the thread that creates the runner.
+     */
+    default PatchSupplier patches() {
+        return PatchSupplier.NONE;
+    }
+
+    /**
+     * Returns the guard that decides whether the received file may be committed. Called once, by the thread that
+     * creates the runner.
+     */
+    default CommitGuard admission() {
+        return CommitGuard.ALWAYS;
+    }
+
+    /** Called on the disk pool just before the received content is committed; see {@link CommitListener#about}. */
+    default void naming(Path target, Path what, boolean wasThere) throws StoreException {}
+
+    /** Returns the check that verifies the content's authenticity before the content is committed. */
+    default SourceCheck sourceCheck() {
+        return SourceCheck.NONE;
+    }
+
+    /**
+     * Called on the source when the content's final length and digest are known. For an empty file, it is called as
+     * soon as the transfer starts.
+     *
+     * @param exact the header with the final length
+     * @param digest the digest of all chunk digests; empty for an empty file
+     */
+    default void digested(TransferHeader exact, byte[] digest) {}
+
+    /** Called when this node has learnt the final length of content that the source reads from a pipe. */
+    default void streamEnded() {}
+
+    /** Called when a bulk link to a peer has opened, regardless of which end dialled it. */
+    void linkOpened(NodeId peer);
+
+    /**
+     * Called when a bulk link to a peer has closed, or a dial to the peer has failed.
+     *
+     * @param peer as given to {@link TransferRunner#linkListener}
+     * @param wasOpen false if the dial failed
+     */
+    void linkClosed(NodeId peer, LinkEnd end, boolean wasOpen);
+
+    /**
+     * Called when a bulk link that this node has dialled is no longer needed, because both ends have the whole file.
+     */
+    void linkDone(NodeId peer);
+
+    /**
+     * Requests links to peers that can supply chunks. Called when this node can no longer store the file but still
+     * relays it, and lacks chunks that it must forward.
+     */
+    void linksWanted();
+
+    /**
+     * Requests links to additional members, because this node has begun to <em>pull</em> chunks, that is, to request
+     * them one by one from any peer that holds them.
+     */
+    default void peersWanted() {}
+
+    /** Requests parallel links to this peer, because packet loss limits the rate of a single link. */
+    default void parallelLinksWanted(NodeId peer) {}
+
+    /**
+     * Called when the runner has released its resources: the links are closing, the file is closed, and no buffers are
+     * held.
+     */
+    void ended();
+}

@@ -1,0 +1,156 @@
+package dev.banyan.overlay.engine.bulk;
+
+import dev.banyan.overlay.engine.bulk.transfer.MemberState;
+import dev.banyan.overlay.engine.bulk.transfer.TransferStats;
+import dev.banyan.tree.protocol.NodeId;
+import java.time.Duration;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Collects the statistics of one transfer on one node. Updated on the transfer's event loop; the source also takes snapshots on other threads. */
+final class TransferMeter {
+    private static final double RATE_SPAN_SECONDS = 1.0;
+
+    private final Map<NodeId, Long> sentBytesPerPeer = new TreeMap<>();
+    private final Map<NodeId, Inflow> inflows = new TreeMap<>();
+    private final Map<NodeId, TransferSnapshot.Exported> exportedPerPeer = new TreeMap<>();
+    private final Rate verifiedRate = new Rate();
+    private final Rate sentRate = new Rate();
+    private final TransferSavings savings;
+    private long verifiedBytes;
+    private int verifiedChunks;
+    private long resumedBytes;
+    private int resumedChunks;
+    private long lastVerifiedNanos;
+    private long longestGapNanos;
+    private long sentBytes;
+    private long crossSiteSentBytes;
+    private long crossSiteReceivedBytes;
+    private int malformedFrames;
+
+    TransferMeter(TransferSavings savings) {
+        this.savings = savings;
+    }
+
+    TransferSavings savings() {
+        return savings;
+    }
+
+    /**
+     * Counts valid chunks that were recovered from local data ({@link ChunkSource}) instead of being received from a
+     * peer.
+     */
+    synchronized void resumed(long bytes, int chunks) {
+        savings.found(bytes);
+        resumedBytes += bytes;
+        resumedChunks += chunks;
+        came(bytes, chunks);
+    }
+
+    /**
+     * Counts chunks that did not arrive on the transfer's links, such as those of a small file that was sent inside the
+     * transfer's announcement.
+     */
+    synchronized void came(long bytes, int chunks) {
+        verifiedBytes += bytes;
+        verifiedChunks += chunks;
+    }
+
+    synchronized void verified(long nowNanos, int bytes) {
+        if (verifiedChunks > resumedChunks) {
+            longestGapNanos = Math.max(longestGapNanos, nowNanos - lastVerifiedNanos);
+        }
+        lastVerifiedNanos = nowNanos;
+        verifiedChunks++;
+        verifiedBytes += bytes;
+    }
+
+    synchronized void sent(BulkLinkPort port, int bytes, int wireBytes) {
+        sentBytes += bytes;
+        sentBytesPerPeer.merge(port.peer(), (long) bytes, Long::sum);
+        crossSiteSentBytes += port.isRemote() ? wireBytes : 0;
+        port.otherSite()
+                .ifPresent(site -> exportedPerPeer.merge(
+                        port.peer(), new TransferSnapshot.Exported(wireBytes, site), TransferSnapshot.Exported::plus));
+    }
+
+    synchronized void received(BulkLinkPort port, int wireBytes) {
+        Inflow inflow = inflows.computeIfAbsent(port.peer(), peer -> new Inflow());
+        inflow.bytes += wireBytes;
+        inflow.crossSite |= port.isRemote();
+        crossSiteReceivedBytes += port.isRemote() ? wireBytes : 0;
+    }
+
+    synchronized long peakSentBytesPerSecond() {
+        return (long) sentRate.peakPerSecond;
+    }
+
+    synchronized void malformed() {
+        malformedFrames++;
+    }
+
+    synchronized TransferSnapshot snapshot(
+            long nowNanos,
+            MemberState state,
+            long fileBytes,
+            boolean growing,
+            TransferStats stats,
+            int links,
+            long hotBytes) {
+        Map<NodeId, TransferSnapshot.Received> receivedPerPeer = new TreeMap<>();
+        inflows.forEach((peer, inflow) ->
+                receivedPerPeer.put(peer, new TransferSnapshot.Received(inflow.bytes, inflow.crossSite)));
+        return new TransferSnapshot(
+                state,
+                fileBytes,
+                growing,
+                verifiedBytes,
+                verifiedChunks,
+                resumedBytes,
+                verifiedRate.update(nowNanos, verifiedBytes - resumedBytes),
+                sentBytes,
+                sentRate.update(nowNanos, sentBytes),
+                sentBytesPerPeer,
+                stats,
+                malformedFrames,
+                links,
+                hotBytes,
+                Duration.ofNanos(longestGapNanos),
+                receivedPerPeer,
+                exportedPerPeer,
+                crossSiteSentBytes,
+                crossSiteReceivedBytes,
+                savings.snapshot());
+    }
+
+    /** The bytes from one peer. Mutable, so that counting a chunk allocates nothing. */
+    private static final class Inflow {
+        long bytes;
+        boolean crossSite;
+    }
+
+    /** The exponentially weighted rate of a counter that is sampled at irregular intervals. */
+    private static final class Rate {
+        private boolean started;
+        private long atNanos;
+        private long count;
+        private double perSecond;
+        private double peakPerSecond;
+
+        double update(long nowNanos, long newCount) {
+            double seconds = (nowNanos - atNanos) / 1e9;
+            if (!started) {
+                started = true;
+            } else if (seconds <= 0) {
+                return perSecond;
+            } else {
+                double weight = 1 - Math.exp(-seconds / RATE_SPAN_SECONDS);
+                perSecond += weight * ((newCount - count) / seconds - perSecond);
+                peakPerSecond = Math.max(peakPerSecond, perSecond);
+            }
+            atNanos = nowNanos;
+            count = newCount;
+            return perSecond;
+        }
+    }
+}

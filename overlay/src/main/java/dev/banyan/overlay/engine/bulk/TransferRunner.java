@@ -1,0 +1,488 @@
+package dev.banyan.overlay.engine.bulk;
+
+import dev.banyan.overlay.base.storage.DiskBudget;
+import dev.banyan.overlay.engine.bulk.coordinator.InlineContent;
+import dev.banyan.overlay.engine.bulk.disk.Destination;
+import dev.banyan.overlay.engine.bulk.disk.DirectoryStore;
+import dev.banyan.overlay.engine.bulk.disk.DiskPool;
+import dev.banyan.overlay.engine.bulk.disk.FileOpener;
+import dev.banyan.overlay.engine.bulk.disk.PartialCopyCleaner;
+import dev.banyan.overlay.engine.bulk.disk.SourceContent;
+import dev.banyan.overlay.engine.bulk.disk.StreamedFile;
+import dev.banyan.overlay.engine.bulk.transfer.SiteSlot;
+import dev.banyan.overlay.engine.bulk.transfer.TransferCore;
+import dev.banyan.overlay.engine.bulk.transfer.TransferEffect;
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.net.link.LinkListener;
+import dev.banyan.overlay.net.link.LinkService;
+import dev.banyan.overlay.net.link.pacing.Pacer;
+import dev.banyan.tree.protocol.LinkRole;
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.Site;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.EventLoop;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs one transfer on one node. It connects the transfer's state machine (the <em>core</em>, {@link TransferCore}) to
+ * the links to peers, the file and the chunks in memory. It also accepts commands, and releases these resources at the
+ * end.
+ *
+ * <p>The public methods may be called from any thread and do not block. Everything else runs on one event loop, except
+ * for file I/O and hashing, which run on the disk pool. The loop and the disk pool must keep running until the runner
+ * has called {@link TransferListener#ended}.
+ *
+ * <p>The runner ends when it is cancelled or suspended, or after an internal error. On the <em>source</em>, the node at
+ * which the transfer starts, it also ends if the content cannot be read or has changed. A complete file does not end
+ * the runner, which continues to serve the file to its peers.
+ */
+public final class TransferRunner {
+    private static final Logger LOG = LoggerFactory.getLogger(TransferRunner.class);
+
+    /**
+     * The dependencies of a runner.
+     *
+     * @param loop an event loop of the link service, on which the transfer and its links run
+     * @param disk the node's threads for file I/O and hashing
+     * @param hot the node's memory budget for recent chunks
+     * @param settings the settings of {@code banyan.bulk}
+     * @param nanoClock monotonic time
+     * @param limit limits this node's send rate for this transfer; changed by {@link TransferRunner#limit}
+     * @param sourceLimit limits the combined send rate of all transfers whose source is this node
+     * @param allocator allocates the buffers for chunks that are read from files
+     * @param opener opens the temporary files of recipients
+     * @param cleaner removes expired partial copies from receive directories
+     * @param budget decides whether the disk has room for a copy, and finds content that the node already stores
+     * @param directories stores received directories
+     * @param listener receives the transfer's events, on {@code loop}
+     */
+    public record Wiring(
+            EventLoop loop,
+            DiskPool disk,
+            HotBudget hot,
+            BulkSettings settings,
+            LongSupplier nanoClock,
+            Pacer limit,
+            Pacer sourceLimit,
+            ByteBufAllocator allocator,
+            FileOpener opener,
+            PartialCopyCleaner cleaner,
+            DiskBudget budget,
+            DirectoryStore directories,
+            TransferListener listener) {}
+
+    /**
+     * The size of a batch of disk writes is at most the flow-control window divided by this number. The window bounds
+     * the bytes that are received but not yet stored, so chunks that wait for a batch must not fill it and stall a
+     * sending peer.
+     */
+    private static final int WINDOW_PARTS = 16;
+
+    private final Wiring wiring;
+    private final CoreDriver driver;
+    private final TransferFile file;
+    private final DiskQueue disk;
+    private final Pages pages;
+    private final ChunkMemory memory;
+    private final ChunkWrites writes;
+    private final ChunkIntake intake;
+    private final BulkLinkPorts links;
+    private final ProgressPublisher progress;
+    private final GrowingContent growing;
+    private final Recovery recovery;
+    private final TransferSampler sampler;
+    private final TransferEffectRunner effects;
+    /**
+     * Handles a dry run, in which this node compares digests instead of receiving the file; null in other transfers.
+     */
+    private @Nullable DryRunReceiver dryRun;
+
+    private boolean keepsCopy;
+    private volatile boolean ending;
+
+    private TransferRunner(Wiring wiring, TransferCore core, TransferFile file) {
+        this(wiring, core, file, core::knownBytes);
+    }
+
+    private TransferRunner(Wiring wiring, TransferCore core, TransferFile file, LongSupplier knownBytes) {
+        this.wiring = wiring;
+        this.file = file;
+        file.within(wiring.budget());
+        driver = new CoreDriver(wiring, core, this::apply, this::settled, this::end);
+        boolean isSmall = core.header().fileBytes() <= TransferHeader.SMALL_BYTES_MAX;
+        disk = new DiskQueue(isSmall ? wiring.disk().forSmallContent() : wiring.disk(), wiring.loop(), driver::crash);
+        pages = new Pages(core.header());
+        TransferMeter meter = new TransferMeter(new TransferSavings());
+        TransferParts parts = new TransferParts(wiring, driver, file, disk, pages, meter);
+        memory = new ChunkMemory(wiring.hot(), core::isOwed);
+        writes = new ChunkWrites(
+                core.header(),
+                file,
+                disk,
+                memory,
+                pages,
+                this::chunkStored,
+                this::storeFailed,
+                pace(wiring.settings(), core.windowBytes()),
+                wiring.loop(),
+                wiring.nanoClock());
+        intake = new ChunkIntake(parts, writes, core::lacksChunks, memory);
+        ChunkSender sender = new ChunkSender(parts, memory);
+        links = new BulkLinkPorts(parts, intake, sender, core.windowBytes());
+        progress = new ProgressPublisher(parts, core, links, memory, knownBytes);
+        growing = new GrowingContent(parts, progress);
+        sampler = new TransferSampler(parts, links, growing, progress::snapshot);
+        recovery = new Recovery(parts, core::lacks);
+        effects = new TransferEffectRunner(this, parts, links, intake, recovery, sender, growing, progress);
+    }
+
+    private static ChunkWrites.Pace pace(BulkSettings settings, long windowBytes) {
+        return new ChunkWrites.Pace(
+                Math.min(settings.writeTogetherBytes(), windowBytes / WINDOW_PARTS),
+                settings.writeWithin().toNanos());
+    }
+
+    /**
+     * Sends a file.
+     *
+     * @param core the source's core; the size in its header must equal the file's
+     * @param source the open file; the runner closes it
+     */
+    public static TransferRunner send(Wiring wiring, TransferCore core, SourceContent source) {
+        TransferHeader header = core.header();
+        if (source.sizeBytes() != header.fileBytes()) {
+            throw new IllegalArgumentException("the header of " + header.id() + " announces " + header.fileBytes()
+                    + " bytes, but " + source.path() + " has " + source.sizeBytes());
+        }
+        OriginalWatch original = new OriginalWatch(source);
+        TransferFile file = TransferFile.original(header, original, wiring.allocator());
+        TransferRunner runner = new TransferRunner(wiring, core, file);
+        if (header.pageCount() == 0) {
+            runner.driver.execute(() -> wiring.listener().digested(header, new byte[0]));
+        } else if (original.needsFlush()) {
+            var unused = wiring.loop()
+                    .schedule(
+                            () -> wiring.disk().offer(original::flush),
+                            OriginalWatch.FLUSH_DELAY_MILLIS,
+                            TimeUnit.MILLISECONDS);
+        }
+        runner.driver.submit(TransferCore::tick);
+        return runner;
+    }
+
+    /**
+     * Receives a file. A partial copy from before a restart or from an earlier transfer is verified, and its valid
+     * chunks are not requested again.
+     *
+     * @param core a recipient's core that does not yet know which chunks are stored
+     * @param directory the target directory; if the file cannot be stored there, the transfer fails for this member,
+     *     which still relays chunks to others
+     * @param content the whole file, if the message that announced the transfer contained it
+     * @param left completes, on any thread, once earlier transfers have closed their partial copies in the directory;
+     *     the runner opens its own copy only then, and links that open earlier wait
+     */
+    public static TransferRunner receive(
+            Wiring wiring,
+            TransferCore core,
+            Path directory,
+            Optional<InlineContent> content,
+            CompletionStage<?> left) {
+        TransferRunner runner = receiver(wiring, core, directory);
+        left.thenRun(() -> runner.driver.execute(() -> runner.openCopy(content)));
+        return runner;
+    }
+
+    /**
+     * Sends content while this node downloads it from an origin, such as a web server, starting with the first chunk.
+     * The download can resume from a partial copy.
+     *
+     * @param core the source's core
+     * @param directory the target directory
+     * @param left as for {@link #receive}
+     * @param fetch receives the writer on the transfer's event loop, and must perform the download on another thread
+     */
+    public static TransferRunner fetch(
+            Wiring wiring, TransferCore core, Path directory, CompletionStage<?> left, Consumer<DownloadWriter> fetch) {
+        TransferFile file =
+                TransferFile.growing(core.header(), directory, wiring.cleaner(), wiring.opener(), wiring.allocator());
+        TransferRunner runner = new TransferRunner(wiring, core, file);
+        left.thenRun(() -> runner.driver.execute(() -> {
+            if (!runner.driver.isOver()) {
+                fetch.accept(new DownloadWriter(
+                        core.header(),
+                        file,
+                        wiring.allocator(),
+                        wiring.listener().sink(),
+                        runner.growing.downloadListener(runner::downloadFailed)));
+                runner.driver.handle(TransferCore::tick);
+            }
+        }));
+        return runner;
+    }
+
+    /**
+     * Sends piped input while this node is still reading it.
+     *
+     * @param core the source's core
+     * @param stream the input, whose length is not yet known; the runner closes it
+     */
+    public static TransferRunner stream(Wiring wiring, TransferCore core, StreamedFile stream) {
+        TransferFile file = TransferFile.streamed(core.header(), stream, wiring.allocator());
+        TransferRunner runner = new TransferRunner(wiring, core, file, stream::sizeBytes);
+        runner.driver.execute(() -> {
+            stream.attach(runner.growing.streamListener());
+            runner.driver.handle(TransferCore::tick);
+        });
+        return runner;
+    }
+
+    /**
+     * Takes part in a dry run: reports how many bytes a real transfer would have to send to this node, and changes
+     * nothing.
+     *
+     * @param core a recipient's core that does not yet know which chunks are stored
+     * @param directory the directory in which the file would be stored
+     */
+    public static TransferRunner dryRun(Wiring wiring, TransferCore core, Path directory) {
+        TransferRunner runner = receiver(wiring, core, directory);
+        DryRunReceiver dryRun = new DryRunReceiver(
+                core.header(),
+                Destination.of(directory, core.header(), wiring.directories(), FileOpener.SYSTEM)
+                        .within(wiring.budget()),
+                runner.disk,
+                runner.pages,
+                runner.driver::handle,
+                wiring.listener()::stateChanged);
+        runner.dryRun = dryRun;
+        runner.driver.execute(dryRun::begin);
+        return runner;
+    }
+
+    private static TransferRunner receiver(Wiring wiring, TransferCore core, Path directory) {
+        TransferFile file = TransferFile.copy(
+                core.header(), directory, wiring.cleaner(), wiring.directories(), wiring.opener(), wiring.allocator());
+        return new TransferRunner(
+                wiring, core, file.admittedBy(wiring.listener().admission()));
+    }
+
+    /**
+     * Takes part in a transfer without storing the file. The transfer fails for this member with the given reason, but
+     * the member still relays chunks to others.
+     *
+     * @param core a recipient's core that does not yet know which chunks are stored
+     */
+    public static TransferRunner relay(Wiring wiring, TransferCore core, String reason) {
+        TransferRunner runner = receiver(wiring, core, Path.of("."));
+        runner.driver.execute(() -> {
+            runner.storeFailed(reason);
+            runner.driver.handle(TransferCore::tick);
+        });
+        return runner;
+    }
+
+    /**
+     * Relays a transfer of which this node is not a recipient, using a temporary file that never gets a final name.
+     *
+     * @param core a recipient's core that does not yet know which chunks are stored
+     * @param directory holds the file until the transfer ends; if the file cannot be stored there, the node relays from
+     *     memory
+     */
+    public static TransferRunner spool(Wiring wiring, TransferCore core, Path directory) {
+        TransferFile file = TransferFile.unnamed(core.header(), directory, wiring.opener(), wiring.allocator());
+        TransferRunner runner = new TransferRunner(wiring, core, file);
+        runner.driver.execute(() -> runner.openCopy(Optional.empty()));
+        return runner;
+    }
+
+    /** The header of the transfer. */
+    public TransferHeader header() {
+        return driver.header();
+    }
+
+    /**
+     * Creates the listener for dialling or accepting one bulk link, a connection that carries the transfer's chunks.
+     * Each link needs its own listener.
+     *
+     * @param peer the node at the other end
+     * @param role the peer's relation to this node in the tree
+     */
+    public LinkListener linkListener(NodeId peer, LinkRole role) {
+        return links.newPort(peer, role, Optional.empty());
+    }
+
+    /**
+     * As {@link #linkListener}, for a peer in another site (a location, such as a data centre).
+     *
+     * @param site the peer's site
+     * @param limit limits the combined rate of all chunks that this node sends to other sites
+     */
+    public LinkListener crossSiteListener(NodeId peer, LinkRole role, Site site, Pacer limit) {
+        return links.newPort(peer, role, Optional.of(new BulkLinkPort.Remote(site, limit)));
+    }
+
+    /**
+     * Applies the distribution plan from the root of the group's tree. The chunks are divided round-robin into
+     * <em>stripes</em>, and the plan names the parent that pushes each stripe to this node.
+     *
+     * @param parents one entry per stripe; empty where the plan names no parent
+     */
+    public void planned(List<Optional<NodeId>> parents) {
+        driver.submit((core, now) -> core.planned(now, parents));
+    }
+
+    /**
+     * Changes this node's send limit for the transfer.
+     *
+     * @param bitsPerSecond 0 for no limit
+     */
+    public void limit(long bitsPerSecond) {
+        wiring.limit().rate(bitsPerSecond);
+    }
+
+    /**
+     * Sets the cross-site limit, which caps the total rate between this node's site and other sites; see {@link
+     * TransferCore#crossSiteLimited}.
+     */
+    public void crossSiteLimited(long bitsPerSecond) {
+        driver.submit((core, now) -> core.crossSiteLimited(now, bitsPerSecond));
+    }
+
+    /**
+     * Grants the transfer a slot, a period in which it may receive from other sites ({@code inbound}) or send to them.
+     * The members of a site take turns in this way, because they share one rate limit. This is the response to {@link
+     * TransferListener#slotWanted}.
+     */
+    public void slotGranted(boolean inbound, SiteSlot slot) {
+        driver.submit((core, now) -> core.slotGranted(now, inbound, slot));
+        driver.execute(() -> sampler.slotGranted(inbound, slot));
+    }
+
+    /**
+     * Measures the transfer's rates and bottlenecks for a second, and then calls {@code done} on the transfer's event
+     * loop. There is no call if the loop shuts down first.
+     */
+    public void sample(LinkService service, Consumer<TransferSample> done) {
+        driver.execute(() -> sampler.sample(service).thenAccept(done));
+    }
+
+    /** Returns the last reported statistics of a source, updated with every chunk that a peer can have received. */
+    public TransferSnapshot recount() {
+        return progress.recount();
+    }
+
+    /** Closes the open links to a peer. */
+    public void closeLinks(NodeId peer, String reason) {
+        driver.execute(() -> links.closeTo(peer, reason));
+    }
+
+    /** Ends the transfer at this node: an unfinished copy is removed, all links are closed. */
+    public void cancel(String reason) {
+        ending = true;
+        driver.submit((core, now) -> core.cancelled(now, reason));
+    }
+
+    /**
+     * Ends the transfer on this node as {@link #cancel} does, but keeps an unfinished copy for resumption after a
+     * restart.
+     */
+    public void suspend(String reason) {
+        ending = true;
+        driver.execute(() -> {
+            keepsCopy = true;
+            driver.handle((core, now) -> core.cancelled(now, reason));
+        });
+    }
+
+    /**
+     * Whether {@link #cancel} or {@link #suspend} was called. The runner may still be closing its file, or giving a
+     * complete copy its final name.
+     */
+    public boolean isEnding() {
+        return ending;
+    }
+
+    private void apply(TransferEffect effect) {
+        effect.accept(effects);
+    }
+
+    private void settled() {
+        progress.publishReadable();
+        progress.publishSoon();
+    }
+
+    /** Handles a digest page (the digests of consecutive chunks) that has been added to {@link Pages}. */
+    void pageCame(int page) {
+        recovery.pageCame(page);
+        if (dryRun != null) {
+            dryRun.pageCame();
+        }
+    }
+
+    private void chunkStored(int index) {
+        driver.batch((core, now) -> core.chunkStored(now, index));
+    }
+
+    private void storeFailed(String reason) {
+        driver.handle((core, now) -> core.storeFailed(now, reason));
+    }
+
+    private void downloadFailed(String reason, boolean keeps) {
+        keepsCopy = keeps;
+        driver.handle((core, now) -> core.sourceFailed(now, reason));
+    }
+
+    private void openCopy(Optional<InlineContent> content) {
+        if (driver.isOver()) {
+            return;
+        }
+        content.ifPresentOrElse(recovery::fill, recovery::begin);
+        driver.handle(TransferCore::tick);
+    }
+
+    private void end() {
+        recovery.cancel();
+        if (dryRun != null) {
+            dryRun.cancel();
+        }
+        links.closeAll();
+        intake.close();
+        memory.close();
+        progress.cancel();
+        writes.close(this::closeFile);
+        disk.whenIdle(() -> {
+            try {
+                progress.publish();
+            } finally {
+                wiring.listener().ended();
+            }
+        });
+    }
+
+    /**
+     * Closes the file on the disk pool. An unfinished copy is removed, unless the transfer was suspended or is a failed
+     * download that can be resumed.
+     */
+    void closeFile() {
+        boolean keeps = keepsCopy;
+        disk.run(
+                () -> {
+                    if (keeps) {
+                        file.keep();
+                    } else {
+                        file.close();
+                    }
+                    return true;
+                },
+                closed -> {},
+                e -> LOG.warn("transfer {}: {}", header().id(), e.getMessage()));
+    }
+}

@@ -1,0 +1,218 @@
+package dev.banyan.overlay.engine.bulk;
+
+import dev.banyan.overlay.engine.bulk.disk.CpuDemand;
+import dev.banyan.overlay.engine.bulk.transfer.SiteSlot;
+import dev.banyan.overlay.net.link.Link;
+import dev.banyan.overlay.net.link.LinkService;
+import dev.banyan.tree.protocol.NodeId;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes {@link TransferSample}s on demand. A sample shows a transfer's rates and the causes of its delays over a window
+ * of one second. The sampler polls the transfer's state during that window, so sampling adds no work per chunk. Used on
+ * the transfer's event loop only.
+ */
+final class TransferSampler {
+    private static final long WINDOW_NANOS = 1_000_000_000;
+
+    /**
+     * The polling interval. It is a prime number, so that polls do not synchronise with the periodic timers of the rate
+     * limiters.
+     */
+    private static final long POLL_MILLIS = 23;
+
+    /**
+     * A link or a rate limit is reported as a cause of delay if it holds data back for more than this fraction of the
+     * window. The same threshold applies to waiting for content from a pipe or a download, and to the CPU use of the
+     * disk threads.
+     */
+    private static final double MOSTLY = 0.5;
+
+    /** The event loop or the disk queue is saturated if it is busy for more than this fraction of the window. */
+    private static final double SATURATED = 0.85;
+
+    private static final String CROSS_SITE_LIMIT = "banyan.bulk.cross-site-limit";
+    private static final String DOWN_LIMIT = "banyan.link.down-limit";
+
+    private final TransferParts parts;
+    private final BulkLinkPorts ports;
+    private final GrowingContent growing;
+    private final Supplier<TransferSnapshot> snapshots;
+    private long inboundSlotEndNanos = Long.MIN_VALUE;
+    private long outboundSlotEndNanos = Long.MIN_VALUE;
+    private @Nullable Window window;
+
+    TransferSampler(
+            TransferParts parts, BulkLinkPorts ports, GrowingContent growing, Supplier<TransferSnapshot> snapshots) {
+        this.parts = parts;
+        this.ports = ports;
+        this.growing = growing;
+        this.snapshots = snapshots;
+    }
+
+    /**
+     * Records when a granted {@link SiteSlot} ends. The members of a site (a location, such as a data centre) share one
+     * rate limit on their traffic with other sites, and a slot is this transfer's turn to send or receive. Until the
+     * slot ends, polls count the transfer as throttled by that limit in the slot's direction.
+     */
+    void slotGranted(boolean inbound, SiteSlot slot) {
+        long endNanos = nowNanos() + slot.delayNanos() + slot.durationNanos();
+        if (inbound) {
+            inboundSlotEndNanos = endNanos;
+        } else {
+            outboundSlotEndNanos = endNanos;
+        }
+    }
+
+    /** Takes a sample, which completes after about a second. Concurrent requests share one sample. */
+    CompletionStage<TransferSample> sample(LinkService links) {
+        if (window == null || window.result.isDone()) {
+            window = new Window(links);
+            window.pollLater();
+        }
+        return window.result;
+    }
+
+    private long nowNanos() {
+        return parts.wiring().nanoClock().getAsLong();
+    }
+
+    /** Counts the polls at which each condition held. */
+    private static final class Tally {
+        private final Map<String, Integer> counts = new LinkedHashMap<>();
+
+        void count(String condition, boolean holds) {
+            counts.merge(condition, holds ? 1 : 0, Integer::sum);
+        }
+
+        boolean exceeds(String condition, double polls) {
+            return counts.getOrDefault(condition, 0) > polls;
+        }
+
+        /** The most frequent condition, if it held in more than {@code polls} polls; otherwise empty. */
+        String mostFrequent(double polls) {
+            return counts.entrySet().stream()
+                    .filter(entry -> entry.getValue() > polls)
+                    .max(Map.Entry.comparingByValue())
+                    .map(Map.Entry::getKey)
+                    .orElse("");
+        }
+    }
+
+    private final class Window {
+        final CompletableFuture<TransferSample> result = new CompletableFuture<>();
+        private final LinkService links;
+        private final long beganNanos = nowNanos();
+        private final TransferSnapshot before = snapshots.get();
+        private final CpuDemand loopCpu = CpuDemand.ofCurrentThread();
+        private final CpuDemand diskCpu = CpuDemand.ofDiskThreads();
+        private final Tally waits = new Tally();
+        private final Tally receiveLimits = new Tally();
+        private final Tally backlogs = new Tally();
+        private final Map<NodeId, Tally> sendLimits = new TreeMap<>();
+        private int polls;
+
+        Window(LinkService links) {
+            this.links = links;
+        }
+
+        void pollLater() {
+            var unused = parts.wiring().loop().schedule(this::poll, POLL_MILLIS, TimeUnit.MILLISECONDS);
+        }
+
+        private void poll() {
+            polls++;
+            waits.count(TransferSample.DISK, parts.disk().pending() > 0);
+            waits.count(TransferSample.INPUT, growing.awaitsInput());
+            receiveLimits.count(DOWN_LIMIT, links.isDownLimitReached());
+            receiveLimits.count(CROSS_SITE_LIMIT, nowNanos() < inboundSlotEndNanos);
+            ports.all().forEach(this::pollLink);
+            long elapsedNanos = nowNanos() - beganNanos;
+            if (parts.driver().isOver()) {
+                result.complete(TransferSample.NONE);
+            } else if (elapsedNanos < WINDOW_NANOS) {
+                pollLater();
+            } else {
+                result.complete(summarise(elapsedNanos));
+            }
+        }
+
+        private void pollLink(BulkLinkPort port) {
+            Link link = port.link();
+            boolean unsent = link != null && link.isPathLimited();
+            boolean rationed = port.isRemote() && nowNanos() < outboundSlotEndNanos;
+            backlogs.count(port.peer().name(), unsent || rationed);
+            Tally limits = sendLimits.computeIfAbsent(port.peer(), peer -> new Tally());
+            limits.count("--limit", unsent && parts.wiring().limit().isThrottling());
+            limits.count(
+                    "banyan.bulk.source-limit",
+                    unsent
+                            && parts.file().isOriginal()
+                            && parts.wiring().sourceLimit().isThrottling());
+            limits.count("banyan.link.up-limit", unsent && links.isUpLimitReached());
+            limits.count(CROSS_SITE_LIMIT, rationed);
+        }
+
+        private TransferSample summarise(long elapsedNanos) {
+            TransferSnapshot after = snapshots.get();
+            ToLongFunction<ToLongFunction<TransferSnapshot>> rate =
+                    bytes -> (long) ((bytes.applyAsLong(after) - bytes.applyAsLong(before)) * 1e9 / elapsedNanos);
+            TransferSnapshot.Received nothing = new TransferSnapshot.Received(0, false);
+            // Received bytes are counted per peer before decompression, but the bytes that compression saved are known
+            // only in total. Each peer's rate is therefore scaled by the overall compression ratio.
+            long wire = rate.applyAsLong(at -> at.receivedPerPeer().values().stream()
+                    .mapToLong(TransferSnapshot.Received::bytes)
+                    .sum());
+            double expansion = 1 + (double) rate.applyAsLong(at -> at.saved().compression()) / Math.max(1, wire);
+            List<TransferSample.Peer> peers = new ArrayList<>();
+            sendLimits.forEach((peer, limits) -> peers.add(new TransferSample.Peer(
+                    peer.name(),
+                    Math.round(expansion
+                            * rate.applyAsLong(at -> at.receivedPerPeer()
+                                    .getOrDefault(peer, nothing)
+                                    .bytes())),
+                    rate.applyAsLong(at -> at.sentBytesPerPeer().getOrDefault(peer, 0L)),
+                    backlogs.exceeds(peer.name(), MOSTLY * polls),
+                    limits.mostFrequent(MOSTLY * polls))));
+            peers.sort(Comparator.comparingLong(TransferSample.Peer::receivedBytesPerSecond)
+                    .thenComparing(TransferSample.Peer::backlogged)
+                    .reversed());
+            // The node that sends the file counts as holding all of it, unless that node is downloading the file from a
+            // server for an open transfer (one that any member can join). In that case, only the verified chunks count.
+            boolean holdsAll = parts.file().isOriginal()
+                    && !(parts.driver().header().isOpen() && parts.file().grows());
+            return new TransferSample(
+                    holdsAll ? after.fileBytes() : after.verifiedBytes(),
+                    parts.driver().header().chunkBytes(),
+                    waitsFor(elapsedNanos),
+                    receiveLimits.mostFrequent(MOSTLY * polls),
+                    rate.applyAsLong(TransferSnapshot::sentBytes),
+                    parts.meter().peakSentBytesPerSecond(),
+                    peers.subList(0, Math.min(peers.size(), TransferSample.PEERS_MAX)));
+        }
+
+        private String waitsFor(long elapsedNanos) {
+            if (loopCpu.nanos() > SATURATED * elapsedNanos) {
+                return TransferSample.CPU;
+            }
+            if (waits.exceeds(TransferSample.DISK, SATURATED * polls)) {
+                return diskCpu.nanos() > MOSTLY * elapsedNanos ? TransferSample.CPU : TransferSample.DISK;
+            }
+            if (waits.exceeds(TransferSample.INPUT, MOSTLY * polls)) {
+                return TransferSample.INPUT;
+            }
+            return parts.driver().isAtCopiesCap() ? TransferSample.COPIES_CAP : "";
+        }
+    }
+}

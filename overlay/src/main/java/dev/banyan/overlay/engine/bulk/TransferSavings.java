@@ -1,0 +1,60 @@
+package dev.banyan.overlay.engine.bulk;
+
+import dev.banyan.overlay.engine.bulk.transfer.SavedBytes;
+
+/**
+ * Counts the bytes of one transfer that this node did not have to receive. Bytes are saved by compression, by reusing
+ * chunks from local data, and by restoring chunks from a <em>patch</em>, which encodes the differences from the
+ * previous version of the content. Used on the transfer's event loop only.
+ */
+final class TransferSavings {
+    private long compression;
+    private long reuse;
+    private long patch;
+    /**
+     * The bytes of the patch that have not yet been deducted from the savings. The patch itself had to be received, so
+     * restored chunks count as saved only to the extent that their total size exceeds the patch's.
+     */
+    private long patchCostBytes;
+
+    private boolean patching;
+    private String notPatched = "";
+
+    /** Records that the chunks passed to {@link #found} from now on were restored from a patch of this size. */
+    void patched(long patchBytes) {
+        patching = true;
+        patchCostBytes += patchBytes;
+        notPatched = "";
+    }
+
+    /**
+     * Records that no patch is used, or that the patch has failed. Chunks passed to {@link #found} from now on count as
+     * reused from local data.
+     *
+     * @param reason a short phrase that is the same on all members with this cause, such as "no previous version"
+     */
+    void notPatched(String reason) {
+        patching = false;
+        notPatched = reason;
+    }
+
+    /** Counts chunks of this total size that were recovered on this node instead of being received. */
+    void found(long bytes) {
+        if (patching) {
+            long offset = Math.min(bytes, patchCostBytes);
+            patchCostBytes -= offset;
+            patch += bytes - offset;
+        } else {
+            reuse += bytes;
+        }
+    }
+
+    /** Counts the bytes by which compression has shrunk a verified chunk. */
+    void compressed(long savedBytes) {
+        compression += savedBytes;
+    }
+
+    SavedBytes snapshot() {
+        return new SavedBytes(compression, reuse, patch, notPatched);
+    }
+}

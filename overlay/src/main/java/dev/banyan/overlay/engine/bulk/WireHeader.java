@@ -1,0 +1,207 @@
+package dev.banyan.overlay.engine.bulk;
+
+import dev.banyan.overlay.engine.bulk.transfer.DirectoryHeader;
+import dev.banyan.overlay.engine.bulk.transfer.FileMetadata;
+import dev.banyan.overlay.engine.bulk.transfer.OriginFetch;
+import dev.banyan.overlay.engine.bulk.transfer.RecipientSet;
+import dev.banyan.overlay.engine.bulk.transfer.RollbackTarget;
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.engine.bulk.transfer.TransferId;
+import dev.banyan.overlay.engine.bulk.transfer.TransferKind;
+import dev.banyan.tree.protocol.NodeId;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A {@link TransferHeader} on the wire: an array of these components, in this order. The wire has no field for the
+ * {@link TransferKind}, so this class derives the kind from the optional fields.
+ *
+ * <p>The <em>source</em> is the member that sends the content. The content of a directory begins with a
+ * <em>manifest</em>, the list of its files. A <em>rollback</em> activates a directory version that is already stored. A
+ * <em>dry run</em> sends only the digests of the chunks, so that each recipient can report how many bytes it would
+ * need.
+ *
+ * @param recipients empty if all members are recipients
+ * @param origin set for content that the source downloads from an external server, such as a web server or a registry
+ * @param directory set for a {@link TransferKind.Release}, {@link TransferKind.Supply}, {@link TransferKind.Rollback}
+ *     or {@link TransferKind.DryRun}
+ * @param pipedBytesMax the maximum length of content that the source sends while it still reads it from a pipe; empty
+ *     for other content
+ * @param sentMillis the source's timestamp, which orders the transfers of one name. Only a single file or piped content
+ *     uses this field
+ */
+record WireHeader(
+        TransferId id,
+        NodeId source,
+        String fileName,
+        long fileBytes,
+        FileMetadata metadata,
+        int chunkBytes,
+        int stripes,
+        Optional<RecipientSet> recipients,
+        Optional<OriginFetch> origin,
+        Optional<DirectoryFields> directory,
+        Optional<Long> pipedBytesMax,
+        Optional<Long> sentMillis) {
+    /**
+     * Added to the manifest's format number in a {@link TransferKind.Supply}, which delivers a directory version that
+     * is stored but not activated.
+     */
+    private static final int SUPPLY_OFFSET = 500;
+
+    /** Added to the manifest's format number in a dry run. */
+    private static final int DRY_RUN_OFFSET = 1000;
+
+    /**
+     * A placeholder for the directory fields in the dry run of a single file. Every dry run needs these fields, because
+     * their format number marks it as a dry run.
+     */
+    private static final DirectoryHeader NO_DIRECTORY = DirectoryHeader.of("0".repeat(64), 0, 0, false);
+
+    /**
+     * A {@link DirectoryHeader} on the wire.
+     *
+     * @param format the manifest's format number, plus {@link #SUPPLY_OFFSET} or {@link #DRY_RUN_OFFSET} for those
+     *     kinds
+     * @param manifestBytes 0 for a rollback, and for the dry run of a single file
+     */
+    record DirectoryFields(
+            int format,
+            String version,
+            long manifestBytes,
+            int keepVersions,
+            boolean withOwners,
+            Optional<Long> sentMillis,
+            Optional<RollbackTarget> rollbackTarget) {
+        private TransferKind toKind() {
+            if (format > DRY_RUN_OFFSET) {
+                return new TransferKind.DryRun(
+                        manifestBytes == 0 ? Optional.empty() : Optional.of(toDirectory(DRY_RUN_OFFSET)));
+            }
+            if (manifestBytes == 0) {
+                return new TransferKind.Rollback(
+                        toDirectory(0),
+                        sentMillis.orElse(0L),
+                        rollbackTarget.orElseThrow(() -> new IllegalArgumentException("a rollback has no target")));
+            }
+            return format == DirectoryHeader.FORMAT + SUPPLY_OFFSET
+                    ? new TransferKind.Supply(toDirectory(SUPPLY_OFFSET))
+                    : new TransferKind.Release(toDirectory(0), sentMillis.orElse(0L));
+        }
+
+        private DirectoryHeader toDirectory(int offset) {
+            return new DirectoryHeader(format - offset, version, manifestBytes, keepVersions, withOwners);
+        }
+    }
+
+    static WireHeader of(TransferHeader header) {
+        return header.kind().accept(new Encoder(header));
+    }
+
+    /** Returns the header, or throws {@link IllegalArgumentException} if a field is invalid. */
+    TransferHeader toHeader() {
+        return new TransferHeader(
+                id,
+                source,
+                fileName,
+                fileBytes,
+                metadata,
+                chunkBytes,
+                stripes,
+                recipients.orElse(RecipientSet.ALL),
+                toKind());
+    }
+
+    private TransferKind toKind() {
+        if (Stream.of(origin, directory, pipedBytesMax)
+                        .filter(Optional::isPresent)
+                        .count()
+                > 1) {
+            throw new IllegalArgumentException("the header of " + id + " has the fields of several kinds of transfer");
+        }
+        if (origin.isPresent()) {
+            return new TransferKind.Fetched(origin.get());
+        }
+        if (directory.isPresent()) {
+            return directory.get().toKind();
+        }
+        long millis = Math.max(0, sentMillis.orElse(0L));
+        return pipedBytesMax.isPresent()
+                ? new TransferKind.Piped(pipedBytesMax.get(), millis)
+                : new TransferKind.File(millis);
+    }
+
+    private record Encoder(TransferHeader header) implements TransferKind.Visitor<WireHeader> {
+        @Override
+        public WireHeader file(TransferKind.File kind) {
+            return wire(null, null, null, kind.sentMillis());
+        }
+
+        @Override
+        public WireHeader piped(TransferKind.Piped kind) {
+            return wire(null, null, kind.bytesMax(), kind.sentMillis());
+        }
+
+        @Override
+        public WireHeader fetched(TransferKind.Fetched kind) {
+            return wire(kind.fetch(), null, null, 0);
+        }
+
+        @Override
+        public WireHeader release(TransferKind.Release kind) {
+            return directory(kind.directory(), 0, Optional.empty());
+        }
+
+        @Override
+        public WireHeader supply(TransferKind.Supply kind) {
+            return directory(kind.directory(), SUPPLY_OFFSET, Optional.empty());
+        }
+
+        @Override
+        public WireHeader rollback(TransferKind.Rollback kind) {
+            return directory(kind.directory(), 0, Optional.of(kind.target()));
+        }
+
+        @Override
+        public WireHeader dryRun(TransferKind.DryRun kind) {
+            return directory(kind.directory().orElse(NO_DIRECTORY), DRY_RUN_OFFSET, Optional.empty());
+        }
+
+        private WireHeader directory(DirectoryHeader directory, int offset, Optional<RollbackTarget> target) {
+            DirectoryFields fields = new DirectoryFields(
+                    directory.format() + offset,
+                    directory.version(),
+                    directory.manifestBytes(),
+                    directory.keepVersions(),
+                    directory.withOwners(),
+                    ifKnown(header.kind().sentMillis()),
+                    target);
+            return wire(null, fields, null, 0);
+        }
+
+        private WireHeader wire(
+                @Nullable OriginFetch origin,
+                @Nullable DirectoryFields directory,
+                @Nullable Long pipedBytesMax,
+                long sentMillis) {
+            return new WireHeader(
+                    header.id(),
+                    header.source(),
+                    header.fileName(),
+                    header.fileBytes(),
+                    header.metadata(),
+                    header.chunkBytes(),
+                    header.stripes(),
+                    Optional.of(header.recipients()).filter(recipients -> !recipients.areAll()),
+                    Optional.ofNullable(origin),
+                    Optional.ofNullable(directory),
+                    Optional.ofNullable(pipedBytesMax),
+                    ifKnown(sentMillis));
+        }
+
+        private static Optional<Long> ifKnown(long millis) {
+            return millis == 0 ? Optional.empty() : Optional.of(millis);
+        }
+    }
+}

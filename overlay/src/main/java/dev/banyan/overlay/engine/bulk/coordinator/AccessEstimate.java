@@ -1,0 +1,72 @@
+package dev.banyan.overlay.engine.bulk.coordinator;
+
+import dev.banyan.overlay.engine.bulk.transfer.AccessRate;
+import java.util.ArrayDeque;
+
+/**
+ * Estimates this node's download and upload rates from recent <em>windows</em>, the short intervals over which its
+ * traffic is measured. It uses the highest rates, because other load can only lower a measurement.
+ *
+ * <p>Measurements expire after ten minutes. Without the expiry, a node that once measured a low upload rate would be
+ * given no data to relay, and so would never measure its upload again. After the expiry, the node can be chosen as a
+ * relay once more.
+ */
+final class AccessEstimate {
+    private static final int WINDOWS_MAX = 8;
+    private static final long KEEP_NANOS = 600_000_000_000L;
+    /**
+     * The highest measured upload rate is reported as the uplink's capacity if a window with a saturated uplink
+     * exceeded this fraction of that rate. The fraction is below 1 because the highest measurement may be too high:
+     * bytes count as sent while they only fill the send buffers.
+     */
+    private static final double FULL_SHARE = 0.75;
+
+    private record Window(AccessRate rate, long nanos) {}
+
+    private final ArrayDeque<Window> windows = new ArrayDeque<>();
+    private long down;
+    private long downNanos;
+    private long upLimit;
+
+    /**
+     * Sets the upload limit in bits per second; 0 for none. While a limit is set, it replaces the measured upload rate.
+     */
+    void limited(long newUpLimit) {
+        upLimit = newUpLimit;
+    }
+
+    /** Adds the rates of a finished measurement window, summed over all transfers. */
+    void add(AccessRate window, long nowNanos) {
+        AccessRate best = best(nowNanos);
+        if (window.down() >= best.down()) {
+            down = window.down();
+            downNanos = nowNanos;
+        }
+        if (upLimit == 0 && (window.upFull() || window.up() > best.up())) {
+            windows.add(new Window(window, nowNanos));
+            if (windows.size() > WINDOWS_MAX) {
+                windows.remove();
+            }
+        }
+    }
+
+    AccessRate best(long nowNanos) {
+        if (nowNanos - downNanos >= KEEP_NANOS) {
+            down = 0;
+        }
+        windows.removeIf(window -> nowNanos - window.nanos() >= KEEP_NANOS);
+        long up = 0;
+        AccessRate full = AccessRate.UNKNOWN;
+        for (Window window : windows) {
+            AccessRate rate = window.rate();
+            up = Math.max(up, rate.up());
+            full = rate.upFull() && rate.up() >= full.up() ? rate : full;
+        }
+        if (upLimit > 0) {
+            return new AccessRate(down, upLimit, true);
+        }
+        return full.up() > FULL_SHARE * up
+                ? new AccessRate(down, up, true, full.onlyTo())
+                : new AccessRate(down, up, false);
+    }
+}

@@ -1,0 +1,77 @@
+package dev.banyan.overlay.engine.bulk.coordinator;
+
+import dev.banyan.overlay.engine.bulk.plan.RosterMember;
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.Site;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The tree root's record of <em>holders</em>. A holder is a member whose cache contains some downloaded content, which
+ * a <em>cache key</em> identifies. This class keeps one holder per cache key and site (a location, such as a data
+ * centre), from the latest {@link CacheLookup}. If another member of that site requests the content, the holder is
+ * added to the transfer so that it can serve its site.
+ */
+final class CacheHolders {
+    /** Equals the number of downloads that one node may have in progress ({@code FetchCore.INCOMPLETE_MAX}). */
+    private static final int KEYS_MAX = 256;
+
+    private static final int SITES_MAX = 1024;
+
+    private final Map<String, Map<Site, NodeId>> holders = new LinkedHashMap<>();
+
+    void add(String key, Site site, NodeId member) {
+        Map<Site, NodeId> bySite = holders.computeIfAbsent(key, absent -> new TreeMap<>());
+        if (bySite.size() < SITES_MAX) {
+            bySite.putIfAbsent(site, member);
+        }
+        if (holders.size() > KEYS_MAX) {
+            holders.remove(holders.keySet().iterator().next());
+        }
+    }
+
+    /** Discards the holders, because a new lookup for the key begins. */
+    void forget(String key) {
+        holders.remove(key);
+    }
+
+    /** Removes a member that has evicted the content. */
+    void remove(TransferRecord transfer, NodeId member) {
+        of(transfer).ifPresent(bySite -> bySite.values().remove(member));
+    }
+
+    private Optional<Map<Site, NodeId>> of(TransferRecord transfer) {
+        return transfer.header.kind().cacheKey().map(holders::get);
+    }
+
+    /**
+     * Adds to the transfer's participants the holder of each site that already has a participant. Skips the source's
+     * site, and holders whose fan-out is 0, because such members do not relay data.
+     *
+     * @param roster all members in the root's tree
+     */
+    void addTo(
+            NavigableMap<NodeId, RosterMember> participants,
+            TransferRecord transfer,
+            SortedMap<NodeId, RosterMember> roster) {
+        Map<Site, NodeId> bySite = of(transfer).orElse(null);
+        RosterMember source = participants.get(transfer.header.source());
+        if (bySite == null || source == null) {
+            return;
+        }
+        for (Site site : participants.values().stream()
+                .map(RosterMember::site)
+                .distinct()
+                .toList()) {
+            NodeId node = bySite.get(site);
+            RosterMember holder = node == null ? null : roster.get(node);
+            if (holder != null && holder.member().slots() > 0 && !site.equals(source.site())) {
+                participants.put(holder.id(), holder.holdingContent());
+            }
+        }
+    }
+}

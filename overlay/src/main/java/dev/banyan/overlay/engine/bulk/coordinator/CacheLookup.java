@@ -1,0 +1,335 @@
+package dev.banyan.overlay.engine.bulk.coordinator;
+
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.Site;
+import dev.banyan.tree.protocol.TreeProtocol;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the cached copy of some content that is nearest to a <em>claimant</em>, a member that has asked for the lease
+ * (the exclusive right) to download that content ({@link FetchLeases}). A <em>holder</em> ({@code keeper} in
+ * identifiers) is a member that has the content in its cache. A <em>key</em> identifies the content.
+ *
+ * <p>The query travels down the group's tree. Each member at once reports to its parent the first holder that it learns
+ * of in each site (a location, such as a data centre). It sends its parent a <em>final response</em> when it and each
+ * of its children have finished searching or have missed their deadline.
+ *
+ * <p>Later lookups do not wait for a child that has missed a deadline, until that child responds again. A lookup that
+ * has returned no holder can therefore still choose a holder that is reported later.
+ */
+final class CacheLookup {
+    /**
+     * The time after which a lookup returns a result without a holder, if the caller of {@link #begin} expects no
+     * holder. It is long enough for the members of one site to respond. Bundles and the claims of authorized clients use
+     * {@link #BUNDLE_TIMEOUT} instead.
+     */
+    private static final Duration NEW_CONTENT_TIMEOUT = Duration.ofMillis(100);
+    /**
+     * How long a lookup waits for a holder in the claimant's site once a holder in another site is known. It allows for
+     * a round trip to another continent.
+     */
+    private static final Duration NEARER_KEEPER_TIMEOUT = Duration.ofMillis(750);
+
+    /**
+     * The time after which a lookup for a {@link Bundle} returns a result without a holder. A bundle is a set of small
+     * blobs (its parts) that are downloaded together. It may be downloaded only if every member has responded that it
+     * has none of the parts.
+     */
+    private static final Duration BUNDLE_TIMEOUT = Duration.ofSeconds(1);
+
+    /** The factor by which the timeouts for responses grow while this node is short of CPU time. */
+    private static final int STARVED_FACTOR = 3;
+
+    private static final int KEYS_MAX = 1000;
+    private static final int SITES_MAX = 1024;
+
+    /**
+     * The result of a lookup that this node began. A result without a holder may be followed by a second result with a
+     * holder.
+     *
+     * @param lacksAllParts for a bundle, whether all members have confirmed that they have none of its parts
+     */
+    record Result(String key, Optional<NodeId> keeper, boolean lacksAllParts) {}
+
+    /**
+     * A cache holder.
+     *
+     * @param via the child that reported the holder; null if the holder is this node
+     */
+    private record Keeper(NodeId member, @Nullable NodeId via) {}
+
+    private static final class Lookup {
+        /** 0 if this node has seen only a holder, and not the query. */
+        final long number;
+
+        final @Nullable NodeId askedBy;
+        /** The deadline for each outstanding response, by the node that owes it: a child, or this node itself. */
+        final Map<NodeId, Long> awaited = new TreeMap<>();
+
+        final Map<Site, Keeper> keepers = new TreeMap<>();
+        /**
+         * For a bundle: the nodes (children, and this node itself) that have not confirmed that they have none of its
+         * parts. A child confirms this for its whole subtree.
+         */
+        final Set<NodeId> mayHaveParts = new TreeSet<>();
+
+        /** Whether {@link CacheLookup#update} has returned a result for this lookup. */
+        boolean reported;
+        /** When a result without a holder is due, even if responses are outstanding. */
+        long earlyResultNanos = TreeProtocol.NEVER;
+
+        /** The claimant's site. It is null unless this node began the lookup and may still choose a holder. */
+        @Nullable
+        Site target;
+
+        Optional<NodeId> nearest = Optional.empty();
+        int distance = Integer.MAX_VALUE;
+        long choiceNanos = TreeProtocol.NEVER;
+
+        Lookup(long number, @Nullable NodeId askedBy) {
+            this.number = number;
+            this.askedBy = askedBy;
+        }
+    }
+
+    private final Neighbourhood neighbourhood;
+    private final Consumer<CoordinatorEffect> effects;
+    /** The latest lookup of each key, oldest first. */
+    private final Map<String, Lookup> lookups = new LinkedHashMap<>();
+    /**
+     * The {@link #lookups} that have not ended: this node has yet to send its final response, or still waits for
+     * responses or for a nearer holder.
+     */
+    private final Map<String, Lookup> open = new LinkedHashMap<>();
+    /** The neighbours, and this node, that have not responded since they missed a deadline. */
+    private final Set<NodeId> overdue = new TreeSet<>();
+
+    private long lastNumber;
+
+    CacheLookup(Neighbourhood neighbourhood, Consumer<CoordinatorEffect> effects) {
+        this.neighbourhood = neighbourhood;
+        this.effects = effects;
+    }
+
+    /**
+     * Starts a lookup on behalf of a claimant in the target site. {@link #update} returns the result.
+     *
+     * @param expectsKeeper whether a member probably has the content, so that it is worth waiting for distant and busy
+     *     members
+     */
+    void begin(TransferMessage.ClaimFetch claim, Site target, boolean expectsKeeper, long nowNanos) {
+        String key = claim.key();
+        lastNumber++;
+        Lookup lookup = new Lookup(lastNumber, null);
+        lookup.target = target;
+        lookup.earlyResultNanos = expectsKeeper ? TreeProtocol.NEVER : nowNanos + NEW_CONTENT_TIMEOUT.toNanos();
+        // Nothing tells the root that a layer is in a member's containerd store, so a holder is always possible.
+        if (Bundle.isKey(key) || (!expectsKeeper && claim.authorized().isPresent())) {
+            lookup.earlyResultNanos = nowNanos + BUNDLE_TIMEOUT.toNanos();
+        }
+        query(new TransferMessage.ContentSought(key, lookup.number, claim.authorized()), lookup, nowNanos);
+    }
+
+    /** Relays a neighbour's query, and searches this node's cache. */
+    void sought(TransferMessage.ContentSought message, NodeId askedBy, long nowNanos) {
+        query(message, new Lookup(message.lookup(), askedBy), nowNanos);
+    }
+
+    private void query(TransferMessage.ContentSought message, Lookup lookup, long nowNanos) {
+        String key = message.key();
+        remember(key, lookup);
+        lookup.mayHaveParts.add(neighbourhood.self);
+        if (Bundle.isKey(key)) {
+            neighbourhood.children().forEach(lookup.mayHaveParts::add);
+        }
+        open.put(key, lookup);
+        Stream.concat(Stream.of(neighbourhood.self), neighbourhood.children())
+                .filter(node -> !node.equals(lookup.askedBy) && !overdue.contains(node))
+                .forEach(node -> lookup.awaited.put(node, nowNanos + timeout().toNanos()));
+        neighbourhood.passOn(message, lookup.askedBy);
+        effects.accept(
+                new CoordinatorEffect.LookInStore(key, message.authorized().orElse(false)));
+    }
+
+    private Duration timeout() {
+        return neighbourhood.starved ? FetchLeases.STALL.multipliedBy(STARVED_FACTOR) : FetchLeases.STALL;
+    }
+
+    private void remember(String key, Lookup lookup) {
+        forget(key);
+        lookups.put(key, lookup);
+        if (lookups.size() > KEYS_MAX) {
+            forget(lookups.keySet().iterator().next());
+        }
+    }
+
+    private void forget(String key) {
+        lookups.remove(key);
+        open.remove(key);
+    }
+
+    /** Whether a lookup that this node began has no result yet. */
+    boolean isRunning(String key) {
+        Lookup lookup = open.get(key);
+        return lookup != null && lookup.target != null && !lookup.reported;
+    }
+
+    /**
+     * Makes the result that was returned for the key final: a holder that is reported later causes no second result.
+     */
+    void ignoreLateKeepers(String key) {
+        Optional.ofNullable(lookups.get(key)).ifPresent(lookup -> lookup.target = null);
+    }
+
+    /** Records that this node has searched its own cache. */
+    void searchedHere(String key, boolean lacksAllParts) {
+        responded(neighbourhood.self, open.get(key), lacksAllParts);
+    }
+
+    /** Records a child's final response, which states that the search in its subtree has ended. */
+    void searched(TransferMessage.CachesSearched message, NodeId child) {
+        Lookup lookup = open.get(message.key());
+        responded(
+                child,
+                lookup != null && lookup.number == message.lookup() ? lookup : null,
+                message.lacksAllParts().orElse(false));
+    }
+
+    private void responded(NodeId node, @Nullable Lookup lookup, boolean lacksAllParts) {
+        overdue.remove(node);
+        if (lookup != null) {
+            lookup.awaited.remove(node);
+            if (lacksAllParts) {
+                lookup.mayHaveParts.remove(node);
+            }
+        }
+    }
+
+    void neighbourLost(NodeId peer) {
+        overdue.remove(peer);
+        open.values().forEach(lookup -> lookup.awaited.remove(peer));
+    }
+
+    /**
+     * Records a cache holder.
+     *
+     * @param via the child that reported the holder; null if the holder is this node
+     * @param site the holder's site according to the root's member list
+     * @return whether the holder was recorded, which requires that it is the first of its site and that fewer than
+     *     {@link #SITES_MAX} sites have a holder
+     */
+    boolean found(TransferMessage.ContentKept message, @Nullable NodeId via, Site site, long nowNanos) {
+        Lookup lookup = lookups.get(message.key());
+        if (lookup == null) {
+            // This node has not seen the query, because the child received it from its previous parent.
+            lookup = new Lookup(0, null);
+            remember(message.key(), lookup);
+        }
+        Keeper keeper = new Keeper(message.member(), via);
+        if (lookup.keepers.size() >= SITES_MAX
+                || lookup.keepers.putIfAbsent(message.site().orElse(Site.NONE), keeper) != null) {
+            return false;
+        }
+        neighbourhood.tellParent(message);
+        Site target = lookup.target;
+        if (target != null && target.distanceTo(site) < lookup.distance) {
+            lookup.nearest = Optional.of(message.member());
+            lookup.earlyResultNanos = TreeProtocol.NEVER;
+            lookup.distance = target.distanceTo(site);
+            long waitNanos = lookup.distance == 0 ? 0 : NEARER_KEEPER_TIMEOUT.toNanos();
+            lookup.choiceNanos = Math.min(lookup.choiceNanos, nowNanos + waitNanos);
+            open.put(message.key(), lookup);
+        }
+        return true;
+    }
+
+    /** Sends the final responses that are due, and returns the results that are due. */
+    List<Result> update(long nowNanos) {
+        if (open.isEmpty()) {
+            return List.of();
+        }
+        List<Result> results = new ArrayList<>();
+        new LinkedHashMap<>(open).forEach((key, lookup) -> {
+            lookup.awaited.forEach((node, deadlineNanos) -> {
+                if (nowNanos >= deadlineNanos) {
+                    overdue.add(node);
+                }
+            });
+            lookup.awaited.values().removeIf(deadlineNanos -> nowNanos >= deadlineNanos);
+            if (nowNanos >= dueNanos(lookup)) {
+                end(key, lookup, results);
+            } else if (nowNanos >= lookup.earlyResultNanos) {
+                report(key, lookup, results);
+            }
+        });
+        return results;
+    }
+
+    private void end(String key, Lookup lookup, List<Result> results) {
+        open.remove(key);
+        NodeId askedBy = lookup.askedBy;
+        if (askedBy == null) {
+            report(key, lookup, results);
+        } else if (neighbourhood.role(askedBy) != null) {
+            Optional<Boolean> lacksAllParts = lookup.mayHaveParts.isEmpty() ? Optional.of(true) : Optional.empty();
+            neighbourhood.tell(askedBy, new TransferMessage.CachesSearched(key, lookup.number, lacksAllParts));
+        }
+    }
+
+    private static void report(String key, Lookup lookup, List<Result> results) {
+        if (!lookup.reported || lookup.nearest.isPresent()) {
+            results.add(new Result(key, lookup.nearest, lookup.mayHaveParts.isEmpty()));
+        }
+        lookup.reported = true;
+        lookup.earlyResultNanos = TreeProtocol.NEVER;
+        if (lookup.nearest.isPresent()) {
+            lookup.target = null;
+        }
+    }
+
+    private long dueNanos(Lookup lookup) {
+        boolean mayFindNearer = lookup.nearest.isPresent() && (lookup.reported || !overdue.isEmpty());
+        return lookup.awaited.isEmpty() && !mayFindNearer
+                ? Long.MIN_VALUE
+                : lookup.awaited.values().stream().reduce(lookup.choiceNanos, Math::min);
+    }
+
+    /** When {@link #update} has something to do, or {@link TreeProtocol#NEVER}. */
+    long nextWakeNanos(long nowNanos) {
+        long next = TreeProtocol.NEVER;
+        for (Lookup lookup : open.values()) {
+            next = Math.min(next, Math.min(dueNanos(lookup), lookup.earlyResultNanos));
+        }
+        return Math.max(nowNanos, next);
+    }
+
+    /** Whether this node has reported itself as a holder. */
+    boolean isKeptHere(String key) {
+        return keepersOf(key).anyMatch(keeper -> keeper.via() == null);
+    }
+
+    /** Returns the child on the path to a holder; null if the holder is unknown or is this node. */
+    @Nullable
+    NodeId wayTo(String key, NodeId member) {
+        return keepersOf(key)
+                .filter(keeper -> keeper.member().equals(member))
+                .findFirst()
+                .map(Keeper::via)
+                .orElse(null);
+    }
+
+    private Stream<Keeper> keepersOf(String key) {
+        return Stream.ofNullable(lookups.get(key)).flatMap(lookup -> lookup.keepers.values().stream());
+    }
+}

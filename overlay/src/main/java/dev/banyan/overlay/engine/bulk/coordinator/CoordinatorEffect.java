@@ -1,0 +1,282 @@
+package dev.banyan.overlay.engine.bulk.coordinator;
+
+import dev.banyan.overlay.engine.bulk.plan.PlanJob;
+import dev.banyan.overlay.engine.bulk.transfer.SiteSlot;
+import dev.banyan.overlay.engine.bulk.transfer.TransferCore;
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.engine.bulk.transfer.TransferId;
+import dev.banyan.overlay.engine.bulk.transfer.TransferSignature;
+import dev.banyan.tree.protocol.NodeId;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * An action that a {@link TransferCoordinator} requests from its shell, the code that drives it and performs all I/O.
+ * Effects run in order.
+ *
+ * <p>A transfer delivers a file from one member, its <em>source</em>, to its recipients. Neighbours in the group's tree
+ * tell each other of a transfer with an <em>announcement</em>. A member's <em>result</em> is its progress or final
+ * state in the transfer.
+ *
+ * <p>A transfer's chunks travel on <em>bulk links</em>, which are separate from the links of the group's tree. The
+ * chunks are divided round-robin into <em>stripes</em>. The root of the tree computes a <em>plan</em>, which names the
+ * parent from which each member receives each stripe. The <em>cross-site limit</em> caps the traffic between one site
+ * (a location, such as a data centre) and the others.
+ */
+public sealed interface CoordinatorEffect {
+    /**
+     * Calls the visitor's method for this type of effect. A new type does not compile until every visitor handles it.
+     */
+    void accept(Visitor visitor);
+
+    /** Sends a message over the tree link to the peer. */
+    record SendMessage(NodeId peer, TransferMessage message) implements CoordinatorEffect {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.sendMessage(this);
+        }
+    }
+
+    /**
+     * Creates the {@link TransferCore}, the state machine that exchanges chunks, for a transfer in which this node now
+     * takes part.
+     *
+     * @param learntFrom the neighbour that announced the transfer; empty at the source
+     * @param content the whole file, if the announcement carried it
+     * @param trace that neighbour's trace context, if the transfer is traced
+     */
+    record Start(
+            TransferHeader header, Optional<NodeId> learntFrom, Optional<InlineContent> content, Optional<String> trace)
+            implements CoordinatorEffect {
+        /** Creates the effect for a transfer that is not traced. */
+        public Start(TransferHeader header, Optional<NodeId> learntFrom, Optional<InlineContent> content) {
+            this(header, learntFrom, content, Optional.empty());
+        }
+
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.start(this);
+        }
+    }
+
+    /**
+     * Reports that the coordinator has rejected something because it is invalid or exceeds a limit. This may be a
+     * peer's message about the transfer, or a local request such as a cancellation.
+     */
+    record Refused(TransferId id, String reason) implements CoordinatorEffect {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.refused(this);
+        }
+    }
+
+    /**
+     * Dials a bulk link to the peer. The shell responds with {@link TransferCoordinator#bulkLinkOpened} or {@link
+     * TransferCoordinator#bulkLinkClosed}.
+     *
+     * @param dataAddress the {@code host:port} at which the peer accepts links; empty if the peer is this node's parent
+     *     in the group's tree, whose address the shell knows
+     */
+    record OpenBulkLink(TransferId id, NodeId peer, Optional<String> dataAddress) implements CoordinatorEffect {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.openBulkLink(this);
+        }
+    }
+
+    /** Closes the transfer's bulk links to the peer, both open links and pending dials. */
+    record CloseBulkLinks(TransferId id, NodeId peer) implements CoordinatorEffect {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.closeBulkLinks(this);
+        }
+    }
+
+    /**
+     * Runs a job that decides whether the transfer needs a new plan, and computes the plan. The shell runs it off the
+     * event loop and then calls {@link TransferCoordinator#planMade}.
+     */
+    record MakePlan(TransferId id, PlanJob job) implements CoordinatorEffect {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.makePlan(this);
+        }
+    }
+
+    /**
+     * Passes to {@link TransferCore#planned} the peer from which this node should receive each stripe.
+     *
+     * @param parents one peer for each stripe; empty where the plan names none
+     */
+    record Planned(TransferId id, List<Optional<NodeId>> parents) implements CoordinatorEffect {
+        public Planned {
+            parents = List.copyOf(parents);
+        }
+
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.planned(this);
+        }
+    }
+
+    /**
+     * Sets the rate at which this node may send the transfer, summed over all its links.
+     *
+     * @param bitsPerSecond 0 for no limit
+     */
+    record Limited(TransferId id, long bitsPerSecond) implements CoordinatorEffect {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.limited(this);
+        }
+    }
+
+    /** Passes a changed cross-site limit to {@link TransferCore#crossSiteLimited}. */
+    record CrossSiteLimited(TransferId id, long bitsPerSecond) implements CoordinatorEffect {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.crossSiteLimited(this);
+        }
+    }
+
+    /**
+     * Passes a slot to {@link TransferCore#slotGranted}. The members of a site share the cross-site limit by taking
+     * turns, and a slot is this transfer's turn to receive ({@code inbound}) or send. It is the response to {@link
+     * TransferCoordinator#slotWanted}.
+     */
+    record SlotGranted(TransferId id, boolean inbound, SiteSlot slot) implements CoordinatorEffect {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.slotGranted(this);
+        }
+    }
+
+    /** Passes the source's signature to the shell for verification. The transfer has already started on this node. */
+    record Signed(TransferId id, TransferSignature signature) implements CoordinatorEffect {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.signed(this);
+        }
+    }
+
+    /**
+     * Ends a transfer: cancels its {@link TransferCore} and closes all its bulk links.
+     *
+     * @param mayReturn whether to keep the partial copy, because the transfer may resume
+     */
+    record End(TransferId id, String reason, boolean mayReturn, Optional<String> cause) implements CoordinatorEffect {
+        /** Creates the effect without a {@link TransferEndCause}. */
+        public End(TransferId id, String reason, boolean mayReturn) {
+            this(id, reason, mayReturn, Optional.empty());
+        }
+
+        /**
+         * Whether the transfer ended because the downloaded content does not match the cache key under which it was
+         * requested. A partial copy is then worthless.
+         */
+        public boolean isWrongContent() {
+            return cause.filter(TransferEndCause.WRONG_CONTENT::equals).isPresent();
+        }
+
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.end(this);
+        }
+    }
+
+    /** Signals, at the source of a transfer, that {@link TransferCoordinator#outcome} has changed. */
+    record ResultsChanged(TransferId id) implements CoordinatorEffect {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.resultsChanged(this);
+        }
+    }
+
+    /**
+     * Signals that this node may now leave the group.
+     *
+     * @param unanswered the finished transfers whose sources did not acknowledge this node's result before the timeout
+     */
+    record MayLeave(List<TransferId> unanswered) implements CoordinatorEffect {
+        public MayLeave {
+            unanswered = List.copyOf(unanswered);
+        }
+
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.mayLeave(this);
+        }
+    }
+
+    /**
+     * Grants this node the lease, the exclusive right to obtain some content for the group, unless {@code
+     * mayDownloadParts} is false. The shell downloads the content from its origin (a server outside the group), unless
+     * it is cached, and {@linkplain TransferCoordinator#send sends} it to the group as it arrives. The shell reports
+     * progress with {@link TransferCoordinator#fetching}.
+     *
+     * @param key the cache key that identifies the content
+     * @param grant a number that increases with each lease of the key; it goes into the {@link
+     *     dev.banyan.overlay.engine.bulk.transfer.OriginFetch} of the transfer's header
+     * @param mayDownloadParts present only for a {@link Bundle} (a set of small blobs) that no member has cached as a
+     *     whole. It is true if all members have confirmed that they have none of the blobs, and none of the blobs has
+     *     already been requested or leased. This node may then download them. False denies the lease, so that the blobs
+     *     must be requested separately
+     * @param probeBytes if positive, the lease is only offered. The shell calls {@link TransferCoordinator#takeOver} if
+     *     it obtains this many bytes from the origin within a second, and otherwise does nothing
+     */
+    record FetchOrigin(String key, long grant, Optional<Boolean> mayDownloadParts, long probeBytes)
+            implements CoordinatorEffect {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.fetchOrigin(this);
+        }
+    }
+
+    /**
+     * Searches this node's cache for content that a member needs. The shell responds with {@link
+     * TransferCoordinator#lookedUp}.
+     *
+     * @param isAuthorized see {@link TransferCoordinator#authorize}
+     */
+    record LookInStore(String key, boolean isAuthorized) implements CoordinatorEffect {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.lookInStore(this);
+        }
+    }
+
+    /** Has one method for each type of effect. */
+    interface Visitor {
+        void sendMessage(SendMessage effect);
+
+        void start(Start effect);
+
+        void refused(Refused effect);
+
+        void openBulkLink(OpenBulkLink effect);
+
+        void closeBulkLinks(CloseBulkLinks effect);
+
+        void makePlan(MakePlan effect);
+
+        void planned(Planned effect);
+
+        void limited(Limited effect);
+
+        void crossSiteLimited(CrossSiteLimited effect);
+
+        void slotGranted(SlotGranted effect);
+
+        void signed(Signed effect);
+
+        void end(End effect);
+
+        void resultsChanged(ResultsChanged effect);
+
+        void mayLeave(MayLeave effect);
+
+        void fetchOrigin(FetchOrigin effect);
+
+        void lookInStore(LookInStore effect);
+    }
+}

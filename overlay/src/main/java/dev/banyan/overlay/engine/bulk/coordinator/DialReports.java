@@ -1,0 +1,67 @@
+package dev.banyan.overlay.engine.bulk.coordinator;
+
+import dev.banyan.tree.protocol.NodeId;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Reports to the root of the tree which peers this node cannot dial. The root plans the links over which each transfer
+ * is relayed, and its next plan avoids the reported ones. Also remembers these peers for display to operators.
+ */
+final class DialReports {
+    /**
+     * A report is repeated after this many failed dials, because the report may have been lost, or the root may have
+     * been replaced by one that never received it.
+     */
+    private static final int FAILURES_PER_REPORT = 3;
+
+    private static final int PEERS_MAX = 32;
+
+    private final Neighbourhood neighbourhood;
+    private final AccessReports access;
+
+    /** When each peer was last reported as unreachable, oldest first. */
+    private final Map<NodeId, Long> reportedNanos = new LinkedHashMap<>();
+
+    DialReports(Neighbourhood neighbourhood, AccessReports access) {
+        this.neighbourhood = neighbourhood;
+        this.access = access;
+    }
+
+    /**
+     * Counts a failed dial, and reports it if a report is due. The first failure is reported at once, unless this node
+     * has already reached the peer during this transfer. In that case the peer has probably died, and the root learns
+     * of that anyway. Such a peer is reported only if dials keep failing.
+     */
+    void failed(TransferRecord transfer, NodeId peer, long nowNanos) {
+        int count = transfer.failedDials.merge(peer, 1, Integer::sum);
+        if ((count == 1 && !transfer.reachedPeers.contains(peer)) || count % FAILURES_PER_REPORT == 0) {
+            access.tell(new TransferMessage.Reachability(
+                    neighbourhood.self, peer, false, Optional.of(isIsolated(transfer))));
+            reportedNanos.remove(peer);
+            reportedNanos.put(peer, nowNanos);
+            if (reportedNanos.size() > PEERS_MAX) {
+                reportedNanos.remove(reportedNanos.keySet().iterator().next());
+            }
+        }
+    }
+
+    /** See {@link TransferMessage.Reachability#isolated}. */
+    boolean isIsolated(TransferRecord transfer) {
+        return neighbourhood.peers().containsAll(transfer.reachedPeers);
+    }
+
+    void succeeded(TransferRecord transfer, NodeId peer) {
+        transfer.failedDials.remove(peer);
+        if (reportedNanos.remove(peer) != null) {
+            access.tell(new TransferMessage.Reachability(neighbourhood.self, peer, true, Optional.empty()));
+        }
+    }
+
+    List<NodeId> unreachablePeers(long nowNanos) {
+        reportedNanos.values().removeIf(nanos -> nowNanos - nanos >= FailedDials.KEEP.toNanos());
+        return List.copyOf(reportedNanos.keySet());
+    }
+}

@@ -1,0 +1,114 @@
+package dev.banyan.overlay.engine.bulk.coordinator;
+
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.TreeProtocol;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * The tree root's list of members that have lost their path to the root, but are not known to have stopped. A member
+ * that does not reattach before its timeout counts as gone. The list holds members of the <em>roster</em>, which is the
+ * root's member list. It also holds recipients of file transfers that are not in the roster, for example because they
+ * were disconnected when the previous root failed.
+ *
+ * <p>Most disconnected members reattach within seconds and keep receiving files meanwhile. They therefore stay in the
+ * roster and in each transfer's <em>plan</em>, which says who relays the file to whom. Removing them and adding them
+ * again would cause two new plans, and each plan replaces connections between the other members.
+ */
+final class DisconnectedMembers {
+    private final long patienceNanos;
+    /** The deadline of each member, in the order of disconnection. */
+    private final LinkedHashMap<NodeId, Long> untilNanos = new LinkedHashMap<>();
+
+    /**
+     * The members that {@link #missed(NodeId, long)} has added, which are not in the roster. They share one deadline,
+     * {@link #missedUntilNanos}, which is recomputed whenever a member is added.
+     */
+    private final TreeSet<NodeId> missed = new TreeSet<>();
+
+    private long missedUntilNanos;
+    private long grewNanos;
+
+    DisconnectedMembers(long patienceNanos) {
+        this.patienceNanos = patienceNanos;
+    }
+
+    /**
+     * Records that this node has become the root or that members have joined the roster. Other members may then still
+     * be reattaching, so the timeout of members that {@link #missed(NodeId, long)} adds later runs from this time.
+     */
+    void rosterGrew(long nowNanos) {
+        grewNanos = nowNanos;
+    }
+
+    void lost(NodeId member, long nowNanos) {
+        remove(member);
+        untilNanos.put(member, nowNanos + patienceNanos);
+    }
+
+    /**
+     * Adds a member that is not in the roster. Called when the node that sends a file has received no report from that
+     * member for at least {@link CoordinatorSettings#lostPatience}. The member's timeout counts from the last call of
+     * {@link #rosterGrew}, so it may expire immediately.
+     */
+    void missed(NodeId member, long nowNanos) {
+        if (!untilNanos.containsKey(member) && missed.add(member)) {
+            missedUntilNanos = Math.max(nowNanos, grewNanos + patienceNanos);
+        }
+    }
+
+    /** Removes a member that has reattached or is known to have departed. */
+    void remove(NodeId member) {
+        missed.remove(member);
+        untilNanos.remove(member);
+    }
+
+    boolean contains(NodeId member) {
+        return untilNanos.containsKey(member);
+    }
+
+    boolean isEmpty() {
+        return untilNanos.isEmpty() && missed.isEmpty();
+    }
+
+    /**
+     * Counts the disconnected members that are in the given roster, without those that {@link #missed(NodeId, long)}
+     * has added.
+     */
+    int countAmong(Set<NodeId> roster) {
+        return (int) untilNanos.keySet().stream().filter(roster::contains).count();
+    }
+
+    void clear() {
+        untilNanos.clear();
+        missed.clear();
+    }
+
+    /** Removes and returns the members whose timeout has expired. */
+    List<NodeId> takeOverdue(long nowNanos) {
+        List<NodeId> overdue = new ArrayList<>();
+        if (missedUntilNanos <= nowNanos) {
+            overdue.addAll(missed);
+            missed.clear();
+        }
+        Iterator<Map.Entry<NodeId, Long>> all = untilNanos.entrySet().iterator();
+        while (nextOverdueNanos() <= nowNanos) {
+            overdue.add(all.next().getKey());
+            all.remove();
+        }
+        return overdue;
+    }
+
+    /** When the next timeout expires, or {@link TreeProtocol#NEVER}. */
+    long nextOverdueNanos() {
+        long next = untilNanos.isEmpty()
+                ? TreeProtocol.NEVER
+                : untilNanos.values().iterator().next();
+        return missed.isEmpty() ? next : Math.min(next, missedUntilNanos);
+    }
+}

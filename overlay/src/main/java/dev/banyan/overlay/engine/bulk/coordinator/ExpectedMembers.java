@@ -1,0 +1,45 @@
+package dev.banyan.overlay.engine.bulk.coordinator;
+
+import dev.banyan.overlay.engine.bulk.transfer.MemberState;
+import dev.banyan.tree.protocol.NodeId;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The members for which the source of a transfer waits, because they had joined the group so recently when the transfer
+ * began that the root may not know them yet. They do not appear yet in the transfer's <em>results</em>, which record
+ * the state of each recipient ({@link MemberResults}). Only core nodes (the nodes of the cluster's membership list) are
+ * awaited, so the size of the cluster bounds their number.
+ */
+final class ExpectedMembers {
+    final long untilNanos;
+
+    private final GroupView view;
+    private final List<NodeId> members;
+
+    ExpectedMembers(GroupView view, long untilNanos) {
+        this.view = view;
+        this.untilNanos = untilNanos;
+        this.members = new ArrayList<>(view.recentMembers());
+    }
+
+    /**
+     * Returns whether the wait is over. It ends when every awaited member has appeared in the results or has departed,
+     * and at the latest at {@link #untilNanos}. At that deadline, each awaited member that has never been in the same
+     * tree as this node is recorded as gone. Any other awaited member is left out of the results. Such a member was in
+     * the tree once, so its absence means that it was disconnected from the root before the transfer began.
+     */
+    boolean settle(MemberResults results, long nowNanos) {
+        members.removeIf(
+                member -> results.knowsIncarnation(member) || view.presenceOf(member) == GroupView.Presence.DEPARTED);
+        if (nowNanos < untilNanos) {
+            return members.isEmpty();
+        }
+        for (NodeId member : members) {
+            if (view.presenceOf(member) == GroupView.Presence.JOINING) {
+                results.merge(new ResultEntry(member, 0, new MemberState.Gone()), nowNanos);
+            }
+        }
+        return true;
+    }
+}

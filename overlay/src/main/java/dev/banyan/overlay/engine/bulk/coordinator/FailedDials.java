@@ -1,0 +1,93 @@
+package dev.banyan.overlay.engine.bulk.coordinator;
+
+import dev.banyan.overlay.engine.bulk.plan.PairReachability;
+import dev.banyan.overlay.engine.bulk.plan.PairReachability.FailedDial;
+import dev.banyan.overlay.engine.bulk.plan.RosterMember;
+import dev.banyan.tree.protocol.NodeId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/**
+ * The tree root's record of the dials (connection attempts) that members have reported as failed. The root avoids these
+ * connections when it plans which members relay a transfer to which others.
+ */
+final class FailedDials {
+    /**
+     * How long a failed dial between two sites (locations, such as data centres) is remembered. After this time, the
+     * next transfer tries the direct connection again.
+     */
+    static final Duration KEEP = Duration.ofHours(1);
+
+    /**
+     * How long a failed dial within one site is remembered. The time is shorter because the cause is more likely a
+     * temporary outage than a firewall rule, unless the member is {@link #isolated}.
+     */
+    private static final Duration KEEP_INSIDE_SITE = Duration.ofMinutes(10);
+
+    /**
+     * The expiry time of each failure, by dialling member and then by peer. Each member's oldest failure comes first.
+     */
+    private final Map<NodeId, Map<NodeId, Long>> failures = new TreeMap<>();
+
+    /** The members whose latest failure was {@linkplain TransferMessage.Reachability#isolated isolated}. */
+    private final Set<NodeId> isolated = new TreeSet<>();
+
+    /**
+     * Records the outcome of a dial from {@code member} to {@code peer}. Returns true for a new failure, and for a
+     * success that removes a recorded failure. The report is ignored if the peer is behind NAT in another site, because
+     * such a dial is already presumed to fail.
+     */
+    boolean reported(RosterMember member, RosterMember peer, boolean reachable, boolean isIsolated, long nowNanos) {
+        if (PairReachability.isHiddenByNat(member, peer)) {
+            return false;
+        }
+        Map<NodeId, Long> own = failures.computeIfAbsent(member.id(), absent -> new LinkedHashMap<>());
+        boolean wasKnown = own.remove(peer.id()) != null;
+        if (!reachable) {
+            boolean mayBeOutage = member.site().equals(peer.site()) && !isIsolated;
+            own.put(peer.id(), nowNanos + (mayBeOutage ? KEEP_INSIDE_SITE : KEEP).toNanos());
+        }
+        if (isIsolated) {
+            isolated.add(member.id());
+        } else {
+            isolated.remove(member.id());
+        }
+        if (own.size() > PairReachability.FAILURES_PER_MEMBER_MAX) {
+            own.remove(own.keySet().iterator().next());
+        }
+        return wasKnown == reachable;
+    }
+
+    void expire(long nowNanos) {
+        failures.values().forEach(own -> own.values().removeIf(endsNanos -> endsNanos <= nowNanos));
+    }
+
+    /**
+     * Forgets the failed dials from and to the given members, which have lost their connection to the tree. The outage
+     * of these members explains the failures.
+     */
+    void forget(Set<NodeId> members) {
+        retain(node -> !members.contains(node));
+    }
+
+    /** Returns which pairs of the given members can connect. Also forgets the dials from and to all other members. */
+    PairReachability among(Map<NodeId, RosterMember> roster) {
+        retain(roster::containsKey);
+        List<FailedDial> dials = new ArrayList<>();
+        failures.forEach((member, own) -> own.keySet().forEach(peer -> dials.add(new FailedDial(member, peer))));
+        return new PairReachability(roster, dials, isolated);
+    }
+
+    private void retain(Predicate<NodeId> members) {
+        failures.values().forEach(own -> own.keySet().removeIf(members.negate()));
+        failures.entrySet().removeIf(own -> own.getValue().isEmpty() || !members.test(own.getKey()));
+        isolated.retainAll(failures.keySet());
+    }
+}

@@ -1,0 +1,665 @@
+package dev.banyan.overlay.engine.bulk.coordinator;
+
+import dev.banyan.overlay.engine.bulk.transfer.OriginFetch;
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.Site;
+import dev.banyan.tree.protocol.TreeProtocol;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Chooses the one member that downloads some content from its origin server for the group. The content is identified by
+ * its cache key.
+ *
+ * <p>A member that needs content and knows of no download that makes progress sends a <em>claim</em>, a request for the
+ * download lease, up the tree. It repeats the claim while it waits. For each key, a member forwards the claims of only
+ * the first claimant, so that the root is not flooded. The root grants the lease to a <em>cache holder</em> ({@code
+ * keeper} in identifiers), a member that has the content cached ({@link CacheLookup}), or else to one claimant. The
+ * leaseholder announces a transfer of the content (an <em>offer</em>), from which the other members receive it. The
+ * leases of a key have increasing numbers, their <em>epochs</em> ({@code grant} in identifiers).
+ *
+ * <p>An incomplete download that reports no progress for {@link #STALL} loses its lease. The next claimant gets the
+ * lease and resumes from its own partial copy. A member that has lost its parent grants leases for its subtree, when
+ * {@link LeaseAuthority} permits it. A leaseholder that is merely slow offers its lease to a recipient ({@link
+ * Handovers}).
+ *
+ * <p>A {@link Bundle} is a set of small blobs, its <em>parts</em>, that are downloaded together. A lease to download a
+ * bundle covers its parts, so it is granted only if no member has, claims or downloads any of them. While that lease
+ * lasts, claims for a part wait.
+ *
+ * <p>On busy machines the tree can fall apart for seconds, so that progress reports do not reach the root. Granting
+ * another lease would then end a working download and add to the load. A root therefore waits longer for reports while
+ * its tree is being repaired. A root that is short of CPU time waits longer too, because the reports may be in its own
+ * queues.
+ */
+final class FetchLeases {
+    /**
+     * The time without progress after which a download loses its lease. This timeout matters only for a member that
+     * hangs, because the root detects a dead member much sooner. It is long because members on a busy machine are
+     * silent for seconds, and a second download would add to the load.
+     */
+    static final Duration STALL = Duration.ofSeconds(6);
+    /**
+     * If an offer of the content exists, a member sends a claim only after it has received no data for this long. The
+     * claim alone does not end the current lease: see {@link #STALL} and {@link #SLOW_GROUP}.
+     */
+    private static final Duration QUIET = Duration.ofSeconds(2);
+
+    /** The interval at which claims and progress reports are repeated. */
+    private static final Duration REPEAT = Duration.ofMillis(250);
+    /**
+     * How long a claimant must wait for a lease of its own if an existing offer is likely to deliver the content
+     * ({@link #isInGroup}). The wait is long because slow links leave members without data for seconds, and the
+     * transfer under a new lease ends the existing transfer for all its recipients.
+     */
+    private static final Duration SLOW_GROUP = Duration.ofSeconds(14);
+    /**
+     * The timeout that replaces {@link #STALL} and {@link #SLOW_GROUP} while the root is short of CPU time, during a
+     * repair of the tree, and for {@link #STALL} after a repair. The root cannot wait for repairs to end, because some
+     * part of a large tree is always being repaired.
+     */
+    private static final Duration REPAIRS_MAX = Duration.ofSeconds(20);
+
+    /** How long a download is remembered after its last report. */
+    private static final Duration REMEMBERED = Duration.ofMinutes(1);
+    /**
+     * The maximum number of keys with a pending claim. Also the number of remembered downloads at which this node stops
+     * recording progress reports for further keys.
+     */
+    private static final int KEYS_MAX = 1000;
+
+    /**
+     * The maximum number of consecutive leases granted to cache holders on behalf of one claimant. The claimant then
+     * gets the lease itself, so that a holder whose offers always fail cannot keep it from the origin server. If the
+     * holder of the latest lease has not reported the content as complete, the limit is one lease instead.
+     */
+    static final int KEEPER_LEASES_MAX = 4;
+
+    /** Like {@link #KEEPER_LEASES_MAX}, for all claimants of a key together. */
+    private static final int KEEPER_LEASES_PER_KEY_MAX = 256;
+
+    private static final long NEVER_YET = Long.MIN_VALUE / 2;
+
+    /** This node's demand for one key. The local callers that request content are called <em>clients</em>. */
+    private static final class Want {
+        /** When the content last made progress; initially when the first client requested it. */
+        long heardNanos;
+        /** When this node last sent a claim or a progress report. */
+        long saidNanos = NEVER_YET;
+        /** The epoch of this node's lease; 0 if it has none. */
+        long grant;
+        /** The epoch of this node's last lease that stalled. */
+        long lastGrant;
+        /** Whether this node may be chosen to download the content. */
+        boolean mayFetch;
+        /** Whether this is a preload: this node's download also goes to members that have not requested it. */
+        boolean preloads;
+        /** When this node last showed that it obtains the content without chunks from its source, as with a patch or a probe. */
+        long aliveNanos = NEVER_YET;
+        /** The earliest time to join another member's transfer. */
+        long joinNanos = NEVER_YET;
+
+        /** See {@link TransferCoordinator#authorize}. */
+        Optional<Boolean> authorized = Optional.empty();
+
+        Want(long nowNanos) {
+            heardNanos = nowNanos;
+        }
+    }
+
+    /**
+     * A pending claim.
+     *
+     * @param via the child that forwarded the claim; null if this node is the claimant
+     * @param sinceNanos when the member first made the claim that it is repeating
+     */
+    private record Claim(
+            TransferMessage.ClaimFetch message, @Nullable NodeId via, long sinceNanos, long heardNanos) {
+        NodeId member() {
+            return message.member();
+        }
+    }
+
+    /**
+     * A leased download.
+     *
+     * @param keeperLeases one entry for each of the latest consecutive leases that went to cache holders: the claimant
+     *     on whose behalf that lease was granted
+     */
+    private record Fetch(NodeId member, long grant, boolean whole, List<NodeId> keeperLeases, long heardNanos) {
+        boolean haveKeepersFailed(NodeId claimant) {
+            return keeperLeases.size() >= (whole ? KEEPER_LEASES_PER_KEY_MAX : 1)
+                    || Collections.frequency(keeperLeases, claimant) >= KEEPER_LEASES_MAX;
+        }
+    }
+
+    final CacheLookup cacheLookup;
+
+    private final Neighbourhood neighbourhood;
+    private final KnownTransfers transfers;
+    private final Lifecycle lifecycle;
+    private final Planning planning;
+    private final MemberTracker roster;
+    private final Consumer<CoordinatorEffect> effects;
+    private final LeaseAuthority authority;
+    private final GroupView group;
+    private final Handovers handovers;
+
+    private final TreeMap<String, Want> wants = new TreeMap<>();
+    private final TreeMap<String, Claim> leases = new TreeMap<>();
+    private final TreeMap<String, Fetch> fetches = new TreeMap<>();
+    /** Maps the key of each part to the key of its leased bundle, for as long as {@link #fetches} has that bundle. */
+    private final TreeMap<String, String> bundleOfPart = new TreeMap<>();
+
+    /** When expired entries were last removed from {@link #fetches}. */
+    private long sweptNanos = NEVER_YET;
+
+    FetchLeases(
+            Neighbourhood neighbourhood,
+            CoordinatorSettings settings,
+            KnownTransfers transfers,
+            Lifecycle lifecycle,
+            Planning planning,
+            MemberTracker roster,
+            GroupView group,
+            Handovers handovers,
+            Consumer<CoordinatorEffect> effects) {
+        this.group = group;
+        this.handovers = handovers;
+        this.neighbourhood = neighbourhood;
+        this.transfers = transfers;
+        this.lifecycle = lifecycle;
+        this.planning = planning;
+        this.roster = roster;
+        this.effects = effects;
+        this.cacheLookup = new CacheLookup(neighbourhood, effects);
+        this.authority = new LeaseAuthority(neighbourhood, roster, settings.lostPatience());
+    }
+
+    // ---- Local demand
+
+    /** Registers local demand for the content. With {@code mayFetch}, this node may be chosen to download it. */
+    void want(String key, boolean mayFetch, long nowNanos) {
+        wanted(key, nowNanos).mayFetch |= mayFetch;
+    }
+
+    /** See {@link TransferCoordinator#authorize}. */
+    void authorize(String key, long nowNanos) {
+        wanted(key, nowNanos).authorized = Optional.of(true);
+    }
+
+    private Want wanted(String key, long nowNanos) {
+        TransferRecord offer = transfers.fetched(key);
+        if (offer != null && !offer.isSource && offer.results.hasFailedHere()) {
+            // This node has failed to store the content and now only relays it. Leave the transfer, so that the next
+            // call of update() joins it again and retries.
+            lifecycle.release(offer);
+        }
+        return wants.computeIfAbsent(OriginFetch.requireKey(key), wanted -> new Want(nowNanos));
+    }
+
+    /**
+     * Like {@link #want}, but if this node downloads the content, it also sends it to members that have not requested
+     * it.
+     */
+    void preload(String key, long nowNanos) {
+        Want want = wanted(key, nowNanos);
+        want.mayFetch = true;
+        want.preloads = true;
+    }
+
+    /** Removes the local demand, because no client waits for the content any longer or the content is complete. */
+    void forget(String key) {
+        wants.remove(key);
+    }
+
+    /** Reports to the root that this node has completed its download and now serves the content to the group. */
+    void fetched(String key, long nowNanos) {
+        Want want = wants.remove(key);
+        TransferRecord offer = transfers.fetched(key);
+        long grant = Math.max(want == null ? 0 : want.grant, offer != null && offer.isSource ? grantOf(offer) : 0);
+        if (grant > 0) {
+            handovers.downloading(key, grant, 0);
+            progressed(new TransferMessage.FetchProgressed(key, neighbourhood.self, grant, true), nowNanos);
+        }
+    }
+
+    /**
+     * Gives back a lease that this node cannot use, unless a local client still wants the content. To give it back,
+     * this node reports the download as complete. The root treats a complete download without an offer as withdrawn,
+     * and so can grant another lease without waiting for {@link #STALL}.
+     */
+    void declined(String key, long grant, long nowNanos) {
+        if (!wants.containsKey(key)) {
+            progressed(new TransferMessage.FetchProgressed(key, neighbourhood.self, grant, true), nowNanos);
+        }
+    }
+
+    /**
+     * Records that the content has made progress, which restarts the {@link #STALL} and {@link #QUIET} timeouts on this
+     * node. Called when data has arrived from the group or the origin server, and while this node's download is still
+     * waiting for its first byte.
+     */
+    void came(String key, long nowNanos) {
+        Want want = wants.get(key);
+        if (want != null) {
+            want.heardNanos = nowNanos;
+        }
+    }
+
+    /**
+     * Like {@link #came}, for this node's own download or a patch that it awaits.
+     *
+     * @param downloadedBytes the position of the download; 0 if there is none or it is unknown
+     */
+    void alive(String key, long downloadedBytes, long nowNanos) {
+        Want want = wants.get(key);
+        if (want != null) {
+            want.heardNanos = nowNanos;
+            want.aliveNanos = nowNanos;
+            if (downloadedBytes > 0 && want.grant > 0) {
+                handovers.downloading(key, want.grant, downloadedBytes);
+            }
+        }
+    }
+
+    void update(long nowNanos) {
+        authority.update(nowNanos);
+        cacheLookup.update(nowNanos).forEach(result -> lookupEnded(result, nowNanos));
+        wants.forEach((key, want) -> update(key, want, nowNanos));
+        leases.values().removeIf(claim -> isStale(claim, nowNanos));
+        if (nowNanos - sweptNanos >= REPEAT.toNanos()) {
+            sweptNanos = nowNanos;
+            fetches.values().removeIf(fetch -> nowNanos - fetch.heardNanos() >= REMEMBERED.toNanos());
+            bundleOfPart.values().removeIf(bundle -> !fetches.containsKey(bundle));
+        }
+    }
+
+    private void update(String key, Want want, long nowNanos) {
+        TransferRecord offer = transfers.fetched(key);
+        boolean isOwn = offer != null && offer.isSource;
+        if (want.grant > 0 && !isOwn && isStalled(want, nowNanos)) {
+            // This node has a lease, but has made no progress and is not the source of an offer. Give up the lease.
+            want.lastGrant = want.grant;
+            want.grant = 0;
+        }
+        if (want.grant > 0 && (offer == null || isOwn || grantOf(offer) < want.grant)) {
+            if (!isStalled(want, nowNanos) && isDue(want, nowNanos)) {
+                want.saidNanos = nowNanos;
+                progressed(new TransferMessage.FetchProgressed(key, neighbourhood.self, want.grant, false), nowNanos);
+            }
+            return;
+        }
+        if (want.grant > 0 && handovers.hasOffered(key, want.grant)) {
+            // The first member to join relays all stripes, and this one has just proved to be slow.
+            want.heardNanos = nowNanos;
+            want.joinNanos = nowNanos + QUIET.toNanos();
+        }
+        want.grant = 0;
+        if (offer != null && !offer.takesPart && nowNanos >= want.joinNanos) {
+            want.heardNanos = nowNanos;
+            lifecycle.take(offer);
+            planning.taken(offer, nowNanos);
+        }
+        if (want.mayFetch && (offer == null || isStalled(want, nowNanos)) && isDue(want, nowNanos)) {
+            want.saidNanos = nowNanos;
+            long stalled = Math.max(want.lastGrant, offer == null ? 0 : grantOf(offer));
+            claimed(
+                    new TransferMessage.ClaimFetch(key, neighbourhood.self, stalled, want.preloads, want.authorized),
+                    null,
+                    nowNanos);
+        }
+    }
+
+    private static boolean isStalled(Want want, long nowNanos) {
+        return nowNanos - want.heardNanos >= (want.grant > 0 ? STALL : QUIET).toNanos();
+    }
+
+    private static boolean isDue(Want want, long nowNanos) {
+        return nowNanos - want.saidNanos >= REPEAT.toNanos();
+    }
+
+    private static long grantOf(TransferRecord offer) {
+        return offer.header.kind().leaseEpoch();
+    }
+
+    /** Returns the highest lease epoch that this node knows for the key; 0 if there is none. */
+    long lastGrant(String key) {
+        TransferRecord offer = transfers.fetched(key);
+        Fetch fetch = fetches.get(key);
+        return Math.max(offer == null ? 0 : grantOf(offer), fetch == null ? 0 : fetch.grant());
+    }
+
+    /** When {@link #update} has something to do, or {@link TreeProtocol#NEVER}. */
+    long nextWakeNanos(long nowNanos) {
+        long next = cacheLookup.nextWakeNanos(nowNanos);
+        for (Map.Entry<String, Want> entry : wants.entrySet()) {
+            Want want = entry.getValue();
+            boolean stalled = isStalled(want, nowNanos);
+            if (!want.mayFetch) {
+                continue;
+            }
+            if (want.grant == 0 && !stalled && transfers.fetched(entry.getKey()) != null) {
+                next = Math.min(next, want.heardNanos + QUIET.toNanos());
+            } else if (want.grant == 0 || !stalled || !isFetchedHere(entry.getKey())) {
+                next = Math.min(next, Math.max(nowNanos, want.saidNanos + REPEAT.toNanos()));
+            }
+        }
+        return next;
+    }
+
+    private boolean isFetchedHere(String key) {
+        TransferRecord offer = transfers.fetched(key);
+        return offer != null && offer.isSource;
+    }
+
+    // ---- Claims and leases
+
+    /**
+     * Forwards a claim to the parent. A node without a parent decides the claim instead, if {@link LeaseAuthority}
+     * permits it. The claim is dropped if another member's claim for the key is pending, or if the key is new and
+     * {@link #KEYS_MAX} keys already have a pending claim.
+     *
+     * @param via the child that forwarded the claim; null if this node is the claimant
+     */
+    void claimed(TransferMessage.ClaimFetch claim, @Nullable NodeId via, long nowNanos) {
+        Claim first = leases.get(claim.key());
+        boolean isRepeated = first != null && first.member().equals(claim.member());
+        boolean isStale = first == null || isStale(first, nowNanos);
+        boolean isFull = first == null && leases.size() >= KEYS_MAX;
+        if (isFull || (!isRepeated && !isStale)) {
+            return;
+        }
+        long since = first == null || isStale || !isRepeated ? nowNanos : first.sinceNanos();
+        leases.put(claim.key(), new Claim(claim, via, since, nowNanos));
+        if (neighbourhood.hasParent()) {
+            neighbourhood.tellParent(claim);
+        } else if (mayDecide(claim.key(), since, nowNanos)) {
+            decide(claim, nowNanos - since, nowNanos);
+        }
+    }
+
+    private boolean mayDecide(String key, long claimedSinceNanos, long nowNanos) {
+        boolean isNewContent = !fetches.containsKey(key) && !transfers.mayHaveBeenOffered(key);
+        return authority.mayDecide(isNewContent, claimedSinceNanos, nowNanos);
+    }
+
+    /**
+     * Whether a timeout has expired. {@link #REPAIRS_MAX} replaces the usual timeout during and shortly after a repair
+     * of the tree, and while this node is short of CPU time.
+     */
+    private boolean isOver(long waitedNanos, Duration usual, long nowNanos) {
+        boolean isSettled = !neighbourhood.starved && nowNanos >= roster.repairedNanos() + STALL.toNanos();
+        return waitedNanos >= (isSettled ? usual : REPAIRS_MAX).toNanos();
+    }
+
+    private boolean isSilent(Fetch fetch, long nowNanos) {
+        return isOver(nowNanos - fetch.heardNanos(), STALL, nowNanos);
+    }
+
+    /** Whether the claim has expired. A member that still waits would have repeated it. */
+    private static boolean isStale(Claim claim, long nowNanos) {
+        return nowNanos - claim.heardNanos() >= 3 * REPEAT.toNanos();
+    }
+
+    /**
+     * Grants a lease, starts a cache lookup, or leaves the claim pending.
+     *
+     * @param claimedNanos how long the claim has been pending
+     */
+    private void decide(TransferMessage.ClaimFetch claim, long claimedNanos, long nowNanos) {
+        String key = claim.key();
+        Fetch fetch = fetches.get(key);
+        if (cacheLookup.isRunning(key)) {
+            return;
+        }
+        if (fetch != null
+                && !fetch.whole()
+                && fetch.member().equals(claim.member())
+                && fetch.grant() > claim.stalledGrant()) {
+            // The claimant has not received its lease, so send it again.
+            grant(key, fetch.member(), fetch.grant(), List.of(), nowNanos);
+            return;
+        }
+        if (isSupplied(claim, claimedNanos, nowNanos)) {
+            return;
+        }
+        TransferRecord offer = transfers.fetched(key);
+        boolean hasSource = offer != null && !roster.isStruck(offer.header.source());
+        if (hasSource || (fetch != null && fetch.haveKeepersFailed(claim.member()))) {
+            grant(key, claim.member(), nextGrant(claim), List.of(), nowNanos);
+            return;
+        }
+        roster.holders.forget(key);
+        // If the claim has been pending for at least REPEAT, the tree may have been split and have just merged. A
+        // member of the other tree may then have the content although this node knows no offer, because this node
+        // learns of new members before it learns of their offers.
+        boolean expectsKeeper = transfers.mayHaveBeenOffered(key) || claimedNanos >= REPEAT.toNanos();
+        cacheLookup.begin(claim, roster.siteOf(claim.member()), expectsKeeper, nowNanos);
+    }
+
+    /** Whether the claimant can expect the content without a new lease. */
+    private boolean isSupplied(TransferMessage.ClaimFetch claim, long claimedNanos, long nowNanos) {
+        String key = claim.key();
+        Fetch fetch = fetches.get(key);
+        boolean isWithdrawn = fetch != null && fetch.whole() && transfers.fetched(key) == null;
+        boolean goesOn =
+                fetch != null && !isWithdrawn && !isSilent(fetch, nowNanos) && !roster.isStruck(fetch.member());
+        return goesOn
+                || isInLeasedBundle(key, nowNanos)
+                || (isInGroup(key, claim, fetch, nowNanos) && !isOver(claimedNanos, SLOW_GROUP, nowNanos));
+    }
+
+    private boolean isInLeasedBundle(String key, long nowNanos) {
+        String bundle = bundleOfPart.get(key);
+        Fetch fetch = bundle == null ? null : fetches.get(bundle);
+        return fetch != null && !fetch.whole() && !isSilent(fetch, nowNanos) && !roster.isStruck(fetch.member());
+    }
+
+    /** Grants or denies the lease of a bundle that no member has cached. */
+    private void decideBundle(TransferMessage.ClaimFetch claim, boolean lacksAllParts, long nowNanos) {
+        String key = claim.key();
+        // Check the parts again: a member may have claimed one since that member responded to the cache lookup.
+        boolean mayDownload = lacksAllParts
+                && Bundle.partKeys(key).stream()
+                        .noneMatch(part -> leases.containsKey(part)
+                                || fetches.containsKey(part)
+                                || bundleOfPart.containsKey(part));
+        long grant = nextGrant(claim);
+        if (mayDownload) {
+            fetches.put(key, new Fetch(claim.member(), grant, false, List.of(), nowNanos));
+            coverParts(key);
+        }
+        cacheLookup.ignoreLateKeepers(key);
+        granted(new TransferMessage.FetchGranted(key, claim.member(), grant, Optional.of(mayDownload)), nowNanos);
+    }
+
+    private void coverParts(String bundle) {
+        transfers.markOffered(bundle);
+        Bundle.partKeys(bundle).forEach(part -> bundleOfPart.put(part, bundle));
+    }
+
+    /**
+     * Forwards the denial of a bundle's lease to all children, and applies it here. The root sees the claims of only
+     * one claimant for a key, so it does not know which other members are waiting.
+     */
+    private void denied(TransferMessage.FetchGranted denial) {
+        leases.remove(denial.key());
+        neighbourhood.children().forEach(child -> neighbourhood.tell(child, denial));
+        if (wants.containsKey(denial.key())) {
+            effects.accept(
+                    new CoordinatorEffect.FetchOrigin(denial.key(), denial.grant(), denial.mayDownloadParts(), 0));
+        }
+    }
+
+    private long nextGrant(TransferMessage.ClaimFetch claim) {
+        return Math.max(claim.stalledGrant(), lastGrant(claim.key())) + 1;
+    }
+
+    private void lookupEnded(CacheLookup.Result result, long nowNanos) {
+        if (neighbourhood.hasParent()) {
+            return;
+        }
+        String key = result.key();
+        Claim claim = leases.get(key);
+        Fetch fetch = fetches.get(key);
+        Optional<NodeId> keeper = result.keeper();
+
+        if (claim != null && !isSupplied(claim.message(), nowNanos - claim.sinceNanos(), nowNanos)) {
+            if (keeper.isEmpty() && !mayDecide(key, claim.sinceNanos(), nowNanos)) {
+                // This node has lost the right to grant leases, because the tree split during the lookup. The claimant
+                // will repeat its claim, which starts another lookup.
+                return;
+            }
+            if (keeper.isEmpty() && Bundle.isKey(key)) {
+                decideBundle(claim.message(), result.lacksAllParts(), nowNanos);
+                return;
+            }
+            List<NodeId> keeperLeases = keeper.isEmpty() ? List.of() : withKeeperLease(fetch, claim.member());
+            if (claim.message().preloads()) {
+                // Ignore cache holders that respond to the lookup late, so that none of them takes over the lease. A
+                // cache holder would send the content only to members that request it, not to all recipients of the
+                // preload.
+                cacheLookup.ignoreLateKeepers(key);
+            }
+            grant(key, keeper.orElse(claim.member()), nextGrant(claim.message()), keeperLeases, nowNanos);
+        } else if (keeper.isPresent()
+                && fetch != null
+                && !fetch.whole()
+                && !fetch.member().equals(keeper.get())) {
+            // The cache holder takes over the running download. Recipients keep the bytes that they have received.
+            grant(key, keeper.get(), fetch.grant() + 1, withKeeperLease(fetch, fetch.member()), nowNanos);
+        }
+    }
+
+    private static List<NodeId> withKeeperLease(@Nullable Fetch previous, NodeId claimant) {
+        List<NodeId> claimants = new ArrayList<>(previous == null ? List.of() : previous.keeperLeases());
+        claimants.add(claimant);
+        return claimants;
+    }
+
+    /**
+     * Handles the report that a member has the requested content in its cache.
+     *
+     * @param via the child that forwarded the report; null if the member is this node
+     */
+    void kept(TransferMessage.ContentKept message, @Nullable NodeId via, long nowNanos) {
+        Site site = roster.siteOf(message.member());
+        if (cacheLookup.found(message, via, site, nowNanos) && !neighbourhood.hasParent()) {
+            roster.holders.add(message.key(), site, message.member());
+            Optional.ofNullable(transfers.fetched(message.key())).ifPresent(offer -> offer.schedule.rosterChanged());
+        }
+    }
+
+    /** Whether an existing offer is likely to deliver the content to the claimant. */
+    private boolean isInGroup(String key, TransferMessage.ClaimFetch claim, @Nullable Fetch fetch, long nowNanos) {
+        TransferRecord offer = transfers.fetched(key);
+        if (offer == null) {
+            return false;
+        }
+        if (grantOf(offer) > claim.stalledGrant()) {
+            return true;
+        }
+        boolean brokeOff = fetch != null && !fetch.whole() && isSilent(fetch, nowNanos);
+        return !brokeOff && !roster.isStruck(offer.header.source());
+    }
+
+    private void grant(String key, NodeId member, long grant, List<NodeId> keeperLeases, long nowNanos) {
+        fetches.put(key, new Fetch(member, grant, false, keeperLeases, nowNanos));
+        granted(new TransferMessage.FetchGranted(key, member, grant), nowNanos);
+    }
+
+    /**
+     * Accepts a lease that is for this node, or forwards it toward the member to which it was granted. Also handles the
+     * denial of a bundle's lease.
+     */
+    void granted(TransferMessage.FetchGranted message, long nowNanos) {
+        if (!message.mayDownloadParts().orElse(true)) {
+            denied(message);
+            return;
+        }
+        if (message.member().equals(neighbourhood.self)) {
+            Want want = wants.get(message.key());
+            boolean isNews = want != null && want.grant < message.grant();
+            if (want != null && isNews) {
+                want.grant = message.grant();
+                want.heardNanos = nowNanos;
+            }
+            if (isNews || (want == null && cacheLookup.isKeptHere(message.key()))) {
+                effects.accept(new CoordinatorEffect.FetchOrigin(
+                        message.key(), message.grant(), message.mayDownloadParts(), 0));
+            } else if (message.mayDownloadParts().isPresent()) {
+                declined(message.key(), message.grant(), nowNanos);
+            }
+            return;
+        }
+        Claim claim = leases.get(message.key());
+        NodeId claimed = claim != null && claim.member().equals(message.member()) ? claim.via() : null;
+        NodeId way = claimed != null ? claimed : cacheLookup.wayTo(message.key(), message.member());
+        if (way != null) {
+            neighbourhood.tell(way, message);
+        }
+    }
+
+    /**
+     * Forwards the offer of a lease toward its addressee, or has this node probe the origin if it is that member.
+     *
+     * @param mayAscend false if the message came from the parent, so that it cannot circle while the tree changes
+     */
+    void offered(TransferMessage.LeaseOffered offer, boolean mayAscend, long nowNanos) {
+        Want want = wants.get(offer.key());
+        Optional<NodeId> child = group.childTowards(offer.member());
+        if (offer.member().equals(neighbourhood.self)) {
+            if (mayTakeOver(offer.key(), offer.grant())
+                    && want != null
+                    && nowNanos - want.aliveNanos >= QUIET.toNanos()
+                    && handovers.considers(offer, nowNanos)) {
+                // Any member can send offers, and each probe is a request with the client's credentials.
+                want.aliveNanos = nowNanos;
+                effects.accept(new CoordinatorEffect.FetchOrigin(
+                        offer.key(), offer.grant(), Optional.empty(), offer.probeBytes()));
+            }
+        } else if (child.isPresent()) {
+            neighbourhood.tell(child.get(), offer);
+        } else if (mayAscend) {
+            neighbourhood.tellParent(offer);
+        }
+    }
+
+    /** Accepts an offered lease, unless the download has ended or changed hands. The root learns of it from the progress reports. */
+    void takeOver(String key, long grant, long nowNanos) {
+        if (mayTakeOver(key, grant)) {
+            granted(new TransferMessage.FetchGranted(key, neighbourhood.self, grant), nowNanos);
+        }
+    }
+
+    private boolean mayTakeOver(String key, long grant) {
+        Want want = wants.get(key);
+        return want != null && want.mayFetch && transfers.fetched(key) != null && lastGrant(key) == grant - 1;
+    }
+
+    /** Records the progress of a download and forwards the report toward the root. */
+    void progressed(TransferMessage.FetchProgressed message, long nowNanos) {
+        Fetch known = fetches.get(message.key());
+        boolean isNewest = known == null || message.grant() >= known.grant();
+        if (isNewest && (known != null || fetches.size() < KEYS_MAX)) {
+            List<NodeId> keeperLeases = known == null ? List.of() : known.keeperLeases();
+            fetches.put(
+                    message.key(),
+                    new Fetch(message.member(), message.grant(), message.whole(), keeperLeases, nowNanos));
+            if (known == null && !message.whole() && Bundle.isKey(message.key())) {
+                // This node did not grant the bundle's lease, but may have replaced the root that did. Record the
+                // bundle's parts, so that claims for them wait here too.
+                coverParts(message.key());
+            }
+        }
+        neighbourhood.tellParent(message);
+    }
+}

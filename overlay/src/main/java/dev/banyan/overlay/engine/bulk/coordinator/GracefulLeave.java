@@ -1,0 +1,55 @@
+package dev.banyan.overlay.engine.bulk.coordinator;
+
+import dev.banyan.overlay.engine.bulk.transfer.TransferId;
+import dev.banyan.tree.protocol.TreeProtocol;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * Delays this node's departure from the group until the source of each transfer has acknowledged this node's
+ * <em>result</em> (its state in that transfer, such as verified or failed), or a timeout expires.
+ */
+final class GracefulLeave {
+    private final KnownTransfers transfers;
+    private final long timeoutNanos;
+    private final Consumer<CoordinatorEffect> effects;
+    private boolean begun;
+    private long untilNanos = TreeProtocol.NEVER;
+
+    GracefulLeave(KnownTransfers transfers, CoordinatorSettings settings, Consumer<CoordinatorEffect> effects) {
+        this.transfers = transfers;
+        this.timeoutNanos = settings.leaveTimeout().toNanos();
+        this.effects = effects;
+    }
+
+    boolean hasBegun() {
+        return begun;
+    }
+
+    void begin(long nowNanos) {
+        if (!begun) {
+            begun = true;
+            untilNanos = nowNanos + timeoutNanos;
+        }
+    }
+
+    /** Lets the node leave once all its results are acknowledged or the timeout has expired. */
+    void update(long nowNanos) {
+        if (untilNanos == TreeProtocol.NEVER) {
+            return;
+        }
+        List<TransferId> unanswered = transfers.all().stream()
+                .filter(transfer -> transfer.results.awaitsAnswer())
+                .map(transfer -> transfer.header.id())
+                .toList();
+        if (unanswered.isEmpty() || nowNanos >= untilNanos) {
+            untilNanos = TreeProtocol.NEVER;
+            effects.accept(new CoordinatorEffect.MayLeave(unanswered));
+        }
+    }
+
+    /** When the timeout expires, or {@link TreeProtocol#NEVER}. */
+    long nextWakeNanos() {
+        return untilNanos;
+    }
+}

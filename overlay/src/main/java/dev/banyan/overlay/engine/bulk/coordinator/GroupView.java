@@ -1,0 +1,57 @@
+package dev.banyan.overlay.engine.bulk.coordinator;
+
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.Site;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Answers a {@link TransferCoordinator}'s queries about its group, whose members are connected in a tree. The
+ * coordinator calls it while one of its own methods is running.
+ *
+ * <p>A <em>core node</em> is a node that has joined the Pekko cluster. The <em>cluster's membership list</em> names the
+ * core nodes that are in the group. The other members of a group are edge nodes, which run without Pekko Cluster.
+ */
+public interface GroupView {
+
+    /** Returns the child whose subtree contains the member; empty if the member is not below this node. */
+    Optional<NodeId> childTowards(NodeId member);
+
+    /**
+     * Returns the number of this node's descendants in the tree that have lost their path to this node, but are still
+     * listed in its subtree for a grace period.
+     */
+    int missingCount();
+
+    /**
+     * Returns a member's site (its location, such as a data centre); empty if the site is unknown. Members that run an
+     * earlier Banyan release report no site, so theirs is taken from their configured node labels.
+     */
+    Optional<Site> siteOf(NodeId member);
+
+    /**
+     * Returns the other core nodes that have recently appeared in the cluster's membership list. They may still be in a
+     * separate tree, which has yet to merge with this node's. They count as recent until the list has been unchanged
+     * for 10 s.
+     */
+    List<NodeId> recentMembers();
+
+    /** Returns the membership state of a core node. */
+    Presence presenceOf(NodeId member);
+
+    /**
+     * The state of a core node, according to the cluster's membership list and the table of members that the group
+     * replicates along its tree.
+     */
+    enum Presence {
+        /** The cluster lists the node, but this node's copy of the table has no entry for it yet. */
+        JOINING,
+        /**
+         * The cluster lists the node, and it is not known to have departed. The table has an entry for it, or this node
+         * has no copy of the table yet.
+         */
+        JOINED,
+        /** The node has left or failed. */
+        DEPARTED
+    }
+}

@@ -1,0 +1,30 @@
+package dev.banyan.overlay.engine.bulk.coordinator;
+
+/**
+ * Limits the bytes of file content per second that are sent inline, that is, inside the messages that announce
+ * transfers. Many small files could otherwise congest a tree link.
+ */
+final class InlineBudget {
+    private static final long SPAN_NANOS = 1_000_000_000;
+
+    private final long bytesPerSecond;
+    private long sinceNanos = Long.MIN_VALUE / 2;
+    private long taken;
+
+    InlineBudget(long bytesPerSecond) {
+        this.bytesPerSecond = bytesPerSecond;
+    }
+
+    /** Charges the bytes to the current second if they fit its budget, and returns whether they did. */
+    boolean take(long nowNanos, int bytes) {
+        if (nowNanos - sinceNanos >= SPAN_NANOS) {
+            sinceNanos = nowNanos;
+            taken = 0;
+        }
+        if (taken + bytes > bytesPerSecond) {
+            return false;
+        }
+        taken += bytes;
+        return true;
+    }
+}

@@ -1,0 +1,37 @@
+package dev.banyan.overlay.engine.bulk.coordinator;
+
+import java.util.Arrays;
+
+/**
+ * The content of a small file, which is sent inside the message that announces its transfer, and so needs no separate
+ * connection for chunks. The transfer coordination in this package inspects only the content's length.
+ *
+ * @param bytes not empty; must not be modified
+ */
+@SuppressWarnings("ArrayRecordComponent") // The wire form is a byte string; equals and hashCode compare the bytes.
+public record InlineContent(byte[] bytes) {
+    public InlineContent {
+        if (bytes.length == 0) {
+            throw new IllegalArgumentException("inline content must not be empty");
+        }
+    }
+
+    int length() {
+        return bytes.length;
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof InlineContent content && Arrays.equals(bytes, content.bytes);
+    }
+
+    @Override
+    public int hashCode() {
+        return Arrays.hashCode(bytes);
+    }
+
+    @Override
+    public String toString() {
+        return bytes.length + " bytes";
+    }
+}

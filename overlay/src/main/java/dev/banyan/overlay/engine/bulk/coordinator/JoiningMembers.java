@@ -1,0 +1,172 @@
+package dev.banyan.overlay.engine.bulk.coordinator;
+
+import dev.banyan.overlay.engine.bulk.transfer.TransferId;
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.TreeProtocol;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets the root of the group's tree wait for <em>missing</em> members, which belong to the group but have not attached
+ * to the tree yet. A transfer waits for them for a limited time before it can count as complete.
+ */
+final class JoiningMembers {
+    /**
+     * The longest time that a new root waits for missing members. Members that were disconnected by the loss of the old
+     * root usually reattach within a third of a second.
+     */
+    private static final Duration AFTER_CHANGE_OF_ROOT = Duration.ofSeconds(2);
+
+    /**
+     * The longest time that a transfer which lists its recipients by name waits for them. A recipient that has just
+     * attached to its parent may not be known to the root yet.
+     */
+    private static final Duration FOR_NAMED = Duration.ofSeconds(2);
+
+    private final long patienceNanos;
+    /** For each transfer that lists its recipients by name, the time until which it waits for them to attach. */
+    private final TreeMap<TransferId, Long> namedUntilNanos = new TreeMap<>();
+    /** For each transfer that found this node alone in its tree, the time until which it waits for other members. */
+    private final TreeMap<TransferId, Long> aloneUntilNanos = new TreeMap<>();
+
+    private List<NodeId> group = List.of();
+    private long rootUntilNanos;
+    /** The first member that was found missing, cached so that most checks need no scan. */
+    private @Nullable NodeId missing;
+
+    /**
+     * The member that exited last. {@link #isMajority} ignores it, so that the survivor in a group of two members
+     * counts as a majority.
+     */
+    private @Nullable NodeId lastExited;
+
+    private boolean heldBack;
+
+    JoiningMembers(Duration patience) {
+        this.patienceNanos = patience.toNanos();
+    }
+
+    /**
+     * Sets the members that the membership service lists. They may include dead members that it has not detected yet.
+     */
+    void group(List<NodeId> members) {
+        group = members;
+        missing = null;
+    }
+
+    /** Starts the wait of a node that has just become the root. */
+    void begin(long nowNanos) {
+        rootUntilNanos = nowNanos + Math.min(patienceNanos, AFTER_CHANGE_OF_ROOT.toNanos());
+    }
+
+    /** Starts the wait for the recipients of a new transfer that lists its recipients by name. */
+    void named(TransferId id, long nowNanos) {
+        namedUntilNanos.put(id, nowNanos + Math.min(patienceNanos, FOR_NAMED.toNanos()));
+    }
+
+    /** Returns whether a transfer still waits for one of the named members to attach. */
+    boolean isNamedAwaited(TransferId id, Collection<String> names, Set<NodeId> arrived, long nowNanos) {
+        boolean awaited = nowNanos < namedUntilNanos.getOrDefault(id, Long.MIN_VALUE)
+                && !arrived.stream()
+                        .map(NodeId::name)
+                        .collect(Collectors.toCollection(TreeSet::new))
+                        .containsAll(names);
+        if (!awaited) {
+            namedUntilNanos.remove(id);
+        }
+        return awaited;
+    }
+
+    /**
+     * Whether a transfer must wait for members that have not attached yet. If this root is alone in its tree although
+     * the group has other members, each transfer waits for at most {@code banyan.bulk.lost-patience}. Otherwise
+     * transfers wait only until the wait that {@link #begin} has started is over.
+     *
+     * @param arrived members in the tree of this root
+     */
+    boolean areAwaited(TransferId id, Set<NodeId> arrived, long nowNanos) {
+        if (arrived.size() == 1 && group.size() > 1) {
+            return nowNanos < aloneUntilNanos.computeIfAbsent(id, begun -> nowNanos + patienceNanos);
+        }
+        aloneUntilNanos.remove(id);
+        boolean awaited = nowNanos < rootUntilNanos && isAnyMissing(arrived);
+        heldBack |= awaited;
+        return awaited;
+    }
+
+    /**
+     * Records that a member has left or that its process has exited. The membership service may list it for another
+     * minute.
+     */
+    void exited(NodeId member) {
+        lastExited = member;
+    }
+
+    /**
+     * Reverts {@link #exited} for a member that has connected again. A connection reset can be mistaken for an exit.
+     */
+    void connected(NodeId member) {
+        if (member.equals(lastExited)) {
+            lastExited = null;
+        }
+    }
+
+    /**
+     * Returns whether the root's tree contains a majority of the group, or no member is outside the tree. Two kinds of
+     * member do not count as outside: the member that exited last, and entries for the root itself from before a
+     * restart.
+     */
+    boolean isMajority(NodeId root, Set<NodeId> arrived) {
+        long inside = group.stream().filter(arrived::contains).count();
+        long outside = group.stream()
+                .filter(member -> !arrived.contains(member) && !member.equals(lastExited))
+                .filter(member -> !member.name().equals(root.name()))
+                .count();
+        return outside == 0 || inside > outside;
+    }
+
+    private boolean isAnyMissing(Set<NodeId> arrived) {
+        if (missing == null || arrived.contains(missing)) {
+            missing = null;
+            for (NodeId member : group) {
+                if (!arrived.contains(member)) {
+                    missing = member;
+                    break;
+                }
+            }
+        }
+        return missing != null;
+    }
+
+    /** When the next wait ends, or {@link TreeProtocol#NEVER}. */
+    long nextWakeNanos() {
+        long next = heldBack ? rootUntilNanos : TreeProtocol.NEVER;
+        for (long until : aloneUntilNanos.values()) {
+            next = Math.min(next, until);
+        }
+        for (long until : namedUntilNanos.values()) {
+            next = Math.min(next, until);
+        }
+        return next;
+    }
+
+    /** Discards the expired waits. Call after all transfers have been checked. */
+    void looked(long nowNanos) {
+        heldBack &= nowNanos < rootUntilNanos;
+        aloneUntilNanos.values().removeIf(until -> until <= nowNanos);
+        namedUntilNanos.values().removeIf(until -> until <= nowNanos);
+    }
+
+    /** Discards all waits, because this node is no longer the root. */
+    void clear() {
+        aloneUntilNanos.clear();
+        namedUntilNanos.clear();
+        heldBack = false;
+    }
+}

@@ -1,0 +1,361 @@
+package dev.banyan.overlay.engine.bulk.coordinator;
+
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.engine.bulk.transfer.TransferId;
+import dev.banyan.tree.protocol.TreeProtocol;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The active transfers that a node knows, and the most recently ended ones. Ended transfers are remembered so that a
+ * delayed announcement does not restart them.
+ *
+ * <p>A <em>download</em> is a transfer of content that one member obtains from an origin server for the group; a cache
+ * key identifies that content. All other transfers are <em>sends</em>. The source of a send gives it a timestamp, which
+ * orders the sends of the same file name. <em>Piped input</em> is a send of a file that the source is still reading
+ * from a pipe. A transfer's <em>outcome</em> is the source's summary of all members' results.
+ */
+final class KnownTransfers {
+    /**
+     * The limit on the downloads that a node tracks. A node tracks every announced download, even if it does not
+     * receive the content.
+     */
+    private static final Quota DOWNLOADS = new Quota(256, "the limit for downloads");
+
+    /**
+     * {@link #takeChanged} returns an unfinished transfer at most once per pause. The pause is this long for every
+     * {@link #MEMBERS_PER_PAUSE} members of the transfer.
+     */
+    private static final Duration OUTCOME_PAUSE = Duration.ofMillis(10);
+
+    private static final int MEMBERS_PER_PAUSE = 200;
+
+    /** The size of {@link #offeredKeys}: 128 KiB, with 10 % false positives after 100,000 keys. */
+    private static final int OFFERED_KEYS_BITS = 1 << 20;
+
+    private static final int FORGOTTEN_SLOTS = 4096;
+
+    /**
+     * A timestamp above this value, about 1,000 years after 1970, can only come from a faulty clock. It is not recorded
+     * in {@link #forgottenMillis}, because it could make this node refuse all later piped input with a name in the same
+     * hash bucket.
+     */
+    private static final long READING_MILLIS_MAX = 365_000L * 24 * 60 * 60 * 1000;
+
+    /**
+     * A limit on concurrent transfers. Downloads have a separate quota, so that they cannot crowd out sends.
+     *
+     * @param name identifies the limit in messages
+     */
+    record Quota(int max, String name) {}
+
+    private final Quota sends;
+
+    private final Neighbourhood neighbourhood;
+    private final CoordinatorSettings settings;
+    private final TreeMap<TransferId, TransferRecord> active = new TreeMap<>();
+    /** The active downloads, oldest first. */
+    private final LinkedHashMap<TransferId, TransferRecord> downloads = new LinkedHashMap<>();
+
+    private final TreeMap<String, List<TransferRecord>> byKey = new TreeMap<>();
+    private final LinkedHashMap<TransferId, Past> ended = new LinkedHashMap<>();
+    private final TreeSet<TransferId> changed = new TreeSet<>();
+
+    /** A Bloom filter, with one hash function, of the keys of all downloads that were ever announced here. */
+    private final BitSet offeredKeys = new BitSet();
+
+    /**
+     * The highest timestamp of the files that were evicted from {@link #ended}, by the hash bucket of the file name
+     * ({@link #slotOf}).
+     */
+    private final TreeMap<Integer, Long> forgottenMillis = new TreeMap<>();
+
+    /**
+     * An ended transfer.
+     *
+     * @param file its header, if it was a single file with a timestamp
+     */
+    private record Past(TransferMessage.Ended word, Optional<TransferOutcome> outcome, Optional<TransferHeader> file) {}
+
+    KnownTransfers(Neighbourhood neighbourhood, CoordinatorSettings settings) {
+        this.neighbourhood = neighbourhood;
+        this.settings = settings;
+        this.sends = new Quota(settings.transfersMax(), "banyan.bulk.max-transfers");
+    }
+
+    /** Returns the record of an active transfer; null if the transfer is unknown or has ended. */
+    @Nullable
+    TransferRecord get(TransferId id) {
+        return dirty(active.get(id));
+    }
+
+    private static @Nullable TransferRecord dirty(@Nullable TransferRecord transfer) {
+        if (transfer != null) {
+            transfer.markDirty();
+        }
+        return transfer;
+    }
+
+    /**
+     * Returns all records and marks them dirty (in need of an update), because the caller may change them. {@link #get}
+     * and {@link #fetched} also mark the record that they return.
+     */
+    Collection<TransferRecord> all() {
+        markAllDirty();
+        return view();
+    }
+
+    void markAllDirty() {
+        active.values().forEach(TransferRecord::markDirty);
+    }
+
+    /**
+     * Returns the records that are dirty or have reached a deadline. The others need no update. After a container image
+     * has been pulled, for example, most records are finished downloads that are only kept for members that request
+     * them later.
+     */
+    List<TransferRecord> due(long nowNanos) {
+        List<TransferRecord> due = new ArrayList<>();
+        for (TransferRecord transfer : active.values()) {
+            if (transfer.dueNanos <= nowNanos) {
+                due.add(transfer);
+            }
+        }
+        return due;
+    }
+
+    /** Returns all records, for a caller that only reads or ends them. */
+    Collection<TransferRecord> view() {
+        return Collections.unmodifiableCollection(active.values());
+    }
+
+    /**
+     * Returns an active transfer that supersedes the given one, such as a later send of the same file name by the same
+     * source; null if there is none. A later transfer does not count if it omits some recipients of the given transfer
+     * and allows the given transfer to continue for those recipients.
+     */
+    @Nullable
+    TransferRecord newerThan(TransferHeader header) {
+        return active.values().stream()
+                .filter(transfer -> transfer.header.supersedes(header))
+                .filter(transfer -> !(transfer.sparesEarlier && transfer.header.omitsRecipientsOf(header)))
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** Returns the newest transfer of the downloaded content with this cache key; null if there is none. */
+    @Nullable
+    TransferRecord fetched(String key) {
+        TransferRecord newest = null;
+        for (TransferRecord transfer : byKey.getOrDefault(key, List.of())) {
+            if (newest == null || transfer.header.supersedes(newest.header)) {
+                newest = transfer;
+            }
+        }
+        return dirty(newest);
+    }
+
+    /**
+     * Returns whether a download with this key may have been announced since this node joined the group. False
+     * positives are possible.
+     */
+    boolean mayHaveBeenOffered(String key) {
+        return offeredKeys.get(bitOf(key));
+    }
+
+    /**
+     * Records in {@link #offeredKeys} that some member may have the content with this cache key. If the key is that of
+     * a {@link Bundle} (a set of small blobs), the key of each blob is recorded too.
+     */
+    void markOffered(String key) {
+        offeredKeys.set(bitOf(key));
+        Bundle.partKeys(key).forEach(part -> offeredKeys.set(bitOf(part)));
+    }
+
+    private static int bitOf(String key) {
+        return Math.floorMod(key.hashCode(), OFFERED_KEYS_BITS);
+    }
+
+    List<Quota> quotas() {
+        return List.of(sends, DOWNLOADS);
+    }
+
+    Quota quotaOf(TransferHeader header) {
+        return header.isOpen() ? DOWNLOADS : sends;
+    }
+
+    /** The number of transfers that count against a quota. */
+    int count(Quota quota) {
+        return quota.equals(DOWNLOADS) ? downloads.size() : active.size() - downloads.size();
+    }
+
+    /**
+     * Returns the transfers of a quota in the order in which they are ended to make room: oldest first. Sends are
+     * ordered by their timestamps, so that all sources agree on the order. Downloads are ordered by their arrival at
+     * this node, so that a new download is not ended before its recipients have joined it.
+     */
+    List<TransferRecord> inWithdrawalOrder(Quota quota) {
+        return quota.equals(DOWNLOADS)
+                ? List.copyOf(downloads.values())
+                : active.values().stream()
+                        .filter(transfer -> !transfer.header.isOpen())
+                        .sorted(Comparator.comparingLong(
+                                transfer -> transfer.header.kind().sentMillis()))
+                        .toList();
+    }
+
+    /** The reason to reject another transfer; empty if its quota has room. Urgent transfers may always fill a quarter of it, so that others cannot lock them out. */
+    Optional<String> noRoom(TransferHeader header) {
+        Quota quota = quotaOf(header);
+        int known = count(quota);
+        Predicate<TransferHeader> isUrgent =
+                other -> other.weight() > 1 && quotaOf(other).equals(quota);
+        return known < quota.max()
+                        || (isUrgent.test(header)
+                                && active.values().stream()
+                                                .filter(other -> isUrgent.test(other.header))
+                                                .count()
+                                        < quota.max() / 4)
+                ? Optional.empty()
+                : Optional.of("this node already has " + known + " concurrent transfers (" + quota.name() + ")");
+    }
+
+    TransferRecord add(TransferHeader header, TransferLimit limit) {
+        TransferId id = header.id();
+        TransferRecord transfer = new TransferRecord(neighbourhood, header, limit, settings, () -> changed.add(id));
+        active.put(id, transfer);
+        header.kind().cacheKey().ifPresent(key -> {
+            downloads.put(id, transfer);
+            markOffered(key);
+            byKey.computeIfAbsent(key, absent -> new ArrayList<>()).add(transfer);
+        });
+        return transfer;
+    }
+
+    /** Returns the message that ended a transfer; null if none is remembered. */
+    TransferMessage.@Nullable Ended lastWord(TransferId id) {
+        Past past = ended.get(id);
+        return past == null ? null : past.word();
+    }
+
+    /**
+     * Records the end of a transfer, even if this node did not know the transfer.
+     *
+     * @return its record; null if it was not active
+     */
+    @Nullable
+    TransferRecord end(TransferMessage.Ended word) {
+        Optional<TransferOutcome> outcome = outcome(word.id());
+        Optional<TransferHeader> file = Optional.ofNullable(active.get(word.id()))
+                .map(transfer -> transfer.header)
+                .filter(header -> header.stamp().isKnown() && !header.kind().isDirectory())
+                .or(() -> Optional.ofNullable(ended.get(word.id())).flatMap(Past::file));
+        ended.put(word.id(), new Past(word, outcome, file));
+        if (ended.size() > settings.endedMax()) {
+            Past oldest = ended.values().iterator().next();
+            ended.remove(oldest.word().id());
+            oldest.file()
+                    .filter(header -> header.kind().sentMillis() <= READING_MILLIS_MAX)
+                    .ifPresent(header ->
+                            forgottenMillis.merge(slotOf(header), header.kind().sentMillis(), Math::max));
+        }
+        TransferRecord download = downloads.remove(word.id());
+        if (download != null) {
+            byKey.computeIfPresent(download.header.kind().cacheKey().orElseThrow(), (key, known) -> {
+                known.remove(download);
+                return known.isEmpty() ? null : known;
+            });
+        }
+        return active.remove(word.id());
+    }
+
+    /**
+     * Returns an ended transfer that has the same file name as {@code own}, a recipient in common with it, and a later
+     * timestamp. Members compare a new transfer only with active ones, so they would let {@code own} overwrite that
+     * later file.
+     *
+     * <p>The result is empty unless {@code own} is piped input. Piped input gets its timestamp when the send command
+     * starts, but is announced only after its first chunk has been read, and another send can run in between. Every
+     * other transfer gets its timestamp when it is announced, so no transfer that this node has seen is later.
+     */
+    Optional<TransferHeader> endedLaterThan(TransferHeader own) {
+        if (own.kind().announcesLength()) {
+            return Optional.empty();
+        }
+        return ended.values().stream()
+                .flatMap(past -> past.file().stream())
+                .filter(other -> other.competesWith(own) && other.follows(own))
+                .findFirst();
+    }
+
+    /** Whether {@link #endedLaterThan} may miss a file that is no longer remembered. False positives are possible. */
+    boolean mayHaveForgottenLaterThan(TransferHeader own) {
+        return !own.kind().announcesLength()
+                && own.stamp().isKnown()
+                && forgottenMillis.getOrDefault(slotOf(own), 0L) >= own.kind().sentMillis();
+    }
+
+    private static int slotOf(TransferHeader header) {
+        return Math.floorMod(header.fileName().hashCode(), FORGOTTEN_SLOTS);
+    }
+
+    /** Forgets the end of a transfer, so that it can start again. */
+    void forgetEnd(TransferId id) {
+        ended.remove(id);
+    }
+
+    /** Returns the outcome so far of a transfer whose source is this node; empty for other and unknown transfers. */
+    Optional<TransferOutcome> outcome(TransferId id) {
+        TransferRecord transfer = active.get(id);
+        if (transfer != null) {
+            return transfer.isSource ? Optional.of(transfer.results.outcome()) : Optional.empty();
+        }
+        Past past = ended.get(id);
+        return past == null ? Optional.empty() : past.outcome();
+    }
+
+    /**
+     * Returns the transfers sent by this node, including ended ones, whose results have changed since they were last
+     * returned. The caller builds an outcome for each, which takes time in proportion to the number of members. An
+     * unfinished transfer with many members is therefore returned less often.
+     */
+    List<TransferId> takeChanged(long nowNanos) {
+        if (changed.isEmpty()) {
+            return List.of();
+        }
+        List<TransferId> ids = new ArrayList<>();
+        for (TransferId id : changed) {
+            TransferRecord transfer = active.get(id);
+            if (transfer == null || transfer.results.isComplete()) {
+                ids.add(id);
+            } else if (nowNanos >= transfer.outcomeDueNanos) {
+                ids.add(id);
+                transfer.outcomeDueNanos =
+                        nowNanos + transfer.results.memberCount() / MEMBERS_PER_PAUSE * OUTCOME_PAUSE.toNanos();
+            }
+        }
+        ids.forEach(changed::remove);
+        return ids;
+    }
+
+    /** When {@link #takeChanged} will return a transfer that it has held back, or {@link TreeProtocol#NEVER}. */
+    long nextChangedNanos() {
+        long next = TreeProtocol.NEVER;
+        for (TransferId id : changed) {
+            TransferRecord transfer = active.get(id);
+            next = transfer == null ? next : Math.min(next, transfer.outcomeDueNanos);
+        }
+        return next;
+    }
+}

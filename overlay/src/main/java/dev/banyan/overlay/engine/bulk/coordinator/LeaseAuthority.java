@@ -1,0 +1,88 @@
+package dev.banyan.overlay.engine.bulk.coordinator;
+
+import dev.banyan.tree.protocol.TreeProtocol;
+import java.time.Duration;
+
+/**
+ * Decides whether this node may grant download leases. A lease makes one member the group's only downloader of some
+ * content, and is granted by a node that has no parent in the tree.
+ *
+ * <p>A short stall of the root can split the tree, and each part would then grant its own lease for the same content. A
+ * part without a majority of the members therefore waits for the split to end. The wait is limited, so that clients
+ * that request content from that part are still served during a lasting network partition.
+ *
+ * <p>Not thread-safe. Times are monotonic.
+ */
+final class LeaseAuthority {
+    /**
+     * The minimum time without a parent before a node grants leases. Within this time, most such nodes find another
+     * parent, and a node that has become the root receives the progress reports of running downloads.
+     */
+    private static final Duration WITHOUT_PARENT = Duration.ofSeconds(2);
+
+    /**
+     * The factor by which the wait for a split to end grows if this node is short of CPU time, because trees then take
+     * longer to merge.
+     */
+    private static final int STARVED_FACTOR = 2;
+
+    private final Neighbourhood neighbourhood;
+    private final MemberTracker roster;
+    private final long patienceNanos;
+
+    private long parentlessSinceNanos = TreeProtocol.NEVER;
+    /**
+     * Until when {@link #STARVED_FACTOR} applies. This time extends beyond the end of a shortage of CPU time, because
+     * shortages are intermittent.
+     */
+    private long extendedUntilNanos = Long.MIN_VALUE;
+
+    /**
+     * Creates the authority of one node.
+     *
+     * @param patience how long a part of the tree without a majority waits; not negative
+     */
+    LeaseAuthority(Neighbourhood neighbourhood, MemberTracker roster, Duration patience) {
+        this.neighbourhood = neighbourhood;
+        this.roster = roster;
+        this.patienceNanos = patience.toNanos();
+    }
+
+    /**
+     * Records whether this node has a parent and whether it is short of CPU time. Must be called after every event that
+     * the {@link TransferCoordinator} handles.
+     */
+    void update(long nowNanos) {
+        parentlessSinceNanos =
+                neighbourhood.hasParent() ? TreeProtocol.NEVER : Math.min(parentlessSinceNanos, nowNanos);
+        if (neighbourhood.starved) {
+            extendedUntilNanos = nowNanos + STARVED_FACTOR * patienceNanos;
+        }
+    }
+
+    /**
+     * Returns whether this node may decide a claim (a request for a lease) that has been pending since {@code
+     * claimedSinceNanos}.
+     *
+     * @param isNewContent whether no member is known to have the content or to be downloading it. A root that is
+     *     disconnected from exactly half of its members decides a claim for such content without waiting for the split
+     *     to end. That is safe because the other half has no majority and grants no lease until its own wait has ended.
+     */
+    boolean mayDecide(boolean isNewContent, long claimedSinceNanos, long nowNanos) {
+        if (nowNanos - WITHOUT_PARENT.toNanos() < parentlessSinceNanos) {
+            return false;
+        }
+        long waitNanos = nowNanos < extendedUntilNanos ? STARVED_FACTOR * patienceNanos : patienceNanos;
+        if (nowNanos - parentlessSinceNanos < waitNanos && !roster.hasMajorityAttached()) {
+            return false;
+        }
+        if (roster.size() == 0 || nowNanos - claimedSinceNanos >= waitNanos) {
+            return true;
+        }
+        // A node without any neighbour is disconnected from all other members, even if its member list (the roster)
+        // does not reflect the closed links yet.
+        int disconnected = neighbourhood.peers().isEmpty() ? roster.size() - 1 : roster.disconnectedCount();
+        int connected = roster.size() - disconnected;
+        return connected > disconnected || (connected == disconnected && isNewContent);
+    }
+}

@@ -1,0 +1,434 @@
+package dev.banyan.overlay.engine.bulk.coordinator;
+
+import dev.banyan.overlay.engine.bulk.transfer.HookRun;
+import dev.banyan.overlay.engine.bulk.transfer.MemberState;
+import dev.banyan.overlay.engine.bulk.transfer.RecipientSet;
+import dev.banyan.overlay.engine.bulk.transfer.SavedBytes;
+import dev.banyan.overlay.engine.bulk.transfer.TransferId;
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.TreeProtocol;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The latest known state of each member in one transfer, and the changes that have not been forwarded toward the source
+ * yet. Only the newest incarnation (process run) of each member name is kept. Members beyond the size limit are
+ * rejected. A state is <em>final</em> if the member is neither waiting for the file nor receiving it. A result is
+ * <em>settled</em> when its state is final and the member's hook, a command that runs after the file has arrived, is no
+ * longer running.
+ *
+ * <p>A member has up to two entries: its own report, and a <em>roster entry</em>, which the root of the tree writes
+ * from its member list (the <em>roster</em>). Both are stored and forwarded, so their order of arrival does not matter.
+ *
+ * <p>The root never retracts the eviction of a member from the roster, but an evicted member may report again, for
+ * example after its process was paused. Each such report determines the member's state, but only for a limited time
+ * unless its result is settled. Otherwise a delayed report from a dead member would make the source wait forever. At
+ * the source, a time limit also applies to the reports of a member without a roster entry, because that member may have
+ * stopped before the root learnt of the transfer.
+ */
+final class MemberResults {
+    private final NodeId source;
+    private final int membersMax;
+    private long returnedKeepNanos;
+    private long unnamedKeepNanos;
+    private final TreeMap<String, Known> members = new TreeMap<>();
+    /**
+     * For each member that reports although it was evicted from the roster or has no roster entry: the time until which
+     * its last report determines its state.
+     */
+    private final TreeMap<String, Long> reportedUntil = new TreeMap<>();
+
+    private final TreeSet<String> untold = new TreeSet<>();
+    /** The number of members without a settled result: they are waiting, receiving or running their hook. */
+    private int open;
+    /** A lower bound of the times in {@link #reportedUntil}. */
+    private long nextExpiryNanos = TreeProtocol.NEVER;
+
+    private boolean rosterCovered;
+    private boolean coverageUntold;
+    private boolean settledUntold;
+    private boolean refusalUntold;
+    private boolean refused;
+
+    /** One incarnation of a member: its latest own report, and its roster entry ({@code word}). */
+    private static final class Known {
+        final NodeId node;
+
+        @Nullable
+        ResultEntry report;
+
+        @Nullable
+        ResultEntry word;
+
+        boolean open;
+        /** When the member's state last changed, or {@link MemberResults#takeSilent} last returned the member. */
+        long heardNanos;
+
+        Known(NodeId node) {
+            this.node = node;
+        }
+
+        boolean take(ResultEntry entry) {
+            ResultEntry before = entry.ownReport() ? report : word;
+            if (before != null && !entry.supersedes(before) && !LinkTimeout.isRecovery(entry, before)) {
+                return false;
+            }
+            if (entry.ownReport()) {
+                report = entry;
+            } else {
+                word = entry;
+            }
+            return true;
+        }
+
+        boolean isStruck() {
+            return word != null && word.state().isFinal();
+        }
+
+        /** Returns the entries to forward: the member's own report and its roster entry. */
+        List<ResultEntry> entries() {
+            if (report == null) {
+                return word == null ? List.of() : List.of(word);
+            }
+            return word == null ? List.of(report) : List.of(report, word);
+        }
+
+        /**
+         * Returns the entry that determines the member's state.
+         *
+         * @param reports true if the member's own report always takes precedence over its roster entry; false if {@link
+         *     ResultEntry#supersedes} decides
+         * @param unnamed the state to assume if there is no roster entry
+         */
+        ResultEntry counting(boolean reports, MemberState unnamed) {
+            ResultEntry own = report;
+            ResultEntry said = word != null ? word : new ResultEntry(node, 0, unnamed);
+            if (own == null || (!reports && !own.supersedes(said))) {
+                return said;
+            }
+            boolean endsUnheard =
+                    !reports && said.state().isFinal() && !own.state().isSettled();
+            return endsUnheard ? withoutItsHook(own, said.state()) : own;
+        }
+    }
+
+    /** Returns the result of a member that has the file, but departed before it reported the outcome of its hook. */
+    private static ResultEntry withoutItsHook(ResultEntry own, MemberState departure) {
+        String why = (departure instanceof MemberState.Left
+                        ? "the member left the group"
+                        : "the member failed or became unreachable")
+                + " while its hook was running";
+        Optional<SavedBytes> saved =
+                own.state() instanceof MemberState.Verified state ? state.saved() : Optional.empty();
+        return new ResultEntry(
+                own.node(),
+                own.version(),
+                new MemberState.Verified(Optional.of(HookRun.failed(why, List.of())), Optional.empty(), saved));
+    }
+
+    /**
+     * Creates an empty table.
+     *
+     * @param returnedKeepNanos how long a report that arrives after the member's eviction determines its state
+     * @param unnamedKeepNanos the same for the report of a member without a roster entry; 0 for no limit
+     */
+    MemberResults(NodeId source, int membersMax, long returnedKeepNanos, long unnamedKeepNanos) {
+        this.source = source;
+        this.membersMax = membersMax;
+        this.returnedKeepNanos = returnedKeepNanos;
+        this.unnamedKeepNanos = unnamedKeepNanos;
+    }
+
+    /**
+     * Extends the time for which a report determines a member's state. Called when the interval between reports is
+     * lengthened because the transfer has many members.
+     */
+    void extendKeep(long nanos) {
+        returnedKeepNanos += nanos;
+        unnamedKeepNanos += unnamedKeepNanos > 0 ? nanos : 0;
+    }
+
+    /** Merges an entry, and returns whether it changed the known state. */
+    boolean merge(ResultEntry entry, long nowNanos) {
+        String name = entry.node().name();
+        if (name.equals(source.name())) {
+            return false;
+        }
+        Known known = members.get(name);
+        if (known == null && members.size() >= membersMax) {
+            refusalUntold |= !refused;
+            refused = true;
+            return false;
+        }
+        int life = known == null ? 1 : entry.node().compareTo(known.node);
+        if (life < 0) {
+            return false;
+        }
+        if (known == null || life > 0) {
+            open -= known != null && known.open ? 1 : 0;
+            known = new Known(entry.node());
+            members.put(name, known);
+            reportedUntil.remove(name);
+        }
+        if (!known.take(entry)) {
+            return false;
+        }
+        known.heardNanos = nowNanos;
+        long keepNanos = known.isStruck() ? returnedKeepNanos : known.word == null ? unnamedKeepNanos : 0;
+        if (!entry.ownReport()) {
+            reportedUntil.remove(name);
+        } else if (!entry.state().isSettled() && keepNanos > 0) {
+            countByReports(name, nowNanos + keepNanos);
+        }
+        count(name, known);
+        untold.add(name);
+        settledUntold |= !known.open;
+        return true;
+    }
+
+    private void count(String name, Known known) {
+        boolean isOpen = !counting(name, known).state().isSettled();
+        if (isOpen != known.open) {
+            known.open = isOpen;
+            open += isOpen ? 1 : -1;
+        }
+    }
+
+    private ResultEntry counting(String name, Known known) {
+        MemberState unnamed =
+                rosterCovered && unnamedKeepNanos > 0 ? new MemberState.Gone() : new MemberState.Waiting();
+        return known.counting(reportedUntil.containsKey(name), unnamed);
+    }
+
+    /** Whether the member has reported a final state, successful or not. */
+    boolean hasEndedAt(NodeId member) {
+        Known known = members.get(member.name());
+        return known != null
+                && known.node.equals(member)
+                && known.report != null
+                && known.report.state().isFinal();
+    }
+
+    /** When {@link #expire} has something to do, or {@link TreeProtocol#NEVER}. */
+    long nextExpiryNanos() {
+        return nextExpiryNanos;
+    }
+
+    /**
+     * Treats members as gone that are not in the roster and have stopped reporting.
+     *
+     * @return whether there were any
+     */
+    boolean expire(long nowNanos) {
+        if (nowNanos < nextExpiryNanos) {
+            return false;
+        }
+        List<String> expired = reportedUntil.entrySet().stream()
+                .filter(reported -> nowNanos >= reported.getValue())
+                .map(Map.Entry::getKey)
+                .toList();
+        expired.forEach(reportedUntil::remove);
+        nextExpiryNanos =
+                reportedUntil.values().stream().mapToLong(Long::longValue).min().orElse(TreeProtocol.NEVER);
+        for (String name : expired) {
+            Known known = members.get(name);
+            if (known != null) {
+                count(name, known);
+            }
+        }
+        return !expired.isEmpty();
+    }
+
+    /**
+     * Resumes waiting, for a limited time, for the members that count as gone. This applies only to members whose last
+     * report was not final, and that have not left the group deliberately. Called when a source that reads the content
+     * from a pipe or an origin server has read all of it. A member that counts as gone may have returned in the
+     * meantime, but sent no reports because the source had no new data for it.
+     */
+    void awaitReturned(long nowNanos) {
+        members.forEach((name, known) -> {
+            boolean hasLeft = known.word != null && known.word.state() instanceof MemberState.Left;
+            boolean isUnderWay = known.report != null && !known.report.state().isFinal();
+            if (!known.open && isUnderWay && !hasLeft) {
+                countByReports(name, nowNanos + returnedKeepNanos);
+                count(name, known);
+            }
+        });
+    }
+
+    private void countByReports(String name, long untilNanos) {
+        reportedUntil.put(name, untilNanos);
+        nextExpiryNanos = Math.min(nextExpiryNanos, untilNanos);
+    }
+
+    /**
+     * Records that the table now has an entry for every recipient in the root's roster.
+     *
+     * @return false if that was already known
+     */
+    boolean coverRoster() {
+        if (rosterCovered) {
+            return false;
+        }
+        rosterCovered = true;
+        coverageUntold = true;
+        members.forEach(this::count);
+        return true;
+    }
+
+    /** Returns the members without a settled result. */
+    List<NodeId> open() {
+        return members.values().stream()
+                .filter(known -> known.open)
+                .map(known -> known.node)
+                .toList();
+    }
+
+    /**
+     * Returns the members without a settled result that have been silent for {@code silenceNanos}. Each is returned
+     * once per such period.
+     *
+     * @param atMost the maximum number to return; more may remain
+     */
+    List<NodeId> takeSilent(long nowNanos, long silenceNanos, int atMost) {
+        List<NodeId> silent = new ArrayList<>();
+        for (Known known : members.values()) {
+            if (known.open && nowNanos - known.heardNanos >= silenceNanos && silent.size() < atMost) {
+                known.heardNanos = nowNanos;
+                silent.add(known.node);
+            }
+        }
+        return silent;
+    }
+
+    /** Whether any incarnation of the member is among the results. */
+    boolean knows(NodeId member) {
+        return members.containsKey(member.name());
+    }
+
+    /** Whether this incarnation of the member, or a later one, is among the results. */
+    boolean knowsIncarnation(NodeId member) {
+        Known known = members.get(member.name());
+        return known != null && known.node.compareTo(member) >= 0;
+    }
+
+    int size() {
+        return members.size();
+    }
+
+    boolean hasOpen() {
+        return open > 0;
+    }
+
+    /**
+     * Returns the verified bytes of each member that is receiving the file or has it. Failed and departed members are
+     * omitted.
+     */
+    SortedMap<NodeId, Long> heldBytes(long fileBytes) {
+        SortedMap<NodeId, Long> held = new TreeMap<>();
+        members.forEach((name, known) -> {
+            MemberState state = counting(name, known).state();
+            if (state instanceof MemberState.Receiving receiving) {
+                held.put(known.node, receiving.verifiedBytes());
+            } else if (state instanceof MemberState.Verified && !known.isStruck()) {
+                held.put(known.node, fileBytes);
+            }
+        });
+        return held;
+    }
+
+    /** Whether the table has an entry for every recipient in the roster, and every member has a settled result. */
+    boolean isComplete() {
+        return rosterCovered && open == 0;
+    }
+
+    /** Marks all entries as unsent, because the path to the source now leads through another neighbour. */
+    void tellAnew() {
+        untold.addAll(members.keySet());
+        coverageUntold = rosterCovered;
+    }
+
+    boolean hasNews() {
+        return !untold.isEmpty() || coverageUntold;
+    }
+
+    /** Whether the source needs some of the unsent changes to complete the transfer. */
+    boolean hasDecisiveNews() {
+        return settledUntold || coverageUntold;
+    }
+
+    /** Returns the next unsent entries in a message of bounded size, and marks them as sent. More may remain. */
+    TransferMessage.Results takeNews(TransferId id, int entriesMax) {
+        List<ResultEntry> entries = new ArrayList<>();
+        int room = entriesMax;
+        while (!untold.isEmpty()) {
+            Known known = members.get(untold.first());
+            List<ResultEntry> more = known == null ? List.of() : known.entries();
+            for (ResultEntry entry : more) {
+                room -= entry.places();
+            }
+            if (!entries.isEmpty() && room < 0) {
+                return new TransferMessage.Results(id, entries, false);
+            }
+            entries.addAll(more);
+            untold.pollFirst();
+        }
+        coverageUntold = false;
+        settledUntold = false;
+        return new TransferMessage.Results(id, entries, rosterCovered);
+    }
+
+    /** Returns true once, after the size limit has first rejected a member. */
+    boolean takeRefusal() {
+        boolean news = refusalUntold;
+        refusalUntold = false;
+        return news;
+    }
+
+    /** The outcome as known so far. */
+    TransferOutcome outcome(
+            TransferId id,
+            RecipientSet recipients,
+            boolean complete,
+            Optional<String> sourceFailure,
+            long summedBytes) {
+        List<NodeId> verified = new ArrayList<>();
+        List<ResultEntry> unverified = new ArrayList<>();
+        SortedMap<String, HookRun> hooks = new TreeMap<>();
+        SortedMap<String, Long> lacking = new TreeMap<>();
+        List<SavedBytes> saved = new ArrayList<>();
+        members.forEach((name, known) -> {
+            ResultEntry entry = counting(name, known);
+            if (entry.state() instanceof MemberState.Verified state) {
+                verified.add(entry.node());
+                state.hook().ifPresent(run -> hooks.put(name, run));
+                state.lackingBytes().ifPresent(bytes -> lacking.put(name, bytes));
+                state.saved().ifPresent(saved::add);
+            } else {
+                unverified.add(entry);
+            }
+        });
+        List<String> absent = recipients.members().stream()
+                .filter(name -> rosterCovered && !members.containsKey(name))
+                .toList();
+        return new TransferOutcome(
+                id,
+                members.size(),
+                verified.size(),
+                complete,
+                verified,
+                unverified,
+                absent,
+                sourceFailure,
+                hooks,
+                lacking,
+                summedBytes,
+                saved);
+    }
+}

@@ -1,0 +1,521 @@
+package dev.banyan.overlay.engine.bulk.coordinator;
+
+import dev.banyan.overlay.engine.bulk.plan.ExtraRelays;
+import dev.banyan.overlay.engine.bulk.plan.PairReachability;
+import dev.banyan.overlay.engine.bulk.plan.RosterMember;
+import dev.banyan.overlay.engine.bulk.plan.Route;
+import dev.banyan.overlay.engine.bulk.plan.StripePlan;
+import dev.banyan.overlay.engine.bulk.transfer.AccessRate;
+import dev.banyan.overlay.engine.bulk.transfer.MemberState;
+import dev.banyan.overlay.engine.bulk.transfer.RecipientSet;
+import dev.banyan.overlay.engine.bulk.transfer.TransferId;
+import dev.banyan.tree.protocol.Member;
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.Site;
+import dev.banyan.tree.protocol.TreeEvent;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the <em>roster</em>, the root's list of the members in its tree, and applies the roster's changes to all
+ * transfers. The roster determines which members are recipients, which of them have gone, and whether the source is
+ * still in the group. Only the root has a roster.
+ *
+ * <p>A transfer's <em>results</em> hold the state of each recipient. The root writes a <em>roster entry</em> into them
+ * for each recipient: waiting (it is in the tree), left (it departed on purpose) or gone (it died or did not reattach
+ * in time). The root also computes each transfer's <em>plan</em>, which says which member relays chunks to which. A
+ * large plan is sent as one <em>route</em> per member, which holds only that member's part. A <em>site</em> is a
+ * location, such as a data centre.
+ */
+final class MemberTracker {
+    final CacheHolders holders = new CacheHolders();
+
+    private RosterMember here;
+    private final GroupView view;
+    private final CoordinatorSettings settings;
+    private final KnownTransfers transfers;
+    private final DisconnectedMembers lost;
+    private final JoiningMembers arrivals;
+    private final FailedDials failedDials = new FailedDials();
+    private final IncrementalWork work = new IncrementalWork();
+    private long nowNanos;
+    /**
+     * The roster, including this node; null unless this node is the root. Members other than this node are added and
+     * removed only by actions that are queued in {@link #work}.
+     */
+    private @Nullable NavigableMap<NodeId, RosterMember> members;
+    /** An immutable copy of {@link #members} for planning; created on demand. */
+    private @Nullable SortedMap<NodeId, RosterMember> snapshot;
+    /** Whether {@link #members} includes all members that the tree knew when this node became its root. */
+    private boolean whole;
+    /** When a member last reattached to this root on another path. */
+    private long repairedNanos = Long.MIN_VALUE;
+
+    MemberTracker(Member self, CoordinatorSettings settings, KnownTransfers transfers, GroupView view) {
+        this.view = view;
+        this.here = new RosterMember(self, Optional.empty());
+        this.settings = settings;
+        this.transfers = transfers;
+        this.lost = new DisconnectedMembers(settings.lostPatience().toNanos());
+        this.arrivals = new JoiningMembers(settings.lostPatience());
+    }
+
+    /** Whether this node is the root and has finished loading the roster. */
+    boolean isWhole() {
+        return whole;
+    }
+
+    /** Returns a snapshot of the roster; null if this node is not the root or is still loading the roster. */
+    @Nullable
+    SortedMap<NodeId, RosterMember> members() {
+        NavigableMap<NodeId, RosterMember> all = members;
+        if (all != null && whole && snapshot == null) {
+            snapshot = Collections.unmodifiableSortedMap(new TreeMap<>(all));
+        }
+        return snapshot;
+    }
+
+    /** A member's site, as far as the root knows it. */
+    Site siteOf(NodeId node) {
+        RosterMember member = members == null ? null : members.get(node);
+        return Optional.ofNullable(member)
+                .flatMap(known -> known.member().site())
+                .or(() -> view.siteOf(node))
+                .orElse(Site.NONE);
+    }
+
+    /** Records that this node has moved to another site. */
+    void siteChanged(Site site) {
+        here = here.in(site);
+        NavigableMap<NodeId, RosterMember> all = members;
+        if (all != null) {
+            work.then(() -> {
+                all.computeIfPresent(here.id(), (node, known) -> known.in(site));
+                changed(all);
+            });
+        }
+    }
+
+    /**
+     * Queues a member's route to be sent again. Does nothing unless this node is the root and the plan is sent as
+     * routes.
+     */
+    void resendRoute(TransferRecord transfer, NodeId member) {
+        if (transfer.routes.newest != null && members != null && members.containsKey(member)) {
+            transfer.routes.wanted.add(member);
+            transfer.markDirty();
+        }
+    }
+
+    /**
+     * Returns a member's route, without the peers that have left the roster; empty if this node has no plan or does not
+     * know the member.
+     */
+    Optional<Route> routeOf(TransferRecord transfer, NodeId node) {
+        NavigableMap<NodeId, RosterMember> all = members;
+        StripePlan plan = transfer.plan;
+        RosterMember member = all == null ? null : all.get(node);
+        return all == null || plan == null || member == null
+                ? Optional.empty()
+                : Optional.of(
+                        Route.of(plan, member, transfer.recipientTest().test(node), other -> !all.containsKey(other))
+                                .withPullPeers(plan, member.site(), transfer.header));
+    }
+
+    /**
+     * Returns the members to include in the transfer's plan; null unless this node is the root and knows all members.
+     * These are the recipients and the source, the members that can serve the content from their caches ({@link
+     * CacheHolders}), and non-recipients that are needed as relays ({@link ExtraRelays}).
+     */
+    @Nullable
+    SortedMap<NodeId, RosterMember> recipientsOf(TransferRecord transfer) {
+        SortedMap<NodeId, RosterMember> all = members();
+        if (all == null || transfer.header.isForAll()) {
+            return all;
+        }
+        NavigableMap<NodeId, RosterMember> recipients = new TreeMap<>(all);
+        recipients.keySet().removeIf(member -> !transfer.involves(member));
+        holders.addTo(recipients, transfer, all);
+        ExtraRelays.addTo(recipients, transfer.header.source(), all, transfer.plan);
+        return recipients;
+    }
+
+    /**
+     * Adds the members that have joined a shared download (content from an origin server that any member may request)
+     * to the transfer's results and its next plan.
+     */
+    void joined(TransferRecord transfer, List<NodeId> recipients) {
+        NavigableMap<NodeId, RosterMember> all = members;
+        if (all != null) {
+            work.forEach(recipients, member -> {
+                if (all.containsKey(member)) {
+                    tell(transfer, member, new MemberState.Waiting());
+                }
+            });
+            work.then(() -> {
+                transfer.schedule.rosterChanged();
+                transfer.markDirty();
+            });
+        }
+    }
+
+    /** Whether the member is in the roster, accepts connections and is allowed to have children in the tree. */
+    boolean canRelay(NodeId node) {
+        RosterMember member = members == null ? null : members.get(node);
+        return member != null && node.isDialable() && member.member().slots() > 0;
+    }
+
+    /**
+     * Whether this node is the root, has finished loading the roster, and does not have the member in it. Members are
+     * removed from the roster when they leave or die.
+     */
+    boolean isStruck(NodeId member) {
+        NavigableMap<NodeId, RosterMember> all = members;
+        return all != null && whole && !all.containsKey(member);
+    }
+
+    /**
+     * Whether this node is a root, and more of the group's members are in its tree than outside it. The member that
+     * most recently left or whose process exited does not count as outside, so that the survivor in a group of two is a
+     * majority; see {@link JoiningMembers#isMajority}.
+     */
+    boolean hasMajorityAttached() {
+        NavigableMap<NodeId, RosterMember> all = members;
+        return all != null && arrivals.isMajority(here.id(), all.keySet());
+    }
+
+    /** The number of members in the roster, including this node; 0 if it is not the root. */
+    int size() {
+        return members == null ? 0 : members.size();
+    }
+
+    /** The number of members in the roster that have lost their path to this root, but may still be running. */
+    int disconnectedCount() {
+        return members == null ? 0 : view.missingCount() + lost.countAmong(members.keySet());
+    }
+
+    /** Records that a member has left or that its process has exited. */
+    void exited(NodeId member) {
+        arrivals.exited(member);
+    }
+
+    /** Records that a tree link to the member has opened. */
+    void connected(NodeId member) {
+        arrivals.connected(member);
+    }
+
+    /**
+     * Returns the latest time at which this root's tree was under repair. That is the current time while any member is
+     * disconnected, and otherwise the time at which a member last reattached. It is {@link Long#MIN_VALUE} if no member
+     * has ever had to reattach.
+     */
+    long repairedNanos() {
+        return lost.isEmpty() ? repairedNanos : nowNanos;
+    }
+
+    /**
+     * Adds members that have attached to the tree or moved in it. The first call on a new root passes the whole roster.
+     * A new member is not added if the roster already has {@link CoordinatorSettings#membersMax} members.
+     */
+    void attached(List<RosterMember> attached) {
+        NavigableMap<NodeId, RosterMember> known = members;
+        NavigableMap<NodeId, RosterMember> all = known == null ? new TreeMap<>() : known;
+        if (known == null) {
+            members = all;
+            all.put(here.id(), here);
+            work.then(() -> {
+                arrivals.begin(nowNanos);
+                lost.rosterGrew(nowNanos);
+            });
+        }
+        work.forEach(attached, member -> take(member, all));
+        if (known == null) {
+            transfers.all().forEach(transfer -> missOthersThan(all, transfer));
+        }
+        work.then(() -> {
+            whole = true;
+            changed(all);
+        });
+    }
+
+    private void take(RosterMember member, NavigableMap<NodeId, RosterMember> all) {
+        RosterMember before = all.get(member.id());
+        if (before != null) {
+            repairedNanos = nowNanos;
+        } else {
+            lost.rosterGrew(nowNanos);
+        }
+        if (before != null || all.size() < settings.membersMax()) {
+            all.put(member.id(), before == null ? member : member.movedFrom(before));
+        }
+        lost.remove(member.id());
+        tell(member.id(), new MemberState.Waiting());
+        transfers.all().forEach(transfer -> resendIfSelected(transfer, member.id()));
+    }
+
+    /**
+     * Resends a member's route if the transfer has too many recipients to name them in its announcement, and the member
+     * is one of them. Such a member learns only from its route that it is a recipient, so it would not ask for a route
+     * that it has missed.
+     */
+    private void resendIfSelected(TransferRecord transfer, NodeId member) {
+        if (transfer.selected.contains(member.name())) {
+            resendRoute(transfer, member);
+        }
+    }
+
+    /**
+     * Starts the disconnection timeout for the transfer's unfinished members that are not in this new root's roster.
+     * They were lost with the previous root, so no other node would report them as gone.
+     */
+    private void missOthersThan(NavigableMap<NodeId, RosterMember> all, TransferRecord transfer) {
+        work.forEach(() -> transfer.results.open().iterator(), member -> {
+            if (!all.containsKey(member)) {
+                lost.lost(member, nowNanos);
+            }
+        });
+    }
+
+    /**
+     * Handles a source's query about members that have stopped reporting, by starting a timeout for those that are not
+     * in the roster. They may have been lost with the previous root, in which case no other node would report them as
+     * gone.
+     *
+     * @return whether this node is the root, and so has handled the query
+     */
+    boolean missed(TransferRecord transfer, List<NodeId> silent) {
+        NavigableMap<NodeId, RosterMember> all = members;
+        if (all == null) {
+            return false;
+        }
+        work.forEach(silent, member -> {
+            if (!all.containsKey(member)) {
+                tell(transfer, member, new MemberState.Waiting());
+                lost.missed(member, nowNanos);
+            } else {
+                resendIfSelected(transfer, member);
+            }
+        });
+        return true;
+    }
+
+    void detached(List<TreeEvent.MemberDetached> detached) {
+        NavigableMap<NodeId, RosterMember> all = members;
+        if (all == null) {
+            return;
+        }
+        failedDials.forget(
+                detached.stream().map(TreeEvent.MemberDetached::member).collect(Collectors.toCollection(TreeSet::new)));
+        work.forEach(detached, member -> {
+            if (member.departure() != TreeEvent.Departure.LOST) {
+                exited(member.member());
+            }
+            switch (member.departure()) {
+                case LOST -> lost.lost(member.member(), nowNanos);
+                case GONE -> strike(member.member(), new MemberState.Gone(), all);
+                case LEFT -> strike(member.member(), new MemberState.Left(), all);
+            }
+        });
+        work.then(() -> changed(all));
+    }
+
+    /**
+     * Continues the queued work, evicts disconnected members that have not reattached in time, and ends expired waits
+     * for joining members.
+     */
+    void tick(long now) {
+        nowNanos = now;
+        NavigableMap<NodeId, RosterMember> all = members;
+        if (all == null) {
+            return;
+        }
+        List<NodeId> overdue = lost.takeOverdue(nowNanos);
+        if (!overdue.isEmpty()) {
+            work.forEach(overdue, member -> strike(member, new MemberState.Gone(), all));
+            work.then(() -> changed(all));
+        }
+        work.go(1 + transfers.view().size()); // The cost of one action: it updates the roster and each transfer.
+        if (whole && arrivals.nextWakeNanos() <= nowNanos) {
+            transfers.all().forEach(transfer -> cover(transfer, all));
+            arrivals.looked(nowNanos);
+        }
+    }
+
+    /** When {@link #tick} has something to do. */
+    long nextWakeNanos() {
+        return work.isDone() ? Math.min(lost.nextOverdueNanos(), arrivals.nextWakeNanos()) : nowNanos;
+    }
+
+    /** Sets the list of all members of the group, including those that have not attached to the tree. */
+    void group(List<NodeId> group) {
+        arrivals.group(group);
+        NavigableMap<NodeId, RosterMember> all = members;
+        if (all != null && whole) {
+            work.then(() -> transfers.all().forEach(transfer -> cover(transfer, all)));
+        }
+    }
+
+    private void strike(NodeId member, MemberState state, NavigableMap<NodeId, RosterMember> all) {
+        lost.remove(member);
+        all.remove(member);
+        tell(member, state);
+        for (TransferRecord transfer : transfers.all()) {
+            if (transfer.header.source().equals(member)) {
+                transfer.sourceLeft(nowNanos);
+            }
+        }
+    }
+
+    /** Records the member's roster entry in all transfers. */
+    private void tell(NodeId member, MemberState state) {
+        transfers.all().forEach(transfer -> tell(transfer, member, state));
+    }
+
+    /**
+     * Records the member's roster entry in one transfer, if the member takes part in it. A departure is recorded only
+     * if the transfer's results already list the member.
+     */
+    private void tell(TransferRecord transfer, NodeId member, MemberState state) {
+        boolean isMember = !state.isFinal() || transfer.results.knows(member);
+        if (isMember && transfer.involves(member)) {
+            transfer.results.merge(new ResultEntry(member, 0, state), nowNanos);
+            transfer.markDirty();
+        }
+    }
+
+    private void changed(NavigableMap<NodeId, RosterMember> all) {
+        snapshot = null;
+        for (TransferRecord transfer : transfers.all()) {
+            transfer.schedule.rosterChanged();
+            cover(transfer, all);
+        }
+    }
+
+    /**
+     * Marks the transfer's results as including every recipient in the roster, and records whether the source is in the
+     * roster. If the transfer delivers a version of a directory that a member has requested, a disconnected source
+     * counts as absent even while it is in the roster.
+     *
+     * <p>So that the transfer does not end without some recipients, the mark is delayed until this node knows the names
+     * of all recipients and {@link JoiningMembers} has stopped waiting for members to attach. Members attach late
+     * because a forming group briefly has several roots, and because the children of a failed root need time to find
+     * the new root.
+     */
+    private void cover(TransferRecord transfer, NavigableMap<NodeId, RosterMember> all) {
+        TransferId id = transfer.header.id();
+        boolean awaitsNamed = arrivals.isNamedAwaited(id, namedBy(transfer), all.keySet(), nowNanos);
+        if (!arrivals.areAwaited(id, all.keySet(), nowNanos) && !awaitsNamed && transfer.knowsRecipients()) {
+            transfer.results.coverRoster();
+        }
+        NodeId source = transfer.header.source();
+        if (transfer.header.kind().isRequestedCopy() && lost.contains(source)) {
+            transfer.supplierDisconnected(nowNanos);
+        } else {
+            transfer.noteSource(all.containsKey(source), nowNanos);
+        }
+        transfer.markDirty();
+    }
+
+    private static Collection<String> namedBy(TransferRecord transfer) {
+        RecipientSet recipients = transfer.header.recipients();
+        return recipients.isSelection() ? transfer.selected : recipients.names();
+    }
+
+    /** Discards the roster, because this node is no longer the root. */
+    void lose() {
+        members = null;
+        snapshot = null;
+        whole = false;
+        work.clear();
+        lost.clear();
+        arrivals.clear();
+        transfers.all().forEach(transfer -> transfer.noteSource(true, nowNanos));
+    }
+
+    /** On the root, adds the recipients of a new transfer to its results. */
+    void begun(TransferRecord transfer) {
+        NavigableMap<NodeId, RosterMember> all = members;
+        if (all != null) {
+            NodeId source = transfer.header.source();
+            failedDials.expire(nowNanos);
+            // If members receive the content only on request (see joined()), only the source is added here.
+            NavigableMap<NodeId, RosterMember> candidates =
+                    transfer.header.kind().distribution().namesRecipients()
+                            ? all
+                            : all.subMap(source, true, source, true);
+            work.forEach(candidates.keySet(), member -> tell(transfer, member, new MemberState.Waiting()));
+            work.then(() -> {
+                if (!transfer.header.recipients().areAll()) {
+                    arrivals.named(transfer.header.id(), nowNanos);
+                }
+                cover(transfer, all);
+            });
+        }
+    }
+
+    /**
+     * Called on the source of a new transfer, which need not be the root. If the transfer is to all members, it does
+     * not end until the nodes that have recently joined the group appear in its results or depart, or a timeout
+     * expires. The root may not know those nodes yet.
+     */
+    void expectRecentMembers(TransferRecord transfer, long now) {
+        if (transfer.header.isForAll()) {
+            transfer.results.expect(
+                    new ExpectedMembers(view, now + settings.lostPatience().toNanos()));
+        }
+    }
+
+    /** Returns which pairs of members can connect. Call it only while {@link #members()} does not return null. */
+    PairReachability reachability() {
+        return failedDials.among(Objects.requireNonNull(members()));
+    }
+
+    /** Records a member's report of whether it could connect to a peer, and returns whether this node is the root. */
+    boolean told(TransferMessage.Reachability report) {
+        RosterMember member = members == null ? null : members.get(report.member());
+        RosterMember peer = members == null ? null : members.get(report.peer());
+        boolean isolated = report.isolated().orElse(false);
+        if (member != null
+                && peer != null
+                && failedDials.reported(member, peer, report.reachable(), isolated, nowNanos)) {
+            for (TransferRecord transfer : transfers.all()) {
+                transfer.schedule.dialsChanged(nowNanos);
+                transfer.markDirty();
+            }
+        }
+        return members != null;
+    }
+
+    /**
+     * Records the download and upload rates that a member has reported.
+     *
+     * @return whether this node is the root, and so has handled the report
+     */
+    boolean told(NodeId member, AccessRate rate) {
+        NavigableMap<NodeId, RosterMember> all = members;
+        if (all == null) {
+            return false;
+        }
+        work.then(() -> told(member, rate, all));
+        return true;
+    }
+
+    private void told(NodeId member, AccessRate rate, NavigableMap<NodeId, RosterMember> all) {
+        RosterMember before = all.get(member);
+        if (before != null) {
+            all.put(member, before.with(rate));
+
+            snapshot = null;
+            transfers.all().forEach(transfer -> transfer.schedule.ratesChanged());
+        }
+    }
+}

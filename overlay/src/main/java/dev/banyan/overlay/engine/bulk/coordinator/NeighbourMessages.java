@@ -1,0 +1,328 @@
+package dev.banyan.overlay.engine.bulk.coordinator;
+
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.engine.bulk.transfer.TransferId;
+import dev.banyan.tree.protocol.LinkRole;
+import dev.banyan.tree.protocol.NodeId;
+import java.util.Optional;
+
+/** Validates the transfer messages from tree neighbours and dispatches them. */
+final class NeighbourMessages {
+    private final Neighbourhood neighbourhood;
+    private final KnownTransfers transfers;
+    private final Lifecycle lifecycle;
+    private final Planning planning;
+    private final RouteDistribution routes;
+    private final AccessReports access;
+    private final FetchLeases leases;
+    private final SiteSlots slots;
+
+    NeighbourMessages(
+            Neighbourhood neighbourhood,
+            KnownTransfers transfers,
+            Lifecycle lifecycle,
+            Planning planning,
+            RouteDistribution routes,
+            AccessReports access,
+            FetchLeases leases,
+            SiteSlots slots) {
+        this.neighbourhood = neighbourhood;
+        this.transfers = transfers;
+        this.lifecycle = lifecycle;
+        this.planning = planning;
+        this.routes = routes;
+        this.access = access;
+        this.leases = leases;
+        this.slots = slots;
+    }
+
+    /** Handles a message. Ignores it if the sender is not a neighbour. */
+    void read(NodeId from, TransferMessage message, long nowNanos) {
+        LinkRole role = neighbourhood.role(from);
+        if (role != null) {
+            message.accept(new Reading(from, role, nowNanos));
+        }
+    }
+
+    private final class Reading implements TransferMessage.Visitor {
+        private final NodeId from;
+        private final LinkRole role;
+        private final long nowNanos;
+
+        Reading(NodeId from, LinkRole role, long nowNanos) {
+            this.from = from;
+            this.role = role;
+            this.nowNanos = nowNanos;
+        }
+
+        @Override
+        public void announce(TransferMessage.Announce message) {
+            TransferId id = message.header().id();
+            TransferRecord newer = transfers.newerThan(message.header());
+            if (newer != null) {
+                newer.announce(from);
+                return;
+            }
+            TransferMessage.Ended lastWord = transfers.lastWord(id);
+            if (lastWord != null && !lastWord.sourceGone()) {
+                neighbourhood.tell(from, lastWord);
+                return;
+            }
+            // The transfer may have ended here only because its source seemed gone, for example during a partition. The
+            // announcement shows that the source is reachable, so the transfer starts again.
+            transfers.forgetEnd(id);
+            boolean sparesEarlier = message.sparesEarlier().orElse(false);
+            lifecycle.endSuperseded(message.header(), sparesEarlier);
+            Optional<String> wrong = wrong(message);
+            if (wrong.isPresent()) {
+                lifecycle.refuse(id, "announced by " + from + wrong.get());
+                return;
+            }
+            TransferRecord transfer = transfers.get(id);
+            boolean wasKnown = transfer != null;
+            if (transfer == null) {
+                lifecycle.withdrawFor(message.header(), sparesEarlier, nowNanos);
+                transfer = lifecycle.begin(
+                        message.header(),
+                        Optional.of(from),
+                        message.limit(),
+                        message.content(),
+                        message.trace(),
+                        sparesEarlier,
+                        nowNanos);
+            } else {
+                heardLimit(transfer, message.limit());
+            }
+            if (role == LinkRole.PARENT && !transfer.isKnownTo(from)) {
+                lifecycle.tellNames(transfer, from);
+            }
+            transfer.announcedBy(from, role, message);
+            if (wasKnown && message.content().isPresent()) {
+                transfer.contentCameLate(from);
+            }
+        }
+
+        private Optional<String> wrong(TransferMessage.Announce message) {
+            TransferHeader header = message.header();
+            Optional<InlineContent> content = message.content();
+            if (content.isPresent() && content.get().length() != header.fileBytes()) {
+                return Optional.of(" with " + content.get().length() + " of " + header.fileBytes() + " bytes");
+            }
+            TransferRecord transfer = transfers.get(header.id());
+            if (transfer != null) {
+                return transfer.header.agreesWith(header)
+                        ? Optional.empty()
+                        : Optional.of(" with a conflicting header");
+            }
+            Optional<String> noRoom = transfers.noRoom(header);
+            if (noRoom.isPresent()) {
+                return Optional.of(": " + noRoom.get());
+            }
+            return header.source().equals(neighbourhood.self)
+                    ? Optional.of(" with this node as its source, but this node did not send it")
+                    : Optional.empty();
+        }
+
+        @Override
+        public void limit(TransferMessage.Limit message) {
+            TransferRecord transfer = transfers.get(message.id());
+            if (transfer != null) {
+                heardLimit(transfer, message.limit());
+            }
+        }
+
+        @Override
+        public void signed(TransferMessage.Signed message) {
+            TransferRecord transfer = transfers.get(message.id());
+            if (transfer != null && !transfer.isSource) {
+                lifecycle.signed(transfer, message.signature(), from);
+            }
+        }
+
+        private void heardLimit(TransferRecord transfer, TransferLimit limit) {
+            if (!limit.isNewerThan(transfer.limit)) {
+                return;
+            }
+            if (transfer.isSource) {
+                lifecycle.refuse(
+                        transfer.header.id(), from + " sent a rate limit that this node, the source, did not set");
+            } else {
+                lifecycle.limit(transfer, limit, from);
+            }
+        }
+
+        @Override
+        public void accessTold(TransferMessage.AccessTold message) {
+            if (role == LinkRole.CHILD) {
+                access.tell(message.member(), message.rate(), nowNanos);
+            }
+        }
+
+        @Override
+        public void missed(TransferMessage.Missed message) {
+            TransferRecord transfer = transfers.get(message.id());
+            if (transfer != null && role == LinkRole.CHILD) {
+                lifecycle.missed(transfer, message.members());
+            }
+        }
+
+        @Override
+        public void plan(TransferMessage.Plan message) {
+            TransferRecord transfer = transfers.get(message.id());
+            if (transfer != null) {
+                planning.received(transfer, from, message, nowNanos)
+                        .ifPresent(reason -> lifecycle.refuse(message.id(), from + " sent an invalid plan: " + reason));
+            }
+        }
+
+        @Override
+        public void routes(TransferMessage.Routes message) {
+            TransferRecord transfer = transfers.get(message.id());
+            if (transfer != null) {
+                routes.received(transfer, from, message, nowNanos);
+            }
+        }
+
+        @Override
+        public void routeWanted(TransferMessage.RouteWanted message) {
+            TransferRecord transfer = transfers.get(message.id());
+            if (transfer != null && role == LinkRole.CHILD) {
+                routes.wanted(transfer, message.member());
+            }
+        }
+
+        @Override
+        public void recipientsNamed(TransferMessage.RecipientsNamed message) {
+            TransferRecord transfer = transfers.get(message.id());
+            if (transfer != null
+                    && role == LinkRole.CHILD
+                    && transfer.header.recipients().isSelection()) {
+                lifecycle.named(transfer, message.names());
+            }
+        }
+
+        @Override
+        public void progress(TransferMessage.Progress message) {
+            TransferRecord transfer = transfers.get(message.id());
+            if (transfer != null) {
+                transfer.results.heardSum(from, message.verifiedBytes());
+            }
+        }
+
+        @Override
+        public void ended(TransferMessage.Ended message) {
+            TransferRecord transfer = transfers.get(message.id());
+            if (transfer != null && knowsBetter(transfer, message)) {
+                transfer.announce(from);
+            } else {
+                lifecycle.end(message, from);
+            }
+        }
+
+        @Override
+        public void recipientsJoined(TransferMessage.RecipientsJoined message) {
+            TransferRecord transfer = transfers.get(message.id());
+            if (transfer != null && role == LinkRole.CHILD && transfer.header.isOpen()) {
+                lifecycle.joined(transfer, message.members());
+            }
+        }
+
+        @Override
+        public void recipientsLeft(TransferMessage.RecipientsLeft message) {
+            TransferRecord transfer = transfers.get(message.id());
+            if (transfer != null && role == LinkRole.CHILD) {
+                lifecycle.left(transfer, message.members());
+            }
+        }
+
+        @Override
+        public void claimFetch(TransferMessage.ClaimFetch message) {
+            if (role == LinkRole.CHILD) {
+                leases.claimed(message, from, nowNanos);
+            }
+        }
+
+        @Override
+        public void fetchGranted(TransferMessage.FetchGranted message) {
+            if (role == LinkRole.PARENT) {
+                leases.granted(message, nowNanos);
+            }
+        }
+
+        @Override
+        public void fetchProgressed(TransferMessage.FetchProgressed message) {
+            if (role == LinkRole.CHILD) {
+                leases.progressed(message, nowNanos);
+            }
+        }
+
+        @Override
+        public void leaseOffered(TransferMessage.LeaseOffered message) {
+            leases.offered(message, role != LinkRole.PARENT, nowNanos);
+        }
+
+        @Override
+        public void contentSought(TransferMessage.ContentSought message) {
+            leases.cacheLookup.sought(message, from, nowNanos);
+        }
+
+        @Override
+        public void cachesSearched(TransferMessage.CachesSearched message) {
+            leases.cacheLookup.searched(message, from);
+        }
+
+        @Override
+        public void contentKept(TransferMessage.ContentKept message) {
+            if (role == LinkRole.CHILD) {
+                leases.kept(message, from, nowNanos);
+            }
+        }
+
+        @Override
+        public void slotWanted(TransferMessage.SlotWanted message) {
+            if (role == LinkRole.CHILD) {
+                slots.wanted(message, nowNanos);
+            }
+        }
+
+        @Override
+        public void slotGranted(TransferMessage.SlotGranted message) {
+            if (role == LinkRole.PARENT) {
+                slots.granted(message);
+            }
+        }
+
+        @Override
+        public void reachability(TransferMessage.Reachability message) {
+            if (role == LinkRole.CHILD) {
+                access.tell(message);
+            }
+        }
+
+        /**
+         * Whether to reject a neighbour's message that ends a transfer.
+         *
+         * <p>If the message says that the source seems gone, the source itself rejects it. So does a node whose path to
+         * the source leads through another neighbour.
+         *
+         * <p>If the message gives any other reason, all nodes except the source accept it. The source accepts it only
+         * if the transfer distributes a download from an external server, because another member can take over the
+         * download.
+         */
+        private boolean knowsBetter(TransferRecord transfer, TransferMessage.Ended message) {
+            boolean otherWay =
+                    transfer.towardsSource().filter(way -> !way.equals(from)).isPresent();
+            return message.sourceGone()
+                    ? transfer.isSource || otherWay
+                    : transfer.isSource && !transfer.header.isOpen();
+        }
+
+        @Override
+        public void results(TransferMessage.Results message) {
+            TransferRecord transfer = transfers.get(message.id());
+            if (transfer != null) {
+                transfer.heard(from, message, nowNanos);
+            }
+        }
+    }
+}

@@ -1,0 +1,82 @@
+package dev.banyan.overlay.engine.bulk.coordinator;
+
+import dev.banyan.tree.protocol.LinkRole;
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.Site;
+import java.util.Collections;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Tracks this node's neighbours in the group's tree, and sends messages to them. */
+final class Neighbourhood {
+    final NodeId self;
+
+    /** This node's site: its location, such as a data centre. */
+    Site site = Site.NONE;
+
+    /** Whether this node is short of CPU time. */
+    boolean starved;
+
+    private final TreeMap<NodeId, LinkRole> roles = new TreeMap<>();
+    private final Consumer<CoordinatorEffect> effects;
+
+    Neighbourhood(NodeId self, Consumer<CoordinatorEffect> effects) {
+        this.self = self;
+        this.effects = effects;
+    }
+
+    void add(NodeId peer, LinkRole role) {
+        roles.put(peer, role);
+    }
+
+    /** Removes a peer, and returns whether it was a neighbour. */
+    boolean remove(NodeId peer) {
+        return roles.remove(peer) != null;
+    }
+
+    /** Returns the peer's role relative to this node; null if it is not a neighbour. */
+    @Nullable
+    LinkRole role(NodeId peer) {
+        return roles.get(peer);
+    }
+
+    Set<NodeId> peers() {
+        return Collections.unmodifiableSet(roles.keySet());
+    }
+
+    Stream<NodeId> children() {
+        return roles.keySet().stream().filter(peer -> roles.get(peer) == LinkRole.CHILD);
+    }
+
+    void tell(NodeId peer, TransferMessage message) {
+        effects.accept(new CoordinatorEffect.SendMessage(peer, message));
+    }
+
+    boolean hasParent() {
+        return roles.containsValue(LinkRole.PARENT);
+    }
+
+    /** Sends the message to all neighbours except {@code saidBy}, from which it came. */
+    void passOn(TransferMessage message, @Nullable NodeId saidBy) {
+        for (NodeId peer : roles.keySet()) {
+            if (!peer.equals(saidBy)) {
+                tell(peer, message);
+            }
+        }
+    }
+
+    /**
+     * Sends the message to this node's parent. Does nothing if there is no parent. While the node changes parents, it
+     * briefly has two, and both receive the message.
+     */
+    void tellParent(TransferMessage message) {
+        roles.forEach((peer, role) -> {
+            if (role == LinkRole.PARENT) {
+                tell(peer, message);
+            }
+        });
+    }
+}

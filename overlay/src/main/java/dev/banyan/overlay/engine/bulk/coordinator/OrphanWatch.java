@@ -1,0 +1,149 @@
+package dev.banyan.overlay.engine.bulk.coordinator;
+
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.TreeProtocol;
+import java.util.Comparator;
+import java.util.LongSummaryStatistics;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/**
+ * Monitors, on the root of the tree, the recipients of a transfer whose source (the member that sent the file) is no
+ * longer in the group. The transfer continues while the recipients make progress by relaying chunks to each other. They
+ * may stall because the source was their only connection to each other. One recipient, normally the one with the most
+ * bytes, then becomes the <em>stand-in</em>. The root makes a new plan (an assignment of relays) with the stand-in in
+ * place of the source.
+ *
+ * <p>A <em>supply</em> is a transfer of a stored directory version that members have requested. If a supply ends, any
+ * other <em>holder</em>, a member that stores the version, can start a new one.
+ */
+final class OrphanWatch {
+    /**
+     * A <em>stall period</em> is a time without progress. It lasts this many intervals between progress reports, plus
+     * {@link ResultReports#reportDelayNanos}.
+     */
+    private static final int STALL_INTERVALS = 2;
+
+    /**
+     * The number of stall periods after which a supply is abandoned although it has a stand-in. A supply is not
+     * abandoned if a recipient has a complete copy.
+     */
+    private static final int STAND_IN_STALLS = 3;
+
+    private final TransferHeader header;
+    private final ResultReports results;
+    private final long intervalNanos;
+    private final long keepNanos;
+
+    /**
+     * The recipients whose progress keeps the transfer alive: those that reported within the time {@code orphan-keep}
+     * (a setting) after the loss of the source. Recipients that join later only copy the same incomplete content, so
+     * counting their progress could prolong the transfer forever. Once any recipient has the whole file, all recipients
+     * count. In a supply, this set is never used.
+     */
+    private final Set<NodeId> counted = new TreeSet<>();
+
+    private final long admitsUntilNanos;
+
+    private Optional<NodeId> standIn = Optional.empty();
+    private long nextCheckNanos;
+    private long progressBytes = -1;
+    private long progressNanos;
+    private boolean abandoned;
+
+    OrphanWatch(TransferHeader header, ResultReports results, CoordinatorSettings settings, long nowNanos) {
+        this.header = header;
+        this.results = results;
+        this.intervalNanos = settings.progressInterval().toNanos();
+        this.keepNanos = settings.orphanKeep().toNanos();
+        this.admitsUntilNanos = nowNanos + keepNanos;
+        this.nextCheckNanos = nowNanos;
+        this.progressNanos = nowNanos;
+    }
+
+    /**
+     * Evaluates the recipients' progress reports if a check is due. The cost is proportional to the number of
+     * recipients.
+     *
+     * @param sourceGone false while the source may still be attaching to a new root
+     * @param canRelay whether a member is in the group and may upload
+     */
+    void check(long nowNanos, boolean sourceGone, Predicate<NodeId> canRelay) {
+        if (nowNanos < nextWakeNanos()) {
+            return;
+        }
+        nextCheckNanos = nowNanos + intervalNanos;
+        SortedMap<NodeId, Long> held = results.heldBytes();
+        LongSummaryStatistics bytes =
+                held.values().stream().mapToLong(Long::longValue).summaryStatistics();
+        // For a supply of which no recipient has a complete copy, only the recipient with the most bytes counts. If
+        // that recipient is stuck, waiting for slower ones would only delay the switch to another holder.
+        boolean replaceable = header.kind().isRequestedCopy() && bytes.getMax() < header.fileBytes();
+        if (nowNanos < admitsUntilNanos) {
+            counted.addAll(held.keySet());
+        }
+        long progress = replaceable
+                ? bytes.getMax()
+                : counted.stream()
+                        .mapToLong(member -> held.getOrDefault(member, 0L))
+                        .sum();
+        progress = bytes.getMax() == header.fileBytes() ? bytes.getSum() : progress;
+        if (progress > progressBytes) {
+            progressNanos = nowNanos;
+        }
+        progressBytes = progress;
+        long stalls = (nowNanos - progressNanos) / (STALL_INTERVALS * intervalNanos + results.reportDelayNanos());
+        if (!sourceGone || stalls == 0) {
+            return;
+        }
+        Optional<NodeId> next = held.size() > 1 ? choose(held, canRelay) : Optional.empty();
+        if (next.isPresent() && !next.equals(standIn)) {
+            standIn = next;
+            progressNanos = nowNanos;
+        } else {
+            abandoned = replaceable && (next.isEmpty() || stalls >= STAND_IN_STALLS);
+        }
+    }
+
+    /**
+     * Chooses the stand-in: a member with the whole file, else the current stand-in, else the member with the most
+     * bytes. The current stand-in is kept where possible, because a change loses the chunks in flight. A member with
+     * the whole file takes precedence because it opens no connections itself, so the others reach it only if the plan
+     * makes it the source.
+     */
+    private Optional<NodeId> choose(SortedMap<NodeId, Long> held, Predicate<NodeId> canRelay) {
+        Predicate<NodeId> isComplete = member -> held.getOrDefault(member, 0L) == header.fileBytes();
+        return held.keySet().stream()
+                .filter(canRelay)
+                .max(Comparator.comparing(isComplete::test)
+                        .thenComparing(member -> standIn.equals(Optional.of(member)))
+                        .thenComparing(member -> held.getOrDefault(member, 0L)));
+    }
+
+    /** The recipient that takes the place of the source in plans; empty before the first stall. */
+    Optional<NodeId> standIn() {
+        return standIn;
+    }
+
+    /** Whether this is a supply that must end, so that its recipients turn to another holder. */
+    boolean isAbandoned() {
+        return abandoned;
+    }
+
+    /**
+     * The time until which unfinished recipients keep the transfer alive; {@link Long#MIN_VALUE} if there are none, or
+     * no recipient has any content.
+     */
+    long activeUntilNanos() {
+        return results.hasOpen() && progressBytes > 0 ? progressNanos + keepNanos : Long.MIN_VALUE;
+    }
+
+    /** When {@link #check} is due, or {@link TreeProtocol#NEVER}. */
+    long nextWakeNanos() {
+        return results.hasOpen() ? nextCheckNanos : TreeProtocol.NEVER;
+    }
+}

@@ -1,0 +1,56 @@
+package dev.banyan.overlay.engine.bulk.coordinator;
+
+import dev.banyan.overlay.engine.bulk.plan.StripePlan;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reassembles a {@link StripePlan} that arrives in several messages. The plan has one <em>seat</em> (entry) per member,
+ * which names the member's parent for each <em>stripe</em> (a round-robin share of the transfer's chunks). Each part is
+ * a range of consecutive seats.
+ */
+final class PlanParts {
+    final StripePlan.Version version;
+    private final StripePlan.@Nullable Seat[] seats;
+    private int missing;
+    /** The number of stripes; 0 before the first part has arrived. */
+    private int stripes;
+
+    PlanParts(StripePlan.Version version, int seatCount) {
+        this.version = version;
+        this.seats = new StripePlan.Seat[seatCount];
+        this.missing = seatCount;
+    }
+
+    /**
+     * Adds a part of the plan.
+     *
+     * @param first the index of the part's first seat
+     * @param seatCount the number of seats in the whole plan, according to the sender of the part
+     * @return false if the part's first seat has already arrived, or the part disagrees with earlier parts on the
+     *     number of seats or stripes
+     */
+    boolean take(int first, int seatCount, List<StripePlan.Seat> part) {
+        int dealtTo = part.get(0).parents().size();
+        if (seatCount != seats.length || seats[first] != null || (stripes != 0 && stripes != dealtTo)) {
+            return false;
+        }
+        stripes = dealtTo;
+        for (int i = 0; i < part.size(); i++) {
+            if (seats[first + i] == null) {
+                missing--;
+            }
+            seats[first + i] = part.get(i);
+        }
+        return true;
+    }
+
+    boolean isComplete() {
+        return missing == 0;
+    }
+
+    StripePlan plan() {
+        return new StripePlan(version, List.of(Arrays.copyOf(seats, seats.length)));
+    }
+}

@@ -1,0 +1,163 @@
+package dev.banyan.overlay.engine.bulk.coordinator;
+
+import dev.banyan.overlay.engine.bulk.plan.PairReachability;
+import dev.banyan.overlay.engine.bulk.plan.PlanJob;
+import dev.banyan.overlay.engine.bulk.plan.RosterMember;
+import dev.banyan.overlay.engine.bulk.plan.StripePlan;
+import dev.banyan.overlay.engine.bulk.plan.StripePlanner;
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.TreeProtocol;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides when the root of the tree checks whether a transfer needs a new <em>plan</em>, which says which member relays
+ * which chunks to which others. Each check is a {@link PlanJob}, and only one runs at a time.
+ *
+ * <p>The <em>interval</em> is the setting {@code banyan.bulk.plan-interval}, or a multiple of it if the group is large
+ * or the root is short of CPU time. After a change of the <em>roster</em>, the root's member list, a check is due once
+ * one interval has passed since the last plan and a tenth of an interval since the last check. After a change of the
+ * members' measured download or upload rates, a check is due one interval after the last check.
+ */
+final class PlanSchedule {
+    private static final long NEVER_YET = Long.MIN_VALUE;
+    /**
+     * The maximum number of checks that roster changes cause per interval. The limit is needed because thousands of
+     * members may join at once.
+     */
+    private static final int LOOKS_PER_INTERVAL = 10;
+
+    /**
+     * The configured interval is multiplied by the number of members divided by this constant. The factor is at least 1
+     * and at most {@link #INTERVALS_MAX}. Each plan costs every member some work, so large groups get fewer plans.
+     */
+    private static final int MEMBERS_PER_INTERVAL = 100;
+
+    private static final int INTERVALS_MAX = 10;
+
+    /**
+     * The factor by which the interval grows while the root is short of CPU time. Decoding plans is a large part of the
+     * load on overloaded members. Overloaded members lose their tree links and reattach, which changes the roster and
+     * causes further plans.
+     */
+    private static final int STARVED_INTERVALS = 6;
+
+    private final StripePlanner planner;
+    private final long leastIntervalNanos;
+    private long intervalNanos;
+    private boolean rosterChanged = true;
+    private boolean ratesChanged;
+    private boolean replaced;
+
+    private long lookedNanos = NEVER_YET;
+    private long plannedNanos = NEVER_YET;
+    private long gatheredNanos = NEVER_YET;
+
+    /**
+     * When the next check is due, if the last job needed a new plan but deferred it until {@link PlanJob#patience}
+     * intervals after the previous plan.
+     */
+    private long neededNanos = TreeProtocol.NEVER;
+
+    private @Nullable PlanJob underWay;
+
+    PlanSchedule(StripePlanner planner, long intervalNanos) {
+        this.planner = planner;
+        this.leastIntervalNanos = intervalNanos;
+        this.intervalNanos = intervalNanos;
+    }
+
+    void rosterChanged() {
+        rosterChanged = true;
+    }
+
+    /**
+     * Forces a new plan, because another root has issued a plan that is newer than this node's. In a large plan, each
+     * member asks the current root for the part that concerns it. This node cannot supply the parts of a plan that it
+     * did not make.
+     */
+    void replaced() {
+        replaced = true;
+        rosterChanged = true;
+    }
+
+    /**
+     * Like {@link #rosterChanged}, but first waits for half the configured interval. The dials of one plan time out
+     * together, and a plan for only the first report would contain connections that the others rule out.
+     */
+    void dialsChanged(long nowNanos) {
+        if (!rosterChanged) {
+            gatheredNanos = nowNanos + leastIntervalNanos / 2;
+        }
+        rosterChanged = true;
+    }
+
+    void ratesChanged() {
+        ratesChanged = true;
+    }
+
+    /**
+     * Passes to the planner which pairs of members can connect. Call only right before {@link #begin}, when no job uses
+     * the planner.
+     */
+    void reachability(PairReachability known) {
+        planner.reachability(known);
+    }
+
+    /** When {@link #begin} is due, or {@link TreeProtocol#NEVER}. */
+    long nextWakeNanos() {
+        if (underWay != null) {
+            return TreeProtocol.NEVER;
+        }
+        long roster =
+                Math.max(after(plannedNanos, intervalNanos), after(lookedNanos, intervalNanos / LOOKS_PER_INTERVAL));
+        long rates = after(lookedNanos, intervalNanos);
+        long next = Math.min(
+                rosterChanged ? Math.max(roster, gatheredNanos) : TreeProtocol.NEVER,
+                ratesChanged ? rates : TreeProtocol.NEVER);
+        return Math.min(next, neededNanos);
+    }
+
+    private static long after(long nanos, long interval) {
+        return nanos == NEVER_YET ? NEVER_YET : nanos + interval;
+    }
+
+    /**
+     * Creates a planning job. Pass it to {@link #made} when it has run.
+     *
+     * @param starved whether this node is short of CPU time, which extends the time until the next plan
+     */
+    PlanJob begin(SortedMap<NodeId, RosterMember> roster, StripePlan.Version version, boolean starved, long nowNanos) {
+
+        intervalNanos = leastIntervalNanos
+                * Math.max(1, Math.min(INTERVALS_MAX, roster.size() / MEMBERS_PER_INTERVAL))
+                * (starved ? STARVED_INTERVALS : 1);
+
+        long intervals = plannedNanos == NEVER_YET ? Long.MAX_VALUE : (nowNanos - plannedNanos) / intervalNanos;
+        PlanJob job = new PlanJob(planner, roster, version, intervals);
+        if (replaced) {
+            job.force();
+            replaced = false;
+        }
+        underWay = job;
+        lookedNanos = nowNanos;
+        rosterChanged = false;
+        ratesChanged = false;
+        neededNanos = TreeProtocol.NEVER;
+        return job;
+    }
+
+    /** Ends a planning job, and returns whether it was the current one. */
+    boolean made(PlanJob job) {
+        if (job != underWay) {
+            return false;
+        }
+        underWay = null;
+        if (job.patience() > 0) {
+            neededNanos = plannedNanos + job.patience() * intervalNanos;
+        }
+        plannedNanos = job.plan().isPresent() ? lookedNanos : plannedNanos;
+
+        return true;
+    }
+}

@@ -1,0 +1,244 @@
+package dev.banyan.overlay.engine.bulk.coordinator;
+
+import dev.banyan.overlay.engine.bulk.plan.PlanJob;
+import dev.banyan.overlay.engine.bulk.plan.RosterMember;
+import dev.banyan.overlay.engine.bulk.plan.Routing;
+import dev.banyan.overlay.engine.bulk.plan.StripePlan;
+import dev.banyan.overlay.engine.bulk.transfer.StripeSet;
+import dev.banyan.overlay.engine.bulk.transfer.TransferId;
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.TreeProtocol;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/**
+ * Creates, forwards and follows the plans of file transfers on one node. A transfer's chunks are divided round-robin
+ * into <em>stripes</em>. Its <em>plan</em> has one <em>seat</em> (entry) per member, which names the parent that sends
+ * each stripe to that member.
+ *
+ * <p>The root of the tree computes a plan from its member list. Every member forwards the plan, in parts, to all tree
+ * neighbours, and follows the newest plan. A plan is only a hint: if a part is lost or invalid, the previous plan, if
+ * any, stays in force.
+ *
+ * <p>In two cases, each member instead receives only its <em>route</em>, its own portion of the plan: if the plan is
+ * large and all members support {@link RouteDistribution}, or if the transfer is addressed to a <em>selection</em>, a
+ * list of recipients that is too long to be announced to all members.
+ */
+final class Planning {
+    /**
+     * A plan with more seats than this is divided into routes, provided that all members support {@link
+     * RouteDistribution}. A plan with this many seats takes about 4 KiB.
+     */
+    private static final int WHOLE_SEATS_MAX = 48;
+
+    private final Neighbourhood neighbourhood;
+    private final CoordinatorSettings settings;
+    private final MemberTracker roster;
+    private final Upstreams upstreams;
+    private final RouteDistribution routes;
+    private final Consumer<CoordinatorEffect> effects;
+
+    Planning(
+            Neighbourhood neighbourhood,
+            CoordinatorSettings settings,
+            MemberTracker roster,
+            Upstreams upstreams,
+            RouteDistribution routes,
+            Consumer<CoordinatorEffect> effects) {
+        this.neighbourhood = neighbourhood;
+        this.settings = settings;
+        this.roster = roster;
+        this.upstreams = upstreams;
+        this.routes = routes;
+        this.effects = effects;
+    }
+
+    /**
+     * Sends neighbours the parts of the plan that they are missing. On the root, also starts a planning job if one is
+     * due.
+     *
+     * @param starved whether this node is short of CPU time, which extends the time until the next plan
+     */
+    void update(TransferRecord transfer, boolean starved, long nowNanos) {
+        tellParts(transfer);
+        routes.update(transfer, nowNanos);
+        if (!transfer.needsPlan() || nowNanos < transfer.schedule.nextWakeNanos()) {
+            return;
+        }
+        SortedMap<NodeId, RosterMember> members = roster.recipientsOf(transfer);
+        if (members == null) {
+            return;
+        }
+        long epoch = transfer.planVersion().map(StripePlan.Version::epoch).orElse(0L) + 1;
+        StripePlan.Version version = new StripePlan.Version(epoch, neighbourhood.self);
+        transfer.schedule.reachability(roster.reachability());
+        PlanJob job = transfer.schedule.begin(members, version, starved, nowNanos);
+        if (transfer.header.recipients().isSelection() || members.size() > WHOLE_SEATS_MAX) {
+            job.divide(transfer.recipientTest());
+        }
+        effects.accept(new CoordinatorEffect.MakePlan(transfer.header.id(), job));
+    }
+
+    /**
+     * Handles a finished planning job. Its plan is discarded if another node has sent a newer plan, or if the job is no
+     * longer the transfer's current one.
+     */
+    void made(TransferRecord transfer, PlanJob job, long nowNanos) {
+        StripePlan plan = transfer.schedule.made(job) ? job.plan().orElse(null) : null;
+        if (plan == null) {
+            return;
+        }
+        if (!transfer.isNewerPlan(plan.version())) {
+            if (transfer.routes.newest != null) {
+                transfer.schedule.replaced();
+            }
+        } else if (job.routes().isEmpty()) {
+            follow(transfer, plan, nowNanos);
+            neighbourhood.peers().forEach(peer -> tell(transfer, peer));
+        } else {
+            routes.begin(transfer, plan, job.routes());
+        }
+    }
+
+    /** When {@link #update} has something to do, or {@link TreeProtocol#NEVER}. */
+    long nextWakeNanos(TransferRecord transfer, long nowNanos) {
+        if (!transfer.planUntold.isEmpty()) {
+            return nowNanos;
+        }
+        boolean plans = roster.isWhole() && transfer.needsPlan();
+        long wake = plans ? Math.max(nowNanos, transfer.schedule.nextWakeNanos()) : TreeProtocol.NEVER;
+        return Math.min(wake, routes.nextWakeNanos(transfer, nowNanos));
+    }
+
+    /**
+     * Schedules the current plan, if there is one, to be sent to a tree neighbour. The next call of {@link #update}
+     * sends the first part. If the plan is divided into routes, the neighbour is sent only the plan's version, at once.
+     */
+    void tell(TransferRecord transfer, NodeId peer) {
+        routes.tell(transfer, peer);
+        if (transfer.plan != null && transfer.routes.newest == null) {
+            transfer.planUntold.put(peer, 0);
+        }
+        if (transfer.arriving != null) {
+            transfer.planMissed.add(peer);
+        }
+    }
+
+    /**
+     * Sends each neighbour one part per turn of the event loop, because sending a large plan at once would block the
+     * loop.
+     */
+    private void tellParts(TransferRecord transfer) {
+        StripePlan plan = transfer.plan;
+        if (plan == null || transfer.planUntold.isEmpty()) {
+            return;
+        }
+        TreeMap<Integer, TransferMessage.Plan> parts = new TreeMap<>();
+        for (Map.Entry<NodeId, Integer> untold : transfer.planUntold.entrySet()) {
+            TransferMessage.Plan part =
+                    parts.computeIfAbsent(untold.getValue(), first -> part(transfer.header.id(), plan, first));
+            neighbourhood.tell(untold.getKey(), part);
+            untold.setValue(part.first() + part.seats().size());
+        }
+        transfer.planUntold.values().removeIf(first -> first == plan.seats().size());
+    }
+
+    private TransferMessage.Plan part(TransferId id, StripePlan plan, int first) {
+        int count = plan.seats().size();
+        int end = Math.min(count, first + settings.resultsPerMessage());
+        return new TransferMessage.Plan(
+                id,
+                plan.version().epoch(),
+                plan.version().root(),
+                first,
+                count,
+                plan.seats().subList(first, end));
+    }
+
+    /**
+     * Handles a part of a plan from a neighbour.
+     *
+     * @return the reason why the part is invalid; empty if it is valid, even if it is outdated
+     */
+    Optional<String> received(TransferRecord transfer, NodeId from, TransferMessage.Plan message, long nowNanos) {
+        Optional<String> wrong = wrong(message);
+        if (wrong.isPresent()) {
+            return wrong;
+        }
+        StripePlan.Version version = message.version();
+        if (!transfer.isNewerPlan(version)) {
+            return Optional.empty();
+        }
+        PlanParts parts = transfer.arriving;
+        if (parts == null || version.compareTo(parts.version) > 0) {
+            parts = new PlanParts(version, message.seatCount());
+            transfer.arriving = parts;
+        }
+        if (!version.equals(parts.version) || !parts.take(message.first(), message.seatCount(), message.seats())) {
+            return Optional.empty();
+        }
+        neighbourhood.passOn(message, from);
+        if (parts.isComplete()) {
+            transfer.arriving = null;
+            transfer.planMissed.remove(from);
+            transfer.planMissed.forEach(peer -> transfer.planUntold.put(peer, 0));
+            transfer.planMissed.clear();
+            follow(transfer, parts.plan(), nowNanos);
+        }
+        return Optional.empty();
+    }
+
+    private Optional<String> wrong(TransferMessage.Plan message) {
+        int count = message.seatCount();
+        if (count < 1 || count > settings.membersMax()) {
+            return Optional.of("it has " + count + " members; the valid range is 1.." + settings.membersMax()
+                    + " (banyan.bulk.max-members)");
+        }
+        if (message.epoch() < 1) {
+            return Optional.of("it has epoch " + message.epoch());
+        }
+        if (message.first() < 0 || message.seats().isEmpty() || message.seats().size() > count - message.first()) {
+            return Optional.of("it has " + count + " members, but a part lists "
+                    + message.seats().size() + " starting at index " + message.first());
+        }
+        int stripes = message.seats().get(0).parents().size();
+        if (stripes < 1 || stripes > StripeSet.COUNT_MAX) {
+            return Optional.of("it has " + stripes + " stripes; the valid range is 1.." + StripeSet.COUNT_MAX);
+        }
+        for (StripePlan.Seat seat : message.seats()) {
+            boolean fits = seat.parents().size() == stripes
+                    && seat.parents().stream().allMatch(parent -> parent >= StripePlan.NO_PARENT && parent < count);
+            if (!fits) {
+                return Optional.of("it assigns " + seat.node() + " the parents " + seat.parents() + " in " + stripes
+                        + " stripes over " + count + " members");
+            }
+            if (seat.dialledChildren().orElse(List.of()).stream().anyMatch(child -> child < 0 || child >= count)) {
+                return Optional.of("it has " + seat.node() + " dial a member that it does not list");
+            }
+        }
+        return Optional.empty();
+    }
+
+    /**
+     * Starts to follow the current plan, because this node has joined the transfer. Until now, this node has only
+     * forwarded the plan. If the plan is divided into routes, this node requests its own route.
+     */
+    void taken(TransferRecord transfer, long nowNanos) {
+        if (transfer.routes.newest != null) {
+            transfer.routes.askAt(nowNanos);
+        } else if (transfer.plan != null) {
+            follow(transfer, transfer.plan, nowNanos);
+        }
+    }
+
+    private void follow(TransferRecord transfer, StripePlan plan, long nowNanos) {
+        transfer.plan = plan;
+        transfer.routes.clear();
+        transfer.planUntold.replaceAll((peer, first) -> 0);
+        upstreams.follow(transfer, Routing.of(plan, neighbourhood.self, neighbourhood.site), false, nowNanos);
+    }
+}

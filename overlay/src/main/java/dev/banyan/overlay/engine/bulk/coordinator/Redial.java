@@ -1,0 +1,73 @@
+package dev.banyan.overlay.engine.bulk.coordinator;
+
+import dev.banyan.tree.backoff.Backoff;
+import dev.banyan.tree.protocol.TreeProtocol;
+
+/**
+ * Schedules the dials of one bulk link (a connection that carries a transfer's chunks). The first dial is immediate,
+ * and further dials use exponential backoff. Dialling stops once the link is no longer needed.
+ */
+final class Redial {
+    private enum State {
+        DOWN,
+        DIALLING,
+        UP,
+        DONE
+    }
+
+    private State state = State.DOWN;
+    /**
+     * The current backoff delay, which grows with each failure. It is reset to 0 when a link closes that has been open
+     * for at least the maximum delay.
+     */
+    private long delayNanos;
+
+    private long dueNanos = Long.MIN_VALUE;
+    private long upNanos;
+
+    /** Whether a dial is under way. */
+    boolean isDialling() {
+        return state == State.DIALLING;
+    }
+
+    boolean isDue(long nowNanos) {
+        return state == State.DOWN && nowNanos >= dueNanos;
+    }
+
+    long nextWakeNanos() {
+        return state == State.DOWN ? dueNanos : TreeProtocol.NEVER;
+    }
+
+    /** Stops dialling, because the link has nothing left to carry. */
+    void done() {
+        state = State.DONE;
+    }
+
+    /** Reverts {@link #done}, because the link is needed again. */
+    void undone() {
+        if (state == State.DONE) {
+            state = State.DOWN;
+        }
+    }
+
+    void dialled() {
+        state = State.DIALLING;
+    }
+
+    void opened(long nowNanos) {
+        if (state != State.DONE) {
+            state = State.UP;
+            upNanos = nowNanos;
+        }
+    }
+
+    void closed(long nowNanos, Backoff backoff) {
+        if (state == State.DOWN || state == State.DONE) {
+            return;
+        }
+        boolean held = state == State.UP && nowNanos - upNanos >= backoff.maxNanos();
+        delayNanos = held ? 0 : backoff.nextNanos(delayNanos);
+        state = State.DOWN;
+        dueNanos = nowNanos + (held ? backoff.firstNanos() : delayNanos);
+    }
+}

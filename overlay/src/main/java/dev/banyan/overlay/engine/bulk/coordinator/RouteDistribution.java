@@ -1,0 +1,217 @@
+package dev.banyan.overlay.engine.bulk.coordinator;
+
+import dev.banyan.overlay.engine.bulk.coordinator.TransferMessage.Routes;
+import dev.banyan.overlay.engine.bulk.plan.Route;
+import dev.banyan.overlay.engine.bulk.plan.Routing;
+import dev.banyan.overlay.engine.bulk.plan.StripePlan;
+import dev.banyan.tree.protocol.LinkRole;
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.TreeProtocol;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Distributes a plan as one route per member, instead of sending the whole plan to every member. {@link Planning}
+ * decides which plans are distributed this way. A transfer's <em>plan</em> assigns the members that relay chunks to
+ * each other, and a {@link Route} is one member's part of it. The root of the group's tree sends the routes down the
+ * tree; each member follows its own route and forwards those of its descendants. All members learn the version of the
+ * plan. A member that takes part in the transfer but has no route of that version asks the root for its route.
+ */
+final class RouteDistribution {
+    /** The maximum number of routes that the root sends in one turn of its event loop. */
+    private static final int ROUTES_PER_TURN = 32;
+
+    /**
+     * The time that a member waits for its route before it asks the root. This time is added once more for every {@link
+     * #SEATS_PER_PATIENCE} members of the plan. A member that learns of a plan only from a new neighbour asks at once.
+     */
+    private static final Duration PATIENCE = Duration.ofSeconds(3);
+
+    private static final int SEATS_PER_PATIENCE = 2000;
+
+    private final Neighbourhood neighbourhood;
+    private final CoordinatorSettings settings;
+    private final GroupView group;
+    private final MemberTracker roster;
+    private final Upstreams upstreams;
+
+    RouteDistribution(
+            Neighbourhood neighbourhood,
+            CoordinatorSettings settings,
+            GroupView group,
+            MemberTracker roster,
+            Upstreams upstreams) {
+        this.neighbourhood = neighbourhood;
+        this.settings = settings;
+        this.group = group;
+        this.roster = roster;
+        this.upstreams = upstreams;
+    }
+
+    /** Starts to distribute a plan that this node has made as the root. */
+    void begin(TransferRecord transfer, StripePlan plan, List<Route> routes) {
+        StripePlan.Version version = plan.version();
+        Routes summary = new Routes(
+                transfer.header.id(),
+                version.epoch(),
+                version.root(),
+                plan.seats().size(),
+                true,
+                List.of(),
+                List.of());
+        adopt(transfer, summary, null);
+        transfer.plan = plan;
+        transfer.routes.unsent = routes.iterator();
+    }
+
+    private void adopt(TransferRecord transfer, Routes summary, @Nullable NodeId from) {
+        transfer.plan = null;
+        transfer.planUntold.clear();
+        transfer.routes.unsent = Collections.emptyIterator();
+        transfer.routes.newest = summary;
+        transfer.results.sumProgress(summary.seatCount());
+        neighbourhood.passOn(summary, from);
+    }
+
+    /** Sends a new neighbour the version of the plan. */
+    void tell(TransferRecord transfer, NodeId peer) {
+        Routes newest = transfer.routes.newest;
+        if (newest != null) {
+            neighbourhood.tell(peer, like(newest, false, List.of(), List.of()));
+        }
+    }
+
+    private static Routes like(
+            Routes message, boolean distributing, List<Routing.Peer> peers, List<PackedRoute> routes) {
+        return new Routes(
+                message.id(), message.epoch(), message.root(), message.seatCount(), distributing, peers, routes);
+    }
+
+    void received(TransferRecord transfer, NodeId from, Routes message, long nowNanos) {
+        if (transfer.isNewerPlan(message.version())) {
+            adopt(transfer, like(message, message.distributing(), List.of(), List.of()), from);
+            long patiences = message.distributing() ? 1 + message.seatCount() / SEATS_PER_PATIENCE : 0;
+            transfer.routes.satisfied();
+            transfer.routes.askAt(nowNanos + patiences * PATIENCE.toNanos());
+            if (roster.isWhole()) {
+                transfer.schedule.replaced();
+            }
+        }
+        if (neighbourhood.role(from) == LinkRole.PARENT && transfer.routes.newest != null) {
+            deliver(
+                    transfer,
+                    message,
+                    message.routes().stream()
+                            .map(route -> route.unpack(message.peers()))
+                            .toList(),
+                    nowNanos);
+        }
+    }
+
+    /** Forwards a member's request for its route, or queues the route if this node is the root. */
+    void wanted(TransferRecord transfer, NodeId member) {
+        if (!roster.isWhole()) {
+            neighbourhood.tellParent(new TransferMessage.RouteWanted(transfer.header.id(), member));
+        } else {
+            roster.resendRoute(transfer, member);
+        }
+    }
+
+    void update(TransferRecord transfer, long nowNanos) {
+        RouteState state = transfer.routes;
+        Routes newest = state.newest;
+        if (newest == null) {
+            return;
+        }
+        if (needsRoute(transfer) && nowNanos >= state.askNanos()) {
+            state.asked(nowNanos);
+            wanted(transfer, neighbourhood.self);
+        }
+        List<Route> routes = new ArrayList<>();
+        while (routes.size() < ROUTES_PER_TURN && state.unsent.hasNext()) {
+            routes.add(state.unsent.next());
+        }
+        if (!state.unsent.hasNext()) {
+            // Drop the exhausted iterator, which would keep the list of all routes in memory.
+            state.unsent = Collections.emptyIterator();
+        }
+        for (Iterator<NodeId> members = state.wanted.iterator();
+                routes.size() < ROUTES_PER_TURN && members.hasNext(); ) {
+            roster.routeOf(transfer, members.next()).ifPresent(routes::add);
+            members.remove();
+        }
+        deliver(transfer, newest, routes, nowNanos);
+    }
+
+    private static boolean needsRoute(TransferRecord transfer) {
+        return transfer.takesPart && transfer.results.isUnderWay();
+    }
+
+    /** When {@link #update} has something to do, or {@link TreeProtocol#NEVER}. */
+    long nextWakeNanos(TransferRecord transfer, long nowNanos) {
+        RouteState state = transfer.routes;
+        if (state.newest == null) {
+            return TreeProtocol.NEVER;
+        } else if (state.unsent.hasNext() || !state.wanted.isEmpty()) {
+            return nowNanos;
+        }
+        return needsRoute(transfer) ? Math.max(nowNanos, state.askNanos()) : TreeProtocol.NEVER;
+    }
+
+    /**
+     * Follows this node's route, and forwards each other route to the child whose subtree contains its member. A route
+     * is dropped if its member is no longer below this node.
+     */
+    private void deliver(TransferRecord transfer, Routes of, List<Route> routes, long nowNanos) {
+        if (routes.isEmpty()) {
+            return;
+        }
+        Map<NodeId, List<Route>> byChild = new LinkedHashMap<>();
+        for (Route route : routes) {
+            if (route.node().equals(neighbourhood.self)) {
+                follow(transfer, of.version(), route, nowNanos);
+            } else {
+                group.childTowards(route.node())
+                        .filter(child -> neighbourhood.role(child) == LinkRole.CHILD)
+                        .ifPresent(child -> byChild.computeIfAbsent(child, absent -> new ArrayList<>())
+                                .add(route));
+            }
+        }
+        byChild.forEach((child, below) -> send(child, of, below));
+    }
+
+    private void follow(TransferRecord transfer, StripePlan.Version version, Route route, long nowNanos) {
+        StripePlan.Version own = transfer.routes.own;
+        if (own == null || version.compareTo(own) > 0 || (version.equals(own) && !route.equals(transfer.routing))) {
+            transfer.routes.own = version;
+            if (transfer.planVersion().equals(Optional.of(version))) {
+                transfer.routes.satisfied();
+            }
+            upstreams.follow(transfer, route, route.recipient(), nowNanos);
+        }
+    }
+
+    private void send(NodeId child, Routes of, List<Route> routes) {
+        Map<Routing.Peer, Integer> indices = new LinkedHashMap<>();
+        List<PackedRoute> packed = new ArrayList<>();
+        for (int i = 0; i < routes.size(); i++) {
+            packed.add(PackedRoute.of(routes.get(i), indices));
+            // The size limit of a message is configured as a number of result entries (the states of members in a
+            // transfer). Each peer and each route counts as two entries, because a peer takes more bytes than a result
+            // entry. This also leaves a margin: the limit is checked only after a route and all its peers have been
+            // added.
+            if (i == routes.size() - 1 || 2 * (indices.size() + packed.size()) >= settings.resultsPerMessage()) {
+                neighbourhood.tell(child, like(of, of.distributing(), List.copyOf(indices.keySet()), packed));
+                indices.clear();
+                packed.clear();
+            }
+        }
+    }
+}

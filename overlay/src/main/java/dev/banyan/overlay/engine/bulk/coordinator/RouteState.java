@@ -1,0 +1,82 @@
+package dev.banyan.overlay.engine.bulk.coordinator;
+
+import dev.banyan.overlay.engine.bulk.plan.Route;
+import dev.banyan.overlay.engine.bulk.plan.StripePlan;
+import dev.banyan.tree.backoff.Backoff;
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.TreeProtocol;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds what one node knows about a plan that has too many members to be sent whole, and is distributed as routes
+ * instead. A transfer's <em>plan</em> says which member relays chunks to which, and is computed by the root of the
+ * group's tree. A {@link Route} is one member's part of the plan. Each member receives only its own route.
+ */
+final class RouteState {
+    private static final Backoff RETRY = Backoff.of(Duration.ofMillis(500), Duration.ofSeconds(16));
+    private static final int PULL_PEER_ATTEMPTS = 4;
+
+    /**
+     * The version and size of the newest plan that this node knows, as a message without routes. Null if there is no
+     * plan, or the newest plan was sent whole instead of as routes.
+     */
+    TransferMessage.@Nullable Routes newest;
+
+    /** The plan version of this node's route; null before the first route has arrived. */
+    StripePlan.@Nullable Version own;
+
+    /** On the root: the routes of the newest plan that are still to be sent. */
+    Iterator<Route> unsent = Collections.emptyIterator();
+
+    /** On the root: the members whose routes are queued to be sent again. */
+    final Set<NodeId> wanted = new LinkedHashSet<>(0);
+
+    private long askNanos = TreeProtocol.NEVER;
+    private int attemptsLeft;
+    private long retryNanos = RETRY.firstNanos();
+
+    /** Schedules a request for this node's route, which {@link #satisfied} cancels. */
+    void askAt(long nanos) {
+        attemptsLeft = Integer.MAX_VALUE;
+        askNanos = Math.min(askNanos, nanos);
+    }
+
+    /**
+     * Schedules requests for this node's route in order to learn its pull peers, the additional members from which it
+     * may request chunks that are late. The number of requests is limited.
+     */
+    void askForPullPeers(long nowNanos) {
+        if (askNanos == TreeProtocol.NEVER) {
+            askNanos = nowNanos;
+            attemptsLeft = PULL_PEER_ATTEMPTS;
+        }
+    }
+
+    /** Cancels the requests, because this node has a usable route. */
+    void satisfied() {
+        askNanos = TreeProtocol.NEVER;
+        retryNanos = RETRY.firstNanos();
+    }
+
+    long askNanos() {
+        return askNanos;
+    }
+
+    void asked(long nowNanos) {
+        askNanos = --attemptsLeft > 0 ? nowNanos + retryNanos : TreeProtocol.NEVER;
+        retryNanos = RETRY.nextNanos(retryNanos);
+    }
+
+    /** Resets the state, because a newer plan was sent whole instead of as routes. */
+    void clear() {
+        newest = null;
+        unsent = Collections.emptyIterator();
+        wanted.clear();
+        satisfied();
+    }
+}

@@ -1,0 +1,156 @@
+package dev.banyan.overlay.engine.bulk.coordinator;
+
+import dev.banyan.overlay.engine.bulk.transfer.SiteSlot;
+import dev.banyan.overlay.engine.bulk.transfer.TransferId;
+import dev.banyan.tree.protocol.LinkRole;
+import dev.banyan.tree.protocol.TreeProtocol;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/**
+ * Shares the cross-site rate limit among the members of a site. A <em>site</em> is a location, such as a data centre,
+ * and the limit caps its total traffic with other sites. Transfers take turns: a <em>slot</em> ({@link SiteSlot}) is a
+ * period in which one transfer on one member may send to other sites, or receive from them, at the full permitted rate.
+ *
+ * <p>Members request slots from the root of the tree, which books them in its {@link SlotLedger}. A response may never
+ * arrive, for example because the root has failed. The member then books its own slots at a fraction of the limit.
+ */
+final class SiteSlots {
+    /** The timeout of a request, and the interval at which an unresponsive root is tried again. */
+    private static final long TIMEOUT_NANOS = 2_000_000_000L;
+
+    /**
+     * A member that books its own slots divides the limit by this number, because typically four members of a site
+     * exchange a transfer's chunks with other sites.
+     */
+    private static final int FALLBACK_DIVISOR = 4;
+
+    /**
+     * A new root books no slot that starts within this time, because slots granted by its predecessor may still be in
+     * use.
+     */
+    private static final long HANDOVER_NANOS = 1_000_000_000L;
+
+    private record Pending(TransferId id, SiteSlot.Request request, long deadlineNanos) {}
+
+    private final Neighbourhood neighbourhood;
+    private final MemberTracker roster;
+    private final GroupView group;
+    private final Consumer<CoordinatorEffect> effects;
+    private final SlotLedger shared = new SlotLedger();
+    private final SlotLedger fallback = new SlotLedger();
+
+    /** The unanswered requests by number, oldest first. A transfer has at most one in each direction. */
+    private final Map<Long, Pending> pending = new LinkedHashMap<>();
+
+    private long limitBitsPerSecond;
+    private long lastNumber;
+    private boolean rootSilent;
+    private long retryNanos = Long.MIN_VALUE;
+    private boolean hadParent;
+    private long handoverEndsNanos = Long.MIN_VALUE;
+
+    SiteSlots(Neighbourhood neighbourhood, MemberTracker roster, GroupView group, Consumer<CoordinatorEffect> effects) {
+        this.neighbourhood = neighbourhood;
+        this.roster = roster;
+        this.group = group;
+        this.effects = effects;
+    }
+
+    long limitBitsPerSecond() {
+        return limitBitsPerSecond;
+    }
+
+    /**
+     * Changes this node's limit and discards the pending requests. The transfers repeat their requests when they learn
+     * of the new limit.
+     */
+    void limit(long bitsPerSecond) {
+        limitBitsPerSecond = bitsPerSecond;
+        pending.clear();
+    }
+
+    /** Requests a slot for a transfer on this node. Does nothing if there is no limit. */
+    void request(TransferId id, SiteSlot.Request request, long nowNanos) {
+        if (limitBitsPerSecond == 0) {
+            return;
+        }
+        long number = ++lastNumber;
+        if (rootSilent && !roster.isWhole()) {
+            bookHere(id, request, nowNanos);
+            if (nowNanos < retryNanos) {
+                return;
+            }
+            retryNanos = nowNanos + TIMEOUT_NANOS;
+        } else {
+            pending.put(number, new Pending(id, request, nowNanos + TIMEOUT_NANOS));
+        }
+        wanted(
+                new TransferMessage.SlotWanted(
+                        neighbourhood.self, number, neighbourhood.site, limitBitsPerSecond, request),
+                nowNanos);
+    }
+
+    private void bookHere(TransferId id, SiteSlot.Request request, long nowNanos) {
+        fallback.book(
+                        neighbourhood.site,
+                        request,
+                        Math.max(1, limitBitsPerSecond / FALLBACK_DIVISOR),
+                        nowNanos,
+                        nowNanos)
+                .ifPresent(slot -> effects.accept(new CoordinatorEffect.SlotGranted(id, request.inbound(), slot)));
+    }
+
+    /** Forwards a request of this node or its subtree to the parent, or books the slot if this node is the root. */
+    void wanted(TransferMessage.SlotWanted message, long nowNanos) {
+        if (!roster.isWhole()) {
+            neighbourhood.tellParent(message);
+            return;
+        }
+        shared.book(message.site(), message.request(), message.limitBitsPerSecond(), handoverEndsNanos, nowNanos)
+                .ifPresent(slot -> granted(new TransferMessage.SlotGranted(message.member(), message.number(), slot)));
+    }
+
+    /** Accepts the root's response, or forwards it toward the member that made the request. */
+    void granted(TransferMessage.SlotGranted message) {
+        if (!message.member().equals(neighbourhood.self)) {
+            group.childTowards(message.member())
+                    .filter(child -> neighbourhood.role(child) == LinkRole.CHILD)
+                    .ifPresent(child -> neighbourhood.tell(child, message));
+            return;
+        }
+        rootSilent = false;
+        Pending request = pending.remove(message.number());
+        if (request != null) {
+            effects.accept(new CoordinatorEffect.SlotGranted(
+                    request.id(), request.request().inbound(), message.slot()));
+        }
+    }
+
+    /**
+     * Once the oldest request has timed out, regards the root as unresponsive and books the slots for all pending
+     * requests on this node. Also records when this node last had a parent, because {@link #HANDOVER_NANOS} counts from
+     * that time if this node becomes the root.
+     */
+    void update(long nowNanos) {
+        if (hadParent) {
+            handoverEndsNanos = nowNanos + HANDOVER_NANOS;
+        }
+        hadParent = neighbourhood.hasParent();
+        if (nextWakeNanos() <= nowNanos) {
+            rootSilent = true;
+            List<Pending> unanswered = List.copyOf(pending.values());
+            pending.clear();
+            unanswered.forEach(request -> request(request.id(), request.request(), nowNanos));
+        }
+    }
+
+    /** When the oldest request expires, or {@link TreeProtocol#NEVER}. */
+    long nextWakeNanos() {
+        return pending.isEmpty()
+                ? TreeProtocol.NEVER
+                : pending.values().iterator().next().deadlineNanos();
+    }
+}

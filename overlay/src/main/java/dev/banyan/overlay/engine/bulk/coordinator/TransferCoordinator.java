@@ -1,0 +1,704 @@
+package dev.banyan.overlay.engine.bulk.coordinator;
+
+import dev.banyan.overlay.engine.bulk.plan.PlanJob;
+import dev.banyan.overlay.engine.bulk.plan.RosterMember;
+import dev.banyan.overlay.engine.bulk.plan.Routing;
+import dev.banyan.overlay.engine.bulk.transfer.AccessRate;
+import dev.banyan.overlay.engine.bulk.transfer.MemberState;
+import dev.banyan.overlay.engine.bulk.transfer.OriginFetch;
+import dev.banyan.overlay.engine.bulk.transfer.ParallelLinks;
+import dev.banyan.overlay.engine.bulk.transfer.SiteSlot;
+import dev.banyan.overlay.engine.bulk.transfer.TransferEffect;
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.engine.bulk.transfer.TransferId;
+import dev.banyan.overlay.engine.bulk.transfer.TransferSignature;
+import dev.banyan.tree.backoff.Backoff;
+import dev.banyan.tree.protocol.Effects;
+import dev.banyan.tree.protocol.LinkRole;
+import dev.banyan.tree.protocol.Member;
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.Site;
+import dev.banyan.tree.protocol.TreeEvent;
+import dev.banyan.tree.protocol.TreeProtocol;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A pure state machine that coordinates all transfers of one group on one node. It floods announcements of transfers
+ * over the links of the group's spanning tree, and requests <em>bulk links</em> (the connections that carry chunks)
+ * between participants. It also routes each member's <em>result</em>, its progress or final state in a transfer, toward
+ * the transfer's source. Each call is an <em>input</em>, and most return <em>effects</em>. The <em>shell</em>, the code
+ * that drives the coordinator, performs the I/O that these effects describe.
+ *
+ * <p>Results go to the child whose subtree contains the source, and otherwise to the parent. Each announcement states
+ * whether the source is in the subtree of the neighbour that sent it. The path is therefore correct as soon as the tree
+ * is, and there is no count-to-infinity problem. From its <em>roster</em> (its list of members), the root adds results
+ * for members that have not reported and for members that have departed. Results may arrive in any order, because
+ * {@link ResultEntry#supersedes} decides which of two results for a member is kept.
+ *
+ * <p>The root also computes each transfer's <em>plan</em>, which specifies which members relay chunks to which others.
+ * For content from an <em>origin</em>, a server outside the group, the root grants one member a <em>lease</em>: the
+ * right to download the content and send it to the group. Such content is identified by a cache key ({@code key}). A
+ * <em>site</em> is a location, such as a data centre.
+ */
+public final class TransferCoordinator {
+    /** The reason why a bulk link has closed. */
+    public enum Closing {
+        /** The peer or this node has closed or refused the link without an error. */
+        ORDERLY,
+        /** The peer is gone or unresponsive. */
+        LOST,
+        /** A dial has not reached the peer. */
+        UNREACHABLE,
+        /** The peer has violated the protocol or sent corrupt chunks. */
+        PEER_AT_FAULT
+    }
+
+    /** An input for the coordinator, queued until the group's event loop runs it. */
+    @FunctionalInterface
+    public interface Call {
+        /** Passes one input to the coordinator and returns the effects that the shell must run, in order. */
+        List<CoordinatorEffect> on(TransferCoordinator coordinator, long nowNanos);
+    }
+
+    private final CoordinatorSettings settings;
+    private final Effects<CoordinatorEffect> effects = new Effects<>();
+    private final Neighbourhood neighbourhood;
+    private final KnownTransfers transfers;
+    private final MemberTracker roster;
+    private final AccessReports access;
+    private final DialReports dialReports;
+    private final Planning planning;
+    private final Upstreams upstreams;
+    private final Lifecycle lifecycle;
+    private final GracefulLeave leaving;
+    private final FetchLeases leases;
+    private final Handovers handovers;
+    private final SiteSlots slots;
+    private final NeighbourMessages messages;
+    private long nowNanos;
+
+    /**
+     * Creates a coordinator without neighbours or transfers.
+     *
+     * @param self this node as the group knows it
+     */
+    public TransferCoordinator(Member self, CoordinatorSettings settings, GroupView group) {
+        this.settings = settings;
+        this.neighbourhood = new Neighbourhood(self.id(), effects::add);
+        neighbourhood.site = self.siteOrNone();
+        this.transfers = new KnownTransfers(neighbourhood, settings);
+        this.roster = new MemberTracker(self, settings, transfers, group);
+        this.access = new AccessReports(neighbourhood, transfers, roster);
+        this.lifecycle = new Lifecycle(neighbourhood, settings, transfers, roster, access, effects::add);
+        this.dialReports = new DialReports(neighbourhood, access);
+        this.upstreams = new Upstreams(neighbourhood, lifecycle, dialReports, effects::add);
+        RouteDistribution routes = new RouteDistribution(neighbourhood, settings, group, roster, upstreams);
+        this.planning = new Planning(neighbourhood, settings, roster, upstreams, routes, effects::add);
+        this.leaving = new GracefulLeave(transfers, settings, effects::add);
+        this.handovers = new Handovers(transfers, access);
+        this.leases = new FetchLeases(
+                neighbourhood, settings, transfers, lifecycle, planning, roster, group, handovers, effects::add);
+        this.slots = new SiteSlots(neighbourhood, roster, group, effects::add);
+        this.messages =
+                new NeighbourMessages(neighbourhood, transfers, lifecycle, planning, routes, access, leases, slots);
+    }
+
+    // ---- Inputs. The shell must run the returned effects in order. Times are monotonic and never decrease.
+
+    /**
+     * Handles a newly opened tree link.
+     *
+     * @param role the peer's role relative to this node
+     */
+    public List<CoordinatorEffect> neighbourUp(long nowNanos, NodeId peer, LinkRole role) {
+        lose(peer);
+        neighbourhood.add(peer, role);
+        roster.connected(peer);
+        for (TransferRecord transfer : transfers.all()) {
+            transfer.announce(peer);
+            planning.tell(transfer, peer);
+            if (role == LinkRole.PARENT) {
+                lifecycle.tellJoined(transfer, peer);
+            }
+        }
+        if (role == LinkRole.PARENT) {
+            access.tellOwn(nowNanos);
+        }
+        return update(nowNanos);
+    }
+
+    /** Handles the loss of the tree link to the peer. */
+    public List<CoordinatorEffect> neighbourDown(long nowNanos, NodeId peer) {
+        lose(peer);
+        return update(nowNanos);
+    }
+
+    /** Records that a neighbour is leaving the group or that its process has exited. */
+    public void neighbourExited(NodeId peer) {
+        roster.exited(peer);
+    }
+
+    private void lose(NodeId peer) {
+        if (!neighbourhood.remove(peer)) {
+            return;
+        }
+        leases.cacheLookup.neighbourLost(peer);
+        for (TransferRecord transfer : transfers.all()) {
+            if (transfer.lose(peer)) {
+                effects.add(new CoordinatorEffect.CloseBulkLinks(transfer.header.id(), peer));
+            }
+        }
+    }
+
+    /** Handles a message from the tree link to the peer. */
+    public List<CoordinatorEffect> messageReceived(long nowNanos, NodeId peer, TransferMessage message) {
+        messages.read(peer, message, nowNanos);
+        return update(nowNanos);
+    }
+
+    /** Records that a bulk link of the transfer to the peer has opened, regardless of which end dialled it. */
+    public List<CoordinatorEffect> bulkLinkOpened(long nowNanos, TransferId id, NodeId peer) {
+        TransferRecord transfer = transfers.get(id);
+        if (transfer != null) {
+            boolean dialled = transfer.redial(peer).filter(Redial::isDialling).isPresent();
+            transfer.redial(peer).ifPresent(redial -> redial.opened(nowNanos));
+            transfer.linkTimeout.linkOpened(peer);
+            upstreams.reached(transfer, peer, dialled, nowNanos);
+        }
+        return update(nowNanos);
+    }
+
+    /** Records that a bulk link of the transfer to the peer has closed, or that a dial failed or was refused. */
+    public List<CoordinatorEffect> bulkLinkClosed(long nowNanos, TransferId id, NodeId peer, Closing closing) {
+        TransferRecord transfer = transfers.get(id);
+        if (transfer != null) {
+            transfer.redial(peer)
+                    .ifPresent(
+                            redial -> redial.closed(nowNanos, Backoff.of(settings.redialMin(), settings.redialMax())));
+            if (closing != Closing.UNREACHABLE) {
+                transfer.linkTimeout.linkClosed(peer);
+                transfer.openLinks.computeIfPresent(peer, (node, count) -> count > 1 ? count - 1 : null);
+            }
+            switch (closing) {
+                case ORDERLY -> {}
+                case LOST -> upstreams.lost(transfer, peer, nowNanos);
+                case UNREACHABLE -> upstreams.unreachable(transfer, peer, nowNanos);
+                case PEER_AT_FAULT -> upstreams.avoid(transfer, peer, nowNanos);
+            }
+        }
+        return update(nowNanos);
+    }
+
+    /** Closes a link that this node has dialled and no longer needs; see {@link TransferEffect.LinkDone}. */
+    public List<CoordinatorEffect> bulkLinkDone(long nowNanos, TransferId id, NodeId peer) {
+        TransferRecord transfer = transfers.get(id);
+        if (transfer != null) {
+            transfer.redial(peer).ifPresent(Redial::done);
+            transfer.linkTimeout.linkClosed(peer);
+        }
+        effects.add(new CoordinatorEffect.CloseBulkLinks(id, peer));
+        return update(nowNanos);
+    }
+
+    /**
+     * Requests bulk links to members that can supply chunks. Call when this node only relays the transfer, and lacks
+     * chunks for the peers to which it forwards; see {@link TransferEffect.LinksWanted}.
+     */
+    public List<CoordinatorEffect> bulkLinksWanted(long nowNanos, TransferId id) {
+        TransferRecord transfer = transfers.get(id);
+        if (transfer != null) {
+            transfer.wantLinks();
+        }
+        return update(nowNanos);
+    }
+
+    /**
+     * Dials additional peers, from which this node requests chunks that are late; see {@link
+     * TransferEffect.PeersWanted}.
+     */
+    public List<CoordinatorEffect> peersWanted(long nowNanos, TransferId id) {
+        TransferRecord transfer = transfers.get(id);
+        if (transfer != null) {
+            upstreams.addPullPeers(transfer, nowNanos);
+        }
+        return update(nowNanos);
+    }
+
+    /**
+     * Dials additional links to a peer, because packet loss limits the rate of a single link; see {@link
+     * TransferEffect.ParallelLinksWanted}. Dials nothing if this node's part of the plan does not list the peer, or
+     * specifies that the peer dials this node.
+     */
+    public List<CoordinatorEffect> parallelLinksWanted(long nowNanos, TransferId id, NodeId peer) {
+        TransferRecord transfer = transfers.get(id);
+        Optional<String> address = Optional.ofNullable(transfer == null ? null : transfer.routing)
+                .filter(routing -> !routing.isDialledBy(peer))
+                .flatMap(routing -> routing.peer(peer))
+                .map(Routing.Peer::dataAddress);
+        for (int i = 1; address.isPresent() && i < ParallelLinks.COUNT; i++) {
+            effects.add(new CoordinatorEffect.OpenBulkLink(id, peer, address));
+        }
+        return update(nowNanos);
+    }
+
+    /** Records this node's own progress or result; see {@link TransferEffect.Progressed}. */
+    public List<CoordinatorEffect> localState(long nowNanos, TransferId id, MemberState state) {
+        TransferRecord transfer = transfers.get(id);
+        if (transfer != null) {
+            transfer.results.own(state);
+            transfer.header.kind().cacheKey().ifPresent(key -> leases.came(key, nowNanos));
+        }
+        return update(nowNanos);
+    }
+
+    /** Records the rates at which this node has received and sent a transfer; see {@link TransferEffect.Measured}. */
+    public List<CoordinatorEffect> measured(long nowNanos, TransferId id, AccessRate rate) {
+        return measured(nowNanos, id, rate, false);
+    }
+
+    /**
+     * Records the rates at which this node has received and sent a transfer, unless this node is {@linkplain #starved
+     * short of CPU time}.
+     *
+     * @param busy whether the transfer had to wait for a CPU during the measurement. If so, the rates count only as a
+     *     lower bound of the network's rates.
+     */
+    public List<CoordinatorEffect> measured(long nowNanos, TransferId id, AccessRate rate, boolean busy) {
+        TransferRecord transfer = transfers.get(id);
+        // The rates of a node that is short of CPU time reflect its CPU, not its links. Reporting them would only cause
+        // needless new plans.
+        if (transfer != null && !neighbourhood.starved) {
+            access.measured(transfer, rate, busy, nowNanos);
+        }
+        if (transfer != null && slots.limitBitsPerSecond() == 0) {
+            boolean isReliable = !busy && !neighbourhood.starved;
+            handovers
+                    .measured(transfer, rate, isReliable, nowNanos)
+                    .ifPresent(offer -> leases.offered(offer, true, nowNanos));
+        }
+        return update(nowNanos);
+    }
+
+    /**
+     * Sets the limit on this node's upload rate over all transfers. Initially there is none.
+     *
+     * @param bitsPerSecond 0 for no limit
+     */
+    public List<CoordinatorEffect> upLimited(long nowNanos, long bitsPerSecond) {
+        access.limited(bitsPerSecond, nowNanos);
+        return update(nowNanos);
+    }
+
+    /**
+     * Sets the limit on the rate of the traffic between this node's site and other sites. The initial value, 0, means
+     * no limit.
+     */
+    public List<CoordinatorEffect> crossSiteLimited(long nowNanos, long bitsPerSecond) {
+        if (bitsPerSecond != slots.limitBitsPerSecond()) {
+            slots.limit(bitsPerSecond);
+            for (TransferRecord transfer : transfers.view()) {
+                effects.add(new CoordinatorEffect.CrossSiteLimited(transfer.header.id(), bitsPerSecond));
+            }
+        }
+        return update(nowNanos);
+    }
+
+    /** Returns the limit set by {@link #crossSiteLimited}, which a newly started transfer must apply. */
+    public long crossSiteLimitBitsPerSecond() {
+        return slots.limitBitsPerSecond();
+    }
+
+    /**
+     * Requests a slot: a period in which the transfer may send to other sites, or receive from them, at the rate set by
+     * {@link #crossSiteLimited}. See {@link TransferEffect.SlotWanted}. The response is {@link
+     * CoordinatorEffect.SlotGranted}.
+     */
+    public List<CoordinatorEffect> slotWanted(long nowNanos, TransferId id, SiteSlot.Request request) {
+        slots.request(id, request, nowNanos);
+        return update(nowNanos);
+    }
+
+    /**
+     * Sets whether this node is short of CPU time. Such a node ignores its measured rates. If it is the root, it also
+     * waits longer than usual before it makes a new plan or replaces a lease.
+     */
+    public void starved(boolean nowStarved) {
+        neighbourhood.starved = nowStarved;
+    }
+
+    /**
+     * Sets the members of the group, including this node and members that are not in its tree. Initially no other
+     * member is known.
+     */
+    public List<CoordinatorEffect> group(long nowNanos, List<NodeId> members) {
+        roster.group(members);
+        return update(nowNanos);
+    }
+
+    /** At the root: adds members that have attached to the tree or moved in it. A new root passes its whole roster. */
+    public List<CoordinatorEffect> membersAttached(long nowNanos, List<RosterMember> members) {
+        roster.attached(members);
+        return update(nowNanos);
+    }
+
+    /** At the root: handles members that have detached from the tree, each with its reason. */
+    public List<CoordinatorEffect> membersDetached(long nowNanos, List<TreeEvent.MemberDetached> members) {
+        roster.detached(members);
+        return update(nowNanos);
+    }
+
+    /** Records that this node has moved to another site. */
+    public List<CoordinatorEffect> siteChanged(long nowNanos, Site site) {
+        neighbourhood.site = site;
+        roster.siteChanged(site);
+        transfers.markAllDirty();
+        return update(nowNanos);
+    }
+
+    /** Discards the roster, because this node is no longer the root. */
+    public List<CoordinatorEffect> rootLost(long nowNanos) {
+        roster.lose();
+        return update(nowNanos);
+    }
+
+    /**
+     * Starts a transfer, whose source must be this node. The response is {@link CoordinatorEffect.Start} or {@link
+     * CoordinatorEffect.Refused}.
+     *
+     * @param limitBitsPerSecond the initial limit on the rate at which each member sends the transfer; 0 for no limit
+     * @param content the whole file, if it is small enough to be sent inside its announcement
+     */
+    public List<CoordinatorEffect> send(
+            long nowNanos, TransferHeader header, long limitBitsPerSecond, Optional<InlineContent> content) {
+        lifecycle.send(header, limitBitsPerSecond, content, nowNanos);
+        return update(nowNanos);
+    }
+
+    /**
+     * Registers a local client's request for content from an origin. This node either receives the content from the
+     * group, or gets a {@link CoordinatorEffect.FetchOrigin} that tells it to download the content.
+     *
+     * @param key the cache key, as in {@link OriginFetch}
+     * @param mayFetch whether this node may be chosen to download the content
+     */
+    public List<CoordinatorEffect> want(long nowNanos, String key, boolean mayFetch) {
+        leases.want(key, mayFetch, nowNanos);
+        return update(nowNanos);
+    }
+
+    /**
+     * Precedes a {@link #want} or {@link #preload} whose client has proved its right to read a blob, and not just named its digest. Members then
+     * also look for the blob outside their caches.
+     */
+    public List<CoordinatorEffect> authorize(long nowNanos, String key) {
+        leases.authorize(key, nowNanos);
+        return List.of();
+    }
+
+    /**
+     * Like {@link #want}, but if this node downloads the content, it also sends it to members that have not requested
+     * it.
+     */
+    public List<CoordinatorEffect> preload(long nowNanos, String key) {
+        leases.preload(key, nowNanos);
+        return update(nowNanos);
+    }
+
+    /**
+     * Withdraws the request made with {@link #want} or {@link #preload}, because the content is complete or no local
+     * client waits for it any longer.
+     */
+    public List<CoordinatorEffect> unwant(long nowNanos, String key) {
+        leases.forget(key);
+        return update(nowNanos);
+    }
+
+    /**
+     * Handles the result of the search of this node's cache that {@link CoordinatorEffect.LookInStore} requested.
+     *
+     * @param found whether this node can serve the content from its cache
+     */
+    public List<CoordinatorEffect> lookedUp(long nowNanos, String key, boolean found) {
+        if (found) {
+            Optional<Site> site = Optional.of(neighbourhood.site).filter(own -> !own.isNone());
+            leases.kept(new TransferMessage.ContentKept(key, neighbourhood.self, site), null, nowNanos);
+        }
+        leases.cacheLookup.searchedHere(key, false);
+        return update(nowNanos);
+    }
+
+    /**
+     * Responds to a cache lookup for a {@link Bundle} (a set of small blobs) if this node neither has nor is obtaining
+     * any of the blobs. Call it in place of {@link #lookedUp}.
+     */
+    public List<CoordinatorEffect> lacksAllParts(long nowNanos, String key) {
+        leases.cacheLookup.searchedHere(key, true);
+        return update(nowNanos);
+    }
+
+    /** Returns the {@link Bundle#scope}, the identifier of this node's site in the cache keys of bundles. */
+    public String bundleScope() {
+        return Bundle.scopeOf(neighbourhood.site);
+    }
+
+    /**
+     * Gives back a lease that was granted so that this node would serve the content from its cache. Call when the cache
+     * entry is missing or damaged. The lease is kept if a local client still wants the content.
+     *
+     * @param grant the sequence number of the lease
+     */
+    public List<CoordinatorEffect> declined(long nowNanos, String key, long grant) {
+        leases.declined(key, grant, nowNanos);
+        return update(nowNanos);
+    }
+
+    /**
+     * Stops taking part in the transfer of content that this node has evicted from its cache. If this node is the
+     * source, it withdraws the transfer.
+     */
+    public List<CoordinatorEffect> release(long nowNanos, String key) {
+        TransferRecord transfer = transfers.fetched(key);
+        if (transfer != null) {
+            lifecycle.release(transfer);
+        }
+        return update(nowNanos);
+    }
+
+    /**
+     * Keeps this node's lease alive. Call when its download has made progress, or is still waiting for the origin's
+     * first byte. On a recipient, postpones its claim.
+     */
+    public List<CoordinatorEffect> fetching(long nowNanos, String key) {
+        return fetching(nowNanos, key, 0);
+    }
+
+    /** Like {@link #fetching(long, String)}, for a download that has reached this offset. */
+    public List<CoordinatorEffect> fetching(long nowNanos, String key, long downloadedBytes) {
+        leases.alive(key, downloadedBytes, nowNanos);
+        return update(nowNanos);
+    }
+
+    /** Accepts the lease that a {@link CoordinatorEffect.FetchOrigin} has offered, if it is still available. */
+    public List<CoordinatorEffect> takeOver(long nowNanos, String key, long grant) {
+        // A download from the origin would evade the limit.
+        if (slots.limitBitsPerSecond() == 0) {
+            leases.takeOver(key, grant, nowNanos);
+        }
+        return update(nowNanos);
+    }
+
+    /** Records that this node's leased download is complete, or that the content was already cached. */
+    public List<CoordinatorEffect> fetched(long nowNanos, String key) {
+        leases.fetched(key, nowNanos);
+        TransferRecord transfer = transfers.fetched(key);
+        if (transfer != null) {
+            transfer.results.grown(nowNanos);
+        }
+        return update(nowNanos);
+    }
+
+    /**
+     * Records that this node's download is about to fail because its content does not match the key. Members learn the
+     * cause when the transfer ends.
+     */
+    public List<CoordinatorEffect> wrongContent(long nowNanos, TransferId id) {
+        TransferRecord transfer = transfers.get(id);
+        if (transfer != null && transfer.isSource) {
+            transfer.endCause = Optional.of(TransferEndCause.WRONG_CONTENT);
+        }
+        return update(nowNanos);
+    }
+
+    /**
+     * Records that the source has read all of the content from its input pipe; see {@link TransferEffect.StreamEnds}.
+     */
+    public List<CoordinatorEffect> streamEnded(long nowNanos, TransferId id) {
+        TransferRecord transfer = transfers.get(id);
+        if (transfer != null) {
+            transfer.results.grown(nowNanos);
+        }
+        return update(nowNanos);
+    }
+
+    /**
+     * At the source: limits the rate at which each member sends the transfer. The response is {@link
+     * CoordinatorEffect.Limited} or {@link CoordinatorEffect.Refused}, unless the limit is unchanged.
+     *
+     * @param bitsPerSecond 0 for no limit
+     */
+    public List<CoordinatorEffect> limit(long nowNanos, TransferId id, long bitsPerSecond) {
+        TransferRecord transfer = transfers.get(id);
+        if (transfer == null || !transfer.isSource) {
+            lifecycle.refuse(id, "only the source of a running transfer can limit it");
+        } else if (bitsPerSecond != transfer.limit.bitsPerSecond()) {
+            lifecycle.limit(transfer, transfer.limit.next(bitsPerSecond), null);
+        }
+        return update(nowNanos);
+    }
+
+    /** Distributes the signature that the source has made after reading all of its content. */
+    public List<CoordinatorEffect> signed(long nowNanos, TransferId id, TransferSignature signature) {
+        TransferRecord transfer = transfers.get(id);
+        if (transfer != null && transfer.isSource) {
+            lifecycle.signed(transfer, signature, null);
+        }
+        return update(nowNanos);
+    }
+
+    /**
+     * At the source: ends the transfer for the whole group. The response is {@link CoordinatorEffect.End} or {@link
+     * CoordinatorEffect.Refused}, unless the transfer has already ended.
+     */
+    public List<CoordinatorEffect> end(long nowNanos, TransferId id, String reason) {
+        TransferRecord transfer = transfers.get(id);
+        if (transfer != null && transfer.isSource) {
+            lifecycle.end(new TransferMessage.Ended(id, reason, false), null);
+        } else if (transfer != null || transfers.lastWord(id) == null) {
+            lifecycle.refuse(id, "only the source of a running transfer can cancel it");
+        }
+        return update(nowNanos);
+    }
+
+    /** Handles a finished planning job, which the shell has run in response to {@link CoordinatorEffect.MakePlan}. */
+    public List<CoordinatorEffect> planMade(long nowNanos, TransferId id, PlanJob job) {
+        TransferRecord transfer = transfers.get(id);
+        if (transfer != null) {
+            planning.made(transfer, job, nowNanos);
+        }
+        return update(nowNanos);
+    }
+
+    /** Begins this node's departure from the group. The response is {@link CoordinatorEffect.MayLeave}. */
+    public List<CoordinatorEffect> leave(long nowNanos) {
+        leaving.begin(nowNanos);
+        transfers.markAllDirty();
+        return update(nowNanos);
+    }
+
+    /** Runs the work that is due. Call at {@link #nextWakeNanos}; an earlier call is harmless. */
+    public List<CoordinatorEffect> tick(long nowNanos) {
+        return update(nowNanos);
+    }
+
+    // ---- Processing after each input
+
+    private List<CoordinatorEffect> update(long nowNanos) {
+        this.nowNanos = nowNanos;
+        roster.tick(nowNanos);
+        leases.update(nowNanos);
+        slots.update(nowNanos);
+        for (TransferRecord transfer : transfers.due(nowNanos)) {
+            update(transfer);
+            transfer.dueNanos = nextWakeNanos(transfer);
+        }
+        lifecycle.makeRoom(nowNanos);
+        leaving.update(nowNanos);
+        transfers.takeChanged(nowNanos).forEach(id -> effects.add(new CoordinatorEffect.ResultsChanged(id)));
+        return effects.take();
+    }
+
+    private void update(TransferRecord transfer) {
+        transfer.results.expire(nowNanos);
+        if (leaving.hasBegun()) {
+            transfer.results.leave();
+        }
+        List<NodeId> silent = transfer.results.takeSilent(nowNanos);
+        if (!silent.isEmpty()) {
+            lifecycle.missed(transfer, silent);
+        }
+        transfer.checkConnectivity(nowNanos);
+        transfer.watchOrphan(nowNanos, roster::canRelay);
+        transfer.endWhenKept(nowNanos);
+        if (transfer.overdue(nowNanos).isPresent()
+                && (lifecycle.sparesActive(transfer) || lifecycle.awaitsSupply(transfer))) {
+            transfer.prolong(nowNanos);
+        }
+        Optional<TransferMessage.Ended> lastWord = transfer.overdue(nowNanos);
+        if (lastWord.isPresent()) {
+            lifecycle.end(lastWord.get(), null);
+            return;
+        }
+        transfer.announceChange();
+        transfer.announceAgain(nowNanos);
+        planning.update(transfer, neighbourhood.starved, nowNanos);
+        transfer.dial(
+                nowNanos,
+                (peer, address) ->
+                        effects.add(new CoordinatorEffect.OpenBulkLink(transfer.header.id(), peer, address)));
+        transfer.tellResults(nowNanos);
+        transfer.answerFarewells(nowNanos);
+        if (transfer.results.takeRefusal()) {
+            effects.add(new CoordinatorEffect.Refused(
+                    transfer.header.id(),
+                    "cannot track the results of more than " + settings.membersMax()
+                            + " members (banyan.bulk.max-members)"));
+        }
+    }
+
+    /** The latest time for the next {@link #tick}, or {@link TreeProtocol#NEVER}. */
+    public long nextWakeNanos() {
+        long wake = Math.min(roster.nextWakeNanos(), leaving.nextWakeNanos());
+        wake = Math.min(wake, leases.nextWakeNanos(nowNanos));
+        wake = Math.min(wake, Math.min(transfers.nextChangedNanos(), slots.nextWakeNanos()));
+        for (TransferRecord transfer : transfers.view()) {
+            wake = Math.min(wake, transfer.isDirty() ? nextWakeNanos(transfer) : transfer.dueNanos);
+        }
+        return wake;
+    }
+
+    private long nextWakeNanos(TransferRecord transfer) {
+        return Math.min(transfer.nextWakeNanos(nowNanos), planning.nextWakeNanos(transfer, nowNanos));
+    }
+
+    /**
+     * Returns a sequence number for a new lease of the key. It is higher than that of any lease of the key that this
+     * node knows.
+     */
+    public long nextGrant(String key) {
+        return leases.lastGrant(key) + 1;
+    }
+
+    /** Returns the outcome so far of a transfer whose source is this node; empty for other and unknown transfers. */
+    public Optional<TransferOutcome> outcome(TransferId id) {
+        return transfers.outcome(id);
+    }
+
+    /**
+     * Whether the member may be in the current plan of the transfer. If the plan is so large that each member receives
+     * only its own part, this node cannot tell, and the result is true for every member. False for an unknown transfer.
+     */
+    public boolean isPlanned(TransferId id, NodeId member) {
+        TransferRecord transfer = transfers.get(id);
+        return transfer != null
+                && (transfer.routes.newest != null || peer(id, member).isPresent());
+    }
+
+    /**
+     * Returns the address and site of a member, from the part of the plan that concerns this node; empty if that part
+     * does not list the member.
+     */
+    public Optional<Routing.Peer> peer(TransferId id, NodeId member) {
+        return Optional.ofNullable(transfers.get(id))
+                .map(transfer -> transfer.routing)
+                .flatMap(routing -> routing.peer(member));
+    }
+
+    /** The members to which this node could not open a bulk link within the last hour, oldest failure first; at most 32. */
+    public List<NodeId> unreachablePeers(long nowNanos) {
+        return dialReports.unreachablePeers(nowNanos);
+    }
+
+    /**
+     * Whether this node is still receiving a transfer, or is the source of a transfer and still waits for more content
+     * or for members' results.
+     */
+    public boolean isUnderWay() {
+        for (TransferRecord transfer : transfers.view()) {
+            if (transfer.results.isUnderWay()) {
+                return true;
+            }
+        }
+        return false;
+    }
+}

@@ -1,0 +1,143 @@
+package dev.banyan.overlay.engine.bulk.coordinator;
+
+import dev.banyan.overlay.engine.bulk.transfer.HookRun;
+import dev.banyan.overlay.engine.bulk.transfer.MemberState;
+import dev.banyan.overlay.engine.bulk.transfer.SavedBytes;
+import dev.banyan.overlay.engine.bulk.transfer.TransferId;
+import dev.banyan.tree.protocol.NodeId;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * The state of a file transfer as its <em>source</em>, the sending node, sees it: which members have received and
+ * verified the file, and the state of the others. The source itself is not among the members, unless {@link #with} adds
+ * it. The source learns the names of all recipients from the root of the group's tree. A <em>hook</em> is a command
+ * that a member runs after the file has arrived.
+ *
+ * @param membersCount the number of members that the root or a member's report has named so far
+ * @param verifiedCount the number of members that have the whole file
+ * @param complete whether the source has the whole file, the root has named all recipients, and every member has a
+ *     final result and no running hook; also true if the source has failed
+ * @param verified the members that have the whole file
+ * @param unverified all other members, ordered by name
+ * @param absent the requested recipients that are not in the group; empty until the root has named all recipients
+ * @param sourceFailure the reason why the source itself has failed, if it has
+ * @param hooks the hook runs of members that have the file, by member name
+ * @param lackingBytes in a dry run, the bytes that each member would need, by member name
+ * @param summedBytes the total bytes that the members have verified, added up along the tree. This sum is computed only
+ *     if the transfer has at least 400 members and their Banyan releases all support it; otherwise it is 0
+ * @param saved the bytes that each verified member did not have to receive, because of compression, the reuse of data
+ *     on its disk, or a patch; only for members that reported them
+ */
+public record TransferOutcome(
+        TransferId id,
+        int membersCount,
+        int verifiedCount,
+        boolean complete,
+        List<NodeId> verified,
+        List<ResultEntry> unverified,
+        List<String> absent,
+        Optional<String> sourceFailure,
+        SortedMap<String, HookRun> hooks,
+        SortedMap<String, Long> lackingBytes,
+        long summedBytes,
+        List<SavedBytes> saved) {
+    public TransferOutcome {
+        verified = List.copyOf(verified);
+        unverified = List.copyOf(unverified);
+        absent = List.copyOf(absent);
+        saved = List.copyOf(saved);
+        hooks = Collections.unmodifiableSortedMap(new TreeMap<>(hooks));
+        lackingBytes = Collections.unmodifiableSortedMap(new TreeMap<>(lackingBytes));
+    }
+
+    /** Returns one entry per member. The entries omit {@link #lackingBytes} and {@link #saved}. */
+    public List<ResultEntry> entries() {
+        List<ResultEntry> entries = new ArrayList<>(unverified);
+        for (NodeId node : verified) {
+            entries.add(
+                    new ResultEntry(node, 0, new MemberState.Verified(Optional.ofNullable(hooks.get(node.name())))));
+        }
+        return entries;
+    }
+
+    /**
+     * Returns a copy in which {@code entries} replace the results of the members. The entries may include the source.
+     * The copy never lists the source as absent.
+     *
+     * @param sourceDone false if the source is also a recipient and has no final result yet, which keeps the outcome
+     *     incomplete
+     */
+    public TransferOutcome with(List<ResultEntry> entries, boolean sourceDone) {
+        List<NodeId> succeeded = new ArrayList<>();
+        List<ResultEntry> others = new ArrayList<>();
+        SortedMap<String, HookRun> runs = new TreeMap<>();
+        for (ResultEntry entry : entries) {
+            if (entry.state() instanceof MemberState.Verified state) {
+                succeeded.add(entry.node());
+                state.hook().ifPresent(run -> runs.put(entry.node().name(), run));
+            } else {
+                others.add(entry);
+            }
+        }
+        return new TransferOutcome(
+                id,
+                entries.size(),
+                succeeded.size(),
+                complete && sourceDone,
+                succeeded,
+                others,
+                absent.stream().filter(name -> !name.equals(id.source())).toList(),
+                sourceFailure,
+                runs,
+                lackingBytes,
+                summedBytes,
+                saved);
+    }
+
+    /** Returns a copy in which these members are {@link #absent}, unless they have a result. */
+    public TransferOutcome expecting(List<String> members) {
+        if (members.isEmpty()) {
+            return this;
+        }
+        Set<String> missing = new TreeSet<>(members);
+        verified.forEach(node -> missing.remove(node.name()));
+        unverified.forEach(entry -> missing.remove(entry.node().name()));
+        missing.addAll(absent);
+        return with(List.copyOf(missing), hooks);
+    }
+
+    /** Returns a copy without the hooks that the source was not permitted to start. */
+    public TransferOutcome withoutSkippedHooks() {
+        SortedMap<String, HookRun> runs = new TreeMap<>(hooks);
+        runs.values().removeIf(HookRun::wasSkipped);
+        return with(absent, runs);
+    }
+
+    private TransferOutcome with(List<String> missing, SortedMap<String, HookRun> runs) {
+        return new TransferOutcome(
+                id,
+                membersCount,
+                verifiedCount,
+                complete,
+                verified,
+                unverified,
+                missing,
+                sourceFailure,
+                runs,
+                lackingBytes,
+                summedBytes,
+                saved);
+    }
+
+    /** Returns a summary for users, such as {@code 14 of 15 verified}. */
+    public String summary() {
+        return verifiedCount + " of " + membersCount + " verified";
+    }
+}

@@ -1,0 +1,814 @@
+package dev.banyan.overlay.engine.bulk.coordinator;
+
+import dev.banyan.overlay.engine.bulk.plan.Routing;
+import dev.banyan.overlay.engine.bulk.plan.StripePlan;
+import dev.banyan.overlay.engine.bulk.plan.StripePlanner;
+import dev.banyan.overlay.engine.bulk.transfer.AccessRate;
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.engine.bulk.transfer.TransferSignature;
+import dev.banyan.tree.backoff.Backoff;
+import dev.banyan.tree.protocol.LinkRole;
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.TreeProtocol;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state that one node's {@link TransferCoordinator} keeps for one transfer. A transfer delivers a file from one
+ * member, its <em>source</em>, to its recipients. Neighbours in the group's tree tell each other of a transfer with an
+ * <em>announcement</em>, which can carry a small file as <em>inline content</em>. Each member sends its
+ * <em>result</em>, which is its progress or final state, along the tree to the source. The results together form the
+ * transfer's <em>outcome</em>.
+ *
+ * <p>Chunks travel on <em>bulk links</em>, and are divided round-robin into <em>stripes</em>. The root of the tree
+ * computes a <em>plan</em>, which names each member's parent in each stripe; a <em>backup</em> replaces a parent that
+ * is lost. The <em>upstream</em> of a stripe is the peer that currently sends it to this node. <em>Pull peers</em> are
+ * additional members from which this node may request chunks that are late. A <em>route</em> is one member's part of a
+ * large plan.
+ *
+ * <p>A finished transfer stays on <em>offer</em> for some time, so that members that join later can still receive it. A
+ * <em>selection</em> is a set of recipients that is too large to be listed in the announcement. Members store versions
+ * of the directories that they receive, and a <em>supply</em> is a transfer of one such version to members that have
+ * requested it, for example for a rollback. A <em>download</em> is a transfer of content that the source obtains from a
+ * server outside the group; any member can join it.
+ */
+final class TransferRecord {
+
+    /**
+     * The disconnected source of a supply counts as gone after {@code banyan.bulk.lost-patience} divided by this
+     * number. The timeout is short because another member that stores the version can replace that source without loss
+     * of data.
+     */
+    private static final int SUPPLIER_PATIENCE_DIVISOR = 4;
+
+    final TransferHeader header;
+    final boolean isSource;
+    /**
+     * Whether this node is the source, a recipient, or a non-recipient that the plan uses as a relay. Otherwise it only
+     * forwards the transfer's messages.
+     */
+    boolean takesPart;
+
+    /**
+     * Whether this node has evicted the downloaded content from its cache. If so, no later plan can make this node a
+     * relay.
+     */
+    boolean released;
+
+    final ResultReports results;
+    private final Neighbourhood neighbourhood;
+    private final CoordinatorSettings settings;
+    /** The tree neighbours that have announced the transfer. */
+    private final TreeMap<NodeId, Partner> partners = new TreeMap<>();
+    /**
+     * The addresses of the peers that this node dials because of the plan: stripe parents, their backups, pull peers,
+     * and children that cannot dial this node.
+     */
+    final TreeMap<NodeId, String> plannedParents = new TreeMap<>();
+    /** The current upstream of each stripe: the planned parent or its backup. */
+    List<Optional<NodeId>> upstreams = List.of();
+    /**
+     * Whether this node has begun to request late chunks from members other than its upstreams, and therefore also
+     * dials its pull peers.
+     */
+    boolean pulls;
+
+    /**
+     * The latest known pull peers. The root lists them in a route only if this node has asked for them. They are kept
+     * here so that the links to them stay open when the route of a new plan omits them.
+     */
+    List<Routing.Peer> pullPeers = List.of();
+
+    /** Planned peers that were unreachable at the last attempt. */
+    final TreeSet<NodeId> lostUpstreams = new TreeSet<>();
+    /** Members of the plan to which a bulk link has been open. */
+    final TreeSet<NodeId> reachedPeers = new TreeSet<>();
+    /** The number of open bulk links, by peer. */
+    final TreeMap<NodeId, Integer> openLinks = new TreeMap<>();
+
+    /** The consecutive failed dials, by planned peer. */
+    final TreeMap<NodeId, Integer> failedDials = new TreeMap<>();
+
+    /**
+     * Peers that have sent corrupt data. This node does not use them as planned upstreams. If such a peer is also a
+     * tree neighbour, it is asked for chunks only as a last resort.
+     */
+    final TreeSet<NodeId> avoidedUpstreams = new TreeSet<>();
+    /** The dial state of each peer that this node dials, whether tree neighbour or planned peer. */
+    private final TreeMap<NodeId, Redial> redials = new TreeMap<>();
+
+    /** Decides when the root makes the next plan. Replaced when {@link #planSource} changes. */
+    PlanSchedule schedule;
+
+    /**
+     * On the root: the member from which chunks flow in a plan. It is the source, or the recipient that {@link
+     * OrphanWatch} has chosen to replace a lost source.
+     */
+    private NodeId planSource;
+
+    /**
+     * Monitors the recipients while this node is the root and the source is not in the group; otherwise null. Always
+     * null for a download, because the root then assigns the download to another member.
+     */
+    private @Nullable OrphanWatch orphan;
+
+    final RouteState routes = new RouteState();
+    final LinkTimeout linkTimeout;
+
+    /** This node's part of the plan in force; null before there is one. */
+    @Nullable
+    Routing routing;
+
+    /**
+     * The recipients' names in a selection. Known only to the source, the root and the members on the path between
+     * them.
+     */
+    final TreeSet<String> selected = new TreeSet<>();
+
+    /** The whole plan in force; null before there is one, and if this node receives only its route. */
+    @Nullable
+    StripePlan plan;
+
+    /** At the source: the {@link TransferEndCause} that is sent to the members when the transfer ends. */
+    Optional<String> endCause = Optional.empty();
+    /** The members of this node's subtree, including this node, that have joined the download. */
+    final TreeSet<NodeId> joined = new TreeSet<>();
+
+    /**
+     * For each neighbour that has not been sent the whole plan yet, the index of the next member entry (seat) to send.
+     */
+    final TreeMap<NodeId, Integer> planUntold = new TreeMap<>();
+
+    /** Neighbours that connected while {@link #arriving} was incomplete, and so have missed parts of it. */
+    final TreeSet<NodeId> planMissed = new TreeSet<>();
+
+    /** The parts received so far of a plan that is newer than {@link #plan}; null if no such plan is arriving. */
+    @Nullable
+    PlanParts arriving;
+
+    /**
+     * The rates at which this node received and sent the transfer's chunks in the last measurement window ({@link
+     * AccessRate#WINDOW_NANOS}), which ended at {@link #measuredNanos}.
+     */
+    AccessRate measured = AccessRate.UNKNOWN;
+
+    long measuredNanos;
+    boolean begun;
+
+    /**
+     * The time at which the coordinator must next update this record; {@link Long#MIN_VALUE} if the record may have
+     * changed since its last update.
+     */
+    long dueNanos = Long.MIN_VALUE;
+
+    /**
+     * At the source: the earliest time at which the coordinator may emit the next {@link
+     * CoordinatorEffect.ResultsChanged} for this transfer. It does not apply once the transfer is complete.
+     */
+    long outcomeDueNanos = Long.MIN_VALUE;
+
+    TransferLimit limit;
+
+    /**
+     * The trace context of the neighbour that announced the transfer. If this node traces the transfer too, the code
+     * that sends the announcements substitutes this node's own context.
+     */
+    Optional<String> trace = Optional.empty();
+
+    /**
+     * The source's signatures of the transfer. Each recipient verifies them, but a node that only forwards them does
+     * not. The newest comes first.
+     */
+    final List<TransferSignature> signatures = new ArrayList<>();
+
+    /**
+     * Whether earlier transfers of the same file name continue for the recipients that this transfer omits, as when a
+     * new version is first tried on a few members.
+     */
+    boolean sparesEarlier;
+
+    /**
+     * At the source: the time by which the offer must end because a later transfer has replaced this one on some
+     * recipients; see {@link #spared}.
+     */
+    private long sparedUntilNanos = TreeProtocol.NEVER;
+
+    private long prolongedUntilNanos = Long.MIN_VALUE;
+
+    /** The value of {@link #sourceBelow} in the last announcement. */
+    private boolean announcedSourceBelow;
+    /** The neighbours with which this node has exchanged the file inside an announcement. They need no bulk link. */
+    private final TreeSet<NodeId> inlinePeers = new TreeSet<>();
+
+    /** When to repeat the announcement to neighbours that have not announced the transfer themselves. */
+    private long againNanos = TreeProtocol.NEVER;
+
+    private long againWaitNanos;
+
+    /** At the source: when all results were in, which starts the time for which the transfer stays on offer. */
+    private long completedNanos = TreeProtocol.NEVER;
+
+    private long endNanos = TreeProtocol.NEVER;
+    /**
+     * At the root: the time from which the source counts as gone. A member that is leaving the group waits for the
+     * source to acknowledge its result. From this time on, the root sends that acknowledgement instead.
+     */
+    private long sourceGoneNanos = TreeProtocol.NEVER;
+    /** The time since which this node has had nothing more to receive, and only offers or forwards the transfer. */
+    private long idleNanos = TreeProtocol.NEVER;
+
+    /** A tree neighbour that has announced the transfer. */
+    private static final class Partner {
+        final LinkRole role;
+        boolean sourceBelow;
+        /** Whether the neighbour had the whole file when it announced the transfer. */
+        boolean complete;
+
+        Partner(LinkRole role) {
+            this.role = role;
+        }
+    }
+
+    /**
+     * Creates the record of a new transfer.
+     *
+     * @param changed called at the source when the outcome changes
+     */
+    TransferRecord(
+            Neighbourhood neighbourhood,
+            TransferHeader header,
+            TransferLimit limit,
+            CoordinatorSettings settings,
+            Runnable changed) {
+        this.neighbourhood = neighbourhood;
+        this.header = header;
+        this.isSource = header.source().equals(neighbourhood.self);
+        this.takesPart = header.involves(neighbourhood.self);
+        this.limit = limit;
+        this.settings = settings;
+        this.linkTimeout = new LinkTimeout(header.fileBytes());
+        this.results = new ResultReports(neighbourhood.self, header, settings, () -> {
+            linkTimeout.restart();
+            changed.run();
+        });
+        this.againWaitNanos = settings.redialMax().toNanos();
+        this.planSource = header.source();
+        this.schedule = newSchedule(header, settings);
+        this.announcedSourceBelow = isSource;
+        if (isSource && header.recipients().isSelection()) {
+            selected.addAll(header.recipients().members());
+        }
+    }
+
+    private static PlanSchedule newSchedule(TransferHeader header, CoordinatorSettings settings) {
+        return new PlanSchedule(
+                new StripePlanner(header), settings.planInterval().toNanos());
+    }
+
+    /** Includes this record in the coordinator's next update. */
+    void markDirty() {
+        dueNanos = Long.MIN_VALUE;
+    }
+
+    boolean isDirty() {
+        return dueNanos == Long.MIN_VALUE;
+    }
+
+    /** Makes this node a recipient after the transfer has begun. */
+    void take() {
+        takesPart = true;
+        results.take();
+    }
+
+    /**
+     * Stops taking part, because this node has evicted the downloaded content from its cache. It still forwards the
+     * transfer's messages.
+     */
+    void release() {
+        takesPart = false;
+        released = true;
+        results.release();
+        plannedParents.clear();
+        redials.clear();
+    }
+
+    /**
+     * Returns whether the root must make plans for the transfer. A download gets its first plan when a member other
+     * than its source joins it.
+     */
+    boolean needsPlan() {
+        boolean hasRecipients = header.kind().distribution().namesRecipients() || !joined.isEmpty();
+        return header.isPlanned()
+                && knowsRecipients()
+                && (hasRecipients || planVersion().isPresent());
+    }
+
+    /**
+     * Whether the member is a recipient or the source. For a download or a selection, the answer may be wrongly false
+     * on a node other than the root, because such a node need not know all recipients.
+     */
+    boolean involves(NodeId member) {
+        return header.involves(member) || joined.contains(member) || selected.contains(member.name());
+    }
+
+    /** Whether this node knows the recipients. This is false only for a selection whose names have not all arrived. */
+    boolean knowsRecipients() {
+        return !header.recipients().isSelection()
+                || selected.size() >= header.recipients().size();
+    }
+
+    /**
+     * Returns a test of whether a member belongs to the selection. Any thread may use the test once {@link
+     * #knowsRecipients} holds, because the names are final then.
+     */
+    Predicate<NodeId> recipientTest() {
+        return member -> selected.contains(member.name());
+    }
+
+    /** The version of the newest plan that this node knows of. */
+    Optional<StripePlan.Version> planVersion() {
+        return Optional.ofNullable(routes.newest)
+                .map(PlanPiece::version)
+                .or(() -> Optional.ofNullable(plan).map(StripePlan::version));
+    }
+
+    boolean isNewerPlan(StripePlan.Version version) {
+        return planVersion().map(known -> version.compareTo(known) > 0).orElse(true);
+    }
+
+    /** Whether the neighbour has announced the transfer. */
+    boolean isKnownTo(NodeId peer) {
+        return partners.containsKey(peer);
+    }
+
+    /** Announces the transfer to a neighbour. */
+    void announce(NodeId peer) {
+        announce(peer, Optional.empty());
+    }
+
+    /** Announces the transfer to a neighbour, with the inline content if there is any. */
+    void announce(NodeId peer, Optional<InlineContent> content) {
+        neighbourhood.tell(
+                peer,
+                new TransferMessage.Announce(
+                        header.announced(),
+                        announcedSourceBelow,
+                        results.hasFile(),
+                        limit,
+                        content,
+                        trace,
+                        sparesEarlier ? Optional.of(true) : Optional.empty()));
+        signatures.forEach(known -> neighbourhood.tell(peer, new TransferMessage.Signed(header.id(), known)));
+        if (content.isPresent()) {
+            inlinePeers.add(peer);
+        }
+    }
+
+    /**
+     * Announces the transfer again if {@link #sourceBelow} has changed. Neighbours use that value to decide where to
+     * send results.
+     */
+    void announceChange() {
+        boolean below = sourceBelow();
+        if (below != announcedSourceBelow) {
+            announcedSourceBelow = below;
+            neighbourhood.peers().forEach(this::announce);
+        }
+    }
+
+    /**
+     * Repeats the announcement, with exponential backoff, to neighbours that have not announced the transfer
+     * themselves. They may have rejected it because they had reached their limit on concurrent transfers.
+     */
+    void announceAgain(long nowNanos) {
+        if (partners.size() == neighbourhood.peers().size()) {
+            againNanos = TreeProtocol.NEVER;
+            againWaitNanos = settings.redialMax().toNanos();
+        } else if (againNanos == TreeProtocol.NEVER) {
+            againNanos = nowNanos + againWaitNanos;
+        } else if (nowNanos >= againNanos) {
+            againWaitNanos = Backoff.doubled(againWaitNanos, 1);
+            againNanos = nowNanos + againWaitNanos;
+            for (NodeId peer : neighbourhood.peers()) {
+                if (!partners.containsKey(peer)) {
+                    inlinePeers.remove(peer);
+                    announce(peer);
+                }
+            }
+        }
+    }
+
+    /** Records a neighbour's announcement. */
+    void announcedBy(NodeId peer, LinkRole role, TransferMessage.Announce message) {
+        if (message.content().isPresent()) {
+            inlinePeers.add(peer);
+        }
+        Partner before = partners.get(peer);
+        boolean saidAgain = before != null && before.sourceBelow == message.sourceBelow();
+        if (saidAgain && message.content().isEmpty() && !message.complete()) {
+            // A peer that lacks the file repeats its announcement to request a bulk link; see wantLinks and
+            // contentCameLate.
+            inlinePeers.remove(peer);
+            redial(peer).ifPresent(Redial::undone);
+        }
+        Partner partner = partners.computeIfAbsent(peer, node -> new Partner(role));
+        partner.sourceBelow = message.sourceBelow();
+        partner.complete = message.complete();
+    }
+
+    /**
+     * Handles inline content (a small file inside an announcement) that arrives after another neighbour has already
+     * announced the transfer. Inline content is used only when a transfer starts, so this node still needs a bulk link.
+     * The sender assumes that no link is needed, and may be the end that has to dial. This node therefore repeats its
+     * own announcement, which requests the link.
+     */
+    void contentCameLate(NodeId peer) {
+        if (takesPart && !results.hasFile()) {
+            inlinePeers.remove(peer);
+            announce(peer);
+        }
+    }
+
+    /**
+     * Restores the bulk links that were considered unnecessary. Called when this node relays without a usable copy of
+     * the file, and its peers need chunks that it must first obtain from other members. This node repeats its
+     * announcement, so that the neighbours that are responsible for dialling reopen their links.
+     */
+    void wantLinks() {
+        results.loseFile();
+        inlinePeers.clear();
+        redials.values().forEach(Redial::undone);
+        partners.keySet().forEach(this::announce);
+    }
+
+    /**
+     * Forgets a peer that is no longer a tree neighbour.
+     *
+     * @return whether the bulk links to it should be closed
+     */
+    boolean lose(NodeId peer) {
+        inlinePeers.remove(peer);
+        planUntold.remove(peer);
+        planMissed.remove(peer);
+        results.lose(peer);
+        // Keep the bulk link if the peer is an upstream, even if the peer opened that link. This node switches to the
+        // backup only when the link fails, so closing it here would leave the stripe without a sender.
+        return partners.remove(peer) != null && forget(peer) && !upstreams.contains(Optional.of(peer));
+    }
+
+    /**
+     * Sends the results that are due to the neighbour towards the source. Also sends the sum of the members' verified
+     * bytes ({@link TransferMessage.Progress}) if that is due.
+     */
+    void tellResults(long nowNanos) {
+        Optional<NodeId> to = towardsSource();
+        results.takeDue(to, nowNanos).forEach(message -> neighbourhood.tell(to.orElseThrow(), message));
+        results.sendDueSum(
+                to,
+                nowNanos,
+                (peer, bytes) -> neighbourhood.tell(peer, new TransferMessage.Progress(header.id(), bytes)));
+    }
+
+    /** Merges results from a neighbour. */
+    void heard(NodeId from, TransferMessage.Results message, long nowNanos) {
+        boolean towardsSource = towardsSource().filter(from::equals).isPresent();
+        results.heard(from, towardsSource, message.entries(), nowNanos);
+        if (message.rosterCovered()) {
+            results.coverRoster();
+        }
+    }
+
+    /**
+     * Sends members that are leaving the group the acknowledgement that they wait for. It is sent once the source has
+     * received the member's result, or the source counts as gone.
+     */
+    void answerFarewells(long nowNanos) {
+        boolean sourceGone = nowNanos >= sourceGoneNanos;
+        Map<NodeId, List<ResultEntry>> answers = results.takeAnswers(sourceGone);
+        while (!answers.isEmpty()) {
+            answers.forEach(
+                    (to, entries) -> neighbourhood.tell(to, new TransferMessage.Results(header.id(), entries, false)));
+            answers = results.takeAnswers(sourceGone);
+        }
+    }
+
+    /**
+     * Detects recipients that cannot obtain the file for lack of connections. A recipient reports that it is cut off if
+     * a planned peer is unreachable and some stripe has no usable upstream. The source applies the {@link LinkTimeout}.
+     * Does nothing for a download or a transfer to all members.
+     */
+    void checkConnectivity(long nowNanos) {
+        if (header.isForAll() || header.isOpen()) {
+            return;
+        }
+        boolean wentInline = !inlinePeers.isEmpty();
+        if (!isSource) {
+            results.cutOff(!wentInline
+                    && !lostUpstreams.isEmpty()
+                    && !upstreams.stream().allMatch(this::isUsable));
+        } else if (linkTimeout.advance(
+                nowNanos,
+                routing != null && !partners.isEmpty() && results.awaitsOnlyMembers(),
+                results::isUnderWayAt)) {
+            linkTimeout
+                    .expire(results.outcome(), wentInline, lostUpstreams)
+                    .forEach(failure -> results.merge(failure, nowNanos));
+        }
+    }
+
+    /**
+     * Whether the upstream exists and a link to it is possible. A peer that accepts no connections, such as a source
+     * behind NAT, is usable only if it has connected to this node before. Such a peer is not told when it becomes this
+     * node's backup, and so will not dial.
+     */
+    private boolean isUsable(Optional<NodeId> upstream) {
+        return upstream.filter(peer -> peer.isDialable() || reachedPeers.contains(peer))
+                .isPresent();
+    }
+
+    /**
+     * Starts the dials that are due. {@code dialler} receives the peer and its address. The address is empty if this
+     * node dials the peer as its parent in the group's tree.
+     */
+    void dial(long nowNanos, BiConsumer<NodeId, Optional<String>> dialler) {
+        for (NodeId peer : partners.keySet()) {
+            if (isLinkedAsNeighbour(peer)) {
+                dial(peer, nowNanos, () -> dialler.accept(peer, Optional.empty()));
+            }
+        }
+        plannedParents.forEach((peer, address) -> {
+            if (!isLinkedAsNeighbour(peer)) {
+                dial(peer, nowNanos, () -> dialler.accept(peer, Optional.of(address)));
+            }
+        });
+    }
+
+    /** Whether this node and the peer have a link because they are tree neighbours, whatever the plan says. */
+    private boolean isLinkedAsNeighbour(NodeId peer) {
+        return !header.isOpen()
+                && !header.recipients().isSelection()
+                && partners.containsKey(peer)
+                && header.involves(peer)
+                && header.involves(neighbourhood.self);
+    }
+
+    private void dial(NodeId peer, long nowNanos, Runnable dialler) {
+        if (!dials(peer)) {
+            return;
+        }
+        Redial redial = redials.computeIfAbsent(peer, node -> new Redial());
+        if (redial.isDue(nowNanos)) {
+            redial.dialled();
+            dialler.run();
+        }
+    }
+
+    /**
+     * Whether this node dials the peer. If the two are linked as tree neighbours, the child dials, unless neither needs
+     * chunks from the other. Any other peer is dialled only if it is in {@link #plannedParents}. A recipient that has
+     * the whole file dials such a peer only if it must send chunks to that peer.
+     */
+    private boolean dials(NodeId peer) {
+        if (!takesPart) {
+            return false;
+        }
+        Partner partner = partners.get(peer);
+        if (partner == null || !isLinkedAsNeighbour(peer)) {
+            return plannedParents.containsKey(peer)
+                    && (isSource || !results.hasFile() || isAlsoChild(peer) || isDialledChild(peer));
+        }
+        boolean nothingToCarry = inlinePeers.contains(peer) || (partner.complete && results.hasFile());
+        return partner.role == LinkRole.PARENT && !nothingToCarry;
+    }
+
+    /** Whether the plan requires this node to dial that child, because the child cannot dial this node. */
+    boolean isDialledChild(NodeId peer) {
+        return routing != null && routing.dialledChildren().contains(peer);
+    }
+
+    /**
+     * Whether a reachable stripe parent is also this node's child in another stripe. The two share one link, which only
+     * one of them dials, so the link is needed even after this node has the whole file.
+     */
+    private boolean isAlsoChild(NodeId parent) {
+        return routing != null && routing.isChild(parent) && !lostUpstreams.contains(parent);
+    }
+
+    /** When the record needs its next update, or {@link TreeProtocol#NEVER}. */
+    long nextWakeNanos(long nowNanos) {
+        long next = Math.min(Math.min(deadlineNanos(), againNanos), results.nextWakeNanos(towardsSource(), nowNanos));
+        next = sourceGoneNanos > nowNanos ? Math.min(next, sourceGoneNanos) : next;
+        next = orphan == null ? next : Math.min(next, Math.max(nowNanos, orphan.nextWakeNanos()));
+        for (Map.Entry<NodeId, Redial> redial : redials.entrySet()) {
+            if (dials(redial.getKey())) {
+                next = Math.min(next, redial.getValue().nextWakeNanos());
+            }
+        }
+        return next;
+    }
+
+    /** Returns the dial state of a peer; empty if this node does not dial it. */
+    Optional<Redial> redial(NodeId peer) {
+        return Optional.ofNullable(redials.get(peer));
+    }
+
+    /**
+     * Discards the dial state of a peer, unless the peer is still a planned peer or a tree neighbour that has announced
+     * the transfer.
+     *
+     * @return whether the bulk links to it should be closed
+     */
+    boolean forget(NodeId peer) {
+        boolean unwanted = !partners.containsKey(peer) && !plannedParents.containsKey(peer);
+        if (unwanted) {
+            redials.remove(peer);
+        }
+        return unwanted;
+    }
+
+    /** Whether this node is the source or the source is in its subtree, according to its children's announcements. */
+    private boolean sourceBelow() {
+        return isSource || partners.values().stream().anyMatch(p -> p.role == LinkRole.CHILD && p.sourceBelow);
+    }
+
+    /** Returns the neighbour towards the source: the child whose subtree contains the source, or else the parent. */
+    Optional<NodeId> towardsSource() {
+        if (isSource) {
+            return Optional.empty();
+        }
+        Optional<NodeId> child = first(LinkRole.CHILD, true);
+        return child.isPresent() ? child : first(LinkRole.PARENT, false);
+    }
+
+    private Optional<NodeId> first(LinkRole role, boolean onlySourceBelow) {
+        for (var partner : partners.entrySet()) {
+            if (partner.getValue().role == role && (!onlySourceBelow || partner.getValue().sourceBelow)) {
+                return Optional.of(partner.getKey());
+            }
+        }
+        return Optional.empty();
+    }
+
+    /**
+     * Schedules the end of the offer. Once the source has the results of all members, the file stays on offer for the
+     * period that {@code TransferKind.offerTime} derives from {@code banyan.bulk.keep}. {@link #spared} can shorten
+     * that period, and {@link #prolong} can extend it. A member that joins during the period can finish receiving even
+     * after the period has ended. Such a member does not restart the period, because otherwise no offer would end in a
+     * group that members keep joining. Downloads are the exception: each new recipient restarts the period. If the
+     * source has failed, the transfer ends at once.
+     *
+     * <p>On nodes other than the source, this method only records when the node finished receiving.
+     */
+    void endWhenKept(long nowNanos) {
+        if (!isSource) {
+            idleNanos = results.isUnderWay() ? TreeProtocol.NEVER : Math.min(idleNanos, nowNanos);
+            return;
+        }
+        if (!results.isComplete()) {
+            endNanos = TreeProtocol.NEVER;
+        } else if (endNanos == TreeProtocol.NEVER) {
+            completedNanos = header.isOpen() ? nowNanos : Math.min(completedNanos, nowNanos);
+            endNanos = results.hasFailed() ? nowNanos : Math.max(nowNanos, completedNanos + keepNanos());
+        }
+    }
+
+    /**
+     * Records that a later transfer has replaced this one on some recipients, and sets a deadline for this transfer's
+     * offer. If the offer outlasted the later transfer, a member that has lost its state could receive the older file
+     * and overwrite the newer one.
+     */
+    void spared(long nowNanos) {
+        sparedUntilNanos = Math.min(sparedUntilNanos, nowNanos + keepNanos());
+        markDirty();
+    }
+
+    private long keepNanos() {
+        return header.kind().offerTime(settings.keep()).toNanos();
+    }
+
+    /**
+     * Records whether the source is in the group. Without its source, a transfer normally continues for at least {@code
+     * banyan.bulk.orphan-keep}, because the source may return. A supply can end earlier; see {@link #deadlineNanos}.
+     * Does nothing at the source.
+     *
+     * @param there whether the source is in the group; also true if this node is not the root and cannot know
+     */
+    void noteSource(boolean there, long nowNanos) {
+        if (isSource) {
+            return;
+        }
+        if (there) {
+            orphan = null;
+            endNanos = TreeProtocol.NEVER;
+            sourceGoneNanos = TreeProtocol.NEVER;
+        } else if (endNanos == TreeProtocol.NEVER) {
+            endNanos = nowNanos + settings.orphanKeep().toNanos();
+            orphan = header.isOpen() ? null : new OrphanWatch(header, results, settings, nowNanos);
+            // The source does not count as gone at once, because it may still be attaching to a new root.
+            sourceGoneNanos =
+                    Math.min(sourceGoneNanos, nowNanos + settings.lostPatience().toNanos());
+        }
+    }
+
+    /**
+     * At the root: records that the source of a supply is disconnected, and shortens the time until that source counts
+     * as gone. A root that is short of CPU time keeps the usual timeout, because its own delays may have caused the
+     * disconnection.
+     */
+    void supplierDisconnected(long nowNanos) {
+        noteSource(false, nowNanos);
+        if (!neighbourhood.starved) {
+            sourceGoneNanos =
+                    Math.min(sourceGoneNanos, nowNanos + settings.lostPatience().toNanos() / SUPPLIER_PATIENCE_DIVISOR);
+        }
+    }
+
+    /**
+     * Runs the {@link OrphanWatch}, which monitors the recipients while the source is not in the group. Restarts
+     * planning if a recipient takes the place of the lost source, or if the source returns.
+     */
+    void watchOrphan(long nowNanos, Predicate<NodeId> canRelay) {
+        NodeId from = header.source();
+        if (orphan != null) {
+            orphan.check(nowNanos, nowNanos >= sourceGoneNanos, canRelay);
+            from = orphan.standIn().orElse(from);
+        }
+        if (!from.equals(planSource)) {
+            planSource = from;
+            schedule = newSchedule(header.plannedFrom(from), settings);
+        }
+    }
+
+    /** At the root: whether recipients are still finishing the transfer without its source. */
+    boolean isFinishingWithoutSource(long nowNanos) {
+        return orphan != null && nowNanos < orphan.activeUntilNanos();
+    }
+
+    /** At the root: records that the source has left the group or has died. */
+    void sourceLeft(long nowNanos) {
+        sourceGoneNanos = nowNanos;
+    }
+
+    /**
+     * Returns when the transfer ends. If the source has gone, the members keep offering the file for as long as the
+     * source would have, unless the transfer is a download. A supply whose source has gone ends at once if {@link
+     * OrphanWatch} finds that its recipients have stalled and abandons it. The recipients can then request the version
+     * from another member.
+     */
+    private long deadlineNanos() {
+        long deadline = Math.max(prolongedUntilNanos, regularDeadlineNanos());
+        if (orphan == null) {
+            return deadline;
+        }
+        return orphan.isAbandoned() ? sourceGoneNanos : Math.max(deadline, orphan.activeUntilNanos());
+    }
+
+    /**
+     * Postpones the end of the transfer until {@code banyan.bulk.lost-patience} from now, unless the source has failed.
+     */
+    void prolong(long nowNanos) {
+        if (!results.hasFailed()) {
+            prolongedUntilNanos = nowNanos + settings.lostPatience().toNanos();
+        }
+    }
+
+    private long regularDeadlineNanos() {
+        if (isSource) {
+            return results.isComplete() ? Math.min(endNanos, sparedUntilNanos) : endNanos;
+        }
+        boolean isOffered = idleNanos != TreeProtocol.NEVER && !header.isOpen();
+        return isOffered ? Math.max(endNanos, idleNanos + keepNanos()) : endNanos;
+    }
+
+    /**
+     * Whether the transfer is finished and only offered to late members, and this node is entitled to end it. Normally
+     * only the source is entitled. Once the source is no longer in the group, the root is entitled, unless the transfer
+     * is a download.
+     */
+    boolean isOnlyOnOffer() {
+        return isSource
+                ? results.isComplete()
+                : endNanos != TreeProtocol.NEVER && !header.isOpen() && !results.isUnderWay();
+    }
+
+    /** Returns the message that ends the transfer, if its deadline has passed. */
+    Optional<TransferMessage.Ended> overdue(long nowNanos) {
+        if (nowNanos < deadlineNanos()) {
+            return Optional.empty();
+        }
+        String reason = isSource
+                ? results.outcome()
+                        .sourceFailure()
+                        .map(failure -> "the source failed: " + failure)
+                        .orElse("finished")
+                : "the source is no longer in the group";
+        return Optional.of(new TransferMessage.Ended(header.id(), reason, !isSource, endCause));
+    }
+}

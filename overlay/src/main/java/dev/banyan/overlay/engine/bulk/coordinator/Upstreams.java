@@ -1,0 +1,246 @@
+package dev.banyan.overlay.engine.bulk.coordinator;
+
+import dev.banyan.overlay.engine.bulk.plan.Routing;
+import dev.banyan.tree.protocol.NodeId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
+/**
+ * Decides from which peers this node receives a transfer, and which peers it dials (connects to).
+ *
+ * <p>The chunks of the file are divided round-robin into <em>stripes</em>. The root of the group's tree computes a
+ * <em>plan</em>, which names this node's parent in each stripe. The plan also names <em>backups</em> that replace a
+ * parent that is unreachable (<em>lost</em>). The <em>upstream</em> of a stripe is the peer that currently sends it to
+ * this node: the parent or a backup. The <em>source</em> is the node that started the transfer. A <em>site</em> is a
+ * location, such as a data centre.
+ */
+final class Upstreams {
+    private final Neighbourhood neighbourhood;
+    private final Lifecycle lifecycle;
+    private final DialReports reports;
+    private final Consumer<CoordinatorEffect> effects;
+
+    Upstreams(
+            Neighbourhood neighbourhood,
+            Lifecycle lifecycle,
+            DialReports reports,
+            Consumer<CoordinatorEffect> effects) {
+        this.neighbourhood = neighbourhood;
+        this.lifecycle = lifecycle;
+        this.reports = reports;
+        this.effects = effects;
+    }
+
+    /**
+     * Follows a new plan.
+     *
+     * @param selected whether the root has identified this node as a recipient; matters only if the transfer has too
+     *     many recipients to name them in its header
+     */
+    void follow(TransferRecord transfer, Routing routing, boolean selected, long nowNanos) {
+        transfer.routing = routing;
+        transfer.lostUpstreams.removeIf(lost -> routing.peer(lost).isEmpty());
+        transfer.reachedPeers.removeIf(reached -> routing.peer(reached).isEmpty());
+        transfer.failedDials.keySet().removeIf(failed -> routing.peer(failed).isEmpty());
+        if (!transfer.takesPart && !transfer.released) {
+            if (selected && transfer.header.recipients().isSelection()) {
+                lifecycle.select(transfer);
+            } else if (routing.seated()) {
+                lifecycle.relay(transfer);
+            }
+        }
+        aim(transfer, routing, nowNanos);
+        if (!transfer.upstreams.isEmpty()) {
+            tell(transfer, routing);
+        }
+    }
+
+    /**
+     * Records that a bulk link (a connection that carries chunks) has opened. If the peer was lost, it can be an
+     * upstream again.
+     *
+     * @param dialled whether this node was dialling the peer
+     */
+    void reached(TransferRecord transfer, NodeId peer, boolean dialled, long nowNanos) {
+        transfer.openLinks.merge(peer, 1, Integer::sum);
+        if (dialled) {
+            reports.succeeded(transfer, peer);
+        }
+        if (transfer.routing == null || transfer.routing.peer(peer).isPresent()) {
+            transfer.reachedPeers.add(peer);
+        }
+        if (transfer.lostUpstreams.remove(peer)) {
+            aimAnew(transfer, nowNanos);
+        }
+    }
+
+    /**
+     * Marks an unreachable peer as lost, and chooses a replacement. At the source, this applies only to a peer that the
+     * source dials. At other nodes, it applies only to an upstream.
+     */
+    void lost(TransferRecord transfer, NodeId peer, long nowNanos) {
+        boolean planned = transfer.isSource
+                ? transfer.plannedParents.containsKey(peer)
+                : transfer.upstreams.contains(Optional.of(peer));
+        if (planned && transfer.lostUpstreams.add(peer)) {
+            aimAnew(transfer, nowNanos);
+        }
+    }
+
+    /**
+     * Records a failed dial. The peer counts as lost unless a link to it is open, for example because the peer has
+     * dialled this node.
+     */
+    void unreachable(TransferRecord transfer, NodeId peer, long nowNanos) {
+        boolean isOnlyForPulls =
+                transfer.pullPeers.stream().anyMatch(other -> other.node().equals(peer))
+                        && !transfer.upstreams.contains(Optional.of(peer));
+        // An isolated member also reports the dials that the plan does not need, or no longer needs because another
+        // member's report has changed it. The root would otherwise try those connections again.
+        boolean suggestsFirewall = reports.isIsolated(transfer) && neighbourhood.role(peer) == null;
+        if (suggestsFirewall || (transfer.plannedParents.containsKey(peer) && !isOnlyForPulls)) {
+            reports.failed(transfer, peer, nowNanos);
+        }
+        if (!transfer.openLinks.containsKey(peer)) {
+            lost(transfer, peer, nowNanos);
+        }
+    }
+
+    /**
+     * Permanently stops using a peer as an upstream, because it has sent corrupt data. The source is exempt because it
+     * has no backup: it is dialled again until the chunk arrives intact or this node's transfer fails.
+     */
+    void avoid(TransferRecord transfer, NodeId peer, long nowNanos) {
+        if (!peer.equals(transfer.header.source()) && transfer.avoidedUpstreams.add(peer)) {
+            aimAnew(transfer, nowNanos);
+        }
+    }
+
+    /** Also dials the pull peers from now on: additional members from which this node requests chunks that are late. */
+    void addPullPeers(TransferRecord transfer, long nowNanos) {
+        transfer.pulls = true;
+        aimAnew(transfer, nowNanos);
+    }
+
+    private void aimAnew(TransferRecord transfer, long nowNanos) {
+        Routing routing = transfer.routing;
+        if (routing == null) {
+            return;
+        }
+        List<Optional<NodeId>> before = transfer.upstreams;
+        aim(transfer, routing, nowNanos);
+        if (!transfer.upstreams.equals(before)) {
+            tell(transfer, routing);
+        }
+    }
+
+    private void tell(TransferRecord transfer, Routing routing) {
+        boolean crossesSites =
+                transfer.upstreams.stream().flatMap(Optional::stream).anyMatch(peer -> isInOtherSite(routing, peer));
+        List<Optional<NodeId>> parents = crossesSites ? routing.upstreams(new TreeSet<>()) : List.of();
+        List<Optional<NodeId>> preferred = new ArrayList<>();
+        for (int stripe = 0; stripe < transfer.upstreams.size(); stripe++) {
+            Optional<NodeId> parent = stripe < parents.size() ? parents.get(stripe) : Optional.empty();
+            preferred.add(transfer.upstreams
+                    .get(stripe)
+                    .filter(peer -> !isInOtherSite(routing, peer) || mayCross(transfer, routing, parent)));
+        }
+        effects.accept(new CoordinatorEffect.Planned(transfer.header.id(), preferred));
+    }
+
+    /**
+     * Whether this node may use an upstream in another site at once. If not, this node uses that upstream only after a
+     * timeout without progress (see {@code SiteBorder}). The delay avoids sending a stripe into a site twice, and
+     * applies in two cases.
+     *
+     * <p>First, a member that is not in the plan yet waits for the next plan, which sends the stripe into the site once
+     * for all new members. Second, a member waits if its link to its parent has broken. If that parent has failed, the
+     * root chooses another member to receive the stripe for the site. If the parent has not failed, the stripe still
+     * enters the site as planned.
+     */
+    private static boolean mayCross(TransferRecord transfer, Routing routing, Optional<NodeId> parent) {
+        boolean hasBroken = parent.filter(transfer.reachedPeers::contains)
+                .filter(transfer.lostUpstreams::contains)
+                .isPresent();
+        return routing.seated() && !hasBroken;
+    }
+
+    private boolean isInOtherSite(Routing routing, NodeId peer) {
+        return routing.peer(peer)
+                .flatMap(Routing.Peer::site)
+                .filter(site -> !site.equals(neighbourhood.site))
+                .isPresent();
+    }
+
+    /** Recomputes the upstreams and the peers to dial, and closes the links that are no longer needed. */
+    private void aim(TransferRecord transfer, Routing routing, long nowNanos) {
+        List<NodeId> before = List.copyOf(transfer.plannedParents.keySet());
+        transfer.plannedParents.clear();
+        if (!transfer.takesPart) {
+            return;
+        }
+        if (!transfer.isSource) {
+            aimAtParents(transfer, routing, nowNanos);
+        } else if (!neighbourhood.self.isDialable()) {
+            routing.childrenToDial(transfer.lostUpstreams).forEach(child -> dial(transfer, routing, child));
+        }
+        routing.dialledChildren().forEach(child -> dial(transfer, routing, child));
+        for (NodeId peer : before) {
+            if (transfer.forget(peer)) {
+                effects.accept(new CoordinatorEffect.CloseBulkLinks(transfer.header.id(), peer));
+            }
+        }
+    }
+
+    private void aimAtParents(TransferRecord transfer, Routing routing, long nowNanos) {
+        TreeSet<NodeId> without = new TreeSet<>(transfer.lostUpstreams);
+        without.addAll(transfer.avoidedUpstreams);
+        transfer.upstreams = routing.upstreams(without);
+        TreeSet<NodeId> parents = new TreeSet<>();
+        if (routing.seated()) {
+            routing.upstreams(new TreeSet<>()).forEach(parent -> parent.ifPresent(parents::add));
+        }
+        for (NodeId parent : parents) {
+            // Normally the child dials. If two members are each other's parents in different stripes, the one with the
+            // lower ID dials. It does so even if the peer has sent it corrupt data, because the peer may still need
+            // this node's stripe.
+            boolean dials = routing.isChild(parent)
+                    ? neighbourhood.self.compareTo(parent) < 0
+                    : !transfer.avoidedUpstreams.contains(parent);
+            if (dials && !routing.isDialledBy(parent)) {
+                dial(transfer, routing, parent);
+            }
+        }
+        for (Optional<NodeId> upstream : transfer.upstreams) {
+            upstream.filter(backup -> !parents.contains(backup) && !routing.isChild(backup))
+                    .ifPresent(backup -> dial(transfer, routing, backup));
+        }
+        Optional<List<Routing.Peer>> pullPeers =
+                transfer.pulls ? routing.pullPeers(transfer.header) : Optional.of(List.of());
+        transfer.pullPeers = pullPeers.orElse(transfer.pullPeers);
+        for (Routing.Peer peer : transfer.pullPeers) {
+            if (!transfer.avoidedUpstreams.contains(peer.node())
+                    && !peer.node().name().equals(neighbourhood.self.name())) {
+                transfer.plannedParents.put(peer.node(), peer.dataAddress());
+            }
+        }
+        if (transfer.upstreams.contains(Optional.<NodeId>empty())) {
+            transfer.routes.askAt(nowNanos);
+        } else if (pullPeers.isEmpty() && transfer.pullPeers.isEmpty()) {
+            transfer.routes.askForPullPeers(nowNanos);
+        }
+    }
+
+    /**
+     * Adds a peer to those that this node dials. Skips peers that accept no connections. Also skips this node's own
+     * identity from before a restart, which a plan may still name.
+     */
+    private void dial(TransferRecord transfer, Routing routing, NodeId node) {
+        routing.peer(node)
+                .filter(peer -> node.isDialable() && !node.name().equals(neighbourhood.self.name()))
+                .ifPresent(peer -> transfer.plannedParents.put(node, peer.dataAddress()));
+    }
+}

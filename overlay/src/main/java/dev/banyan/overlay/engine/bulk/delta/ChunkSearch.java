@@ -1,0 +1,227 @@
+package dev.banyan.overlay.engine.bulk.delta;
+
+import java.util.Arrays;
+import java.util.zip.CRC32;
+
+/**
+ * Searches a previous version of a file for the chunks of the new version. It finds a chunk at any offset, so that
+ * insertions and deletions before the chunk do not matter. It reads the previous version once, sequentially, and slides
+ * a window of one chunk's length over it.
+ *
+ * <p>Needs about 32 bytes for each chunk, and a buffer of one chunk plus {@link #PIECE_BYTES}. Blocking; not
+ * thread-safe.
+ */
+public final class ChunkSearch {
+    /**
+     * The approximate number of bytes that one call of {@link #next} scans, which takes a few milliseconds. A call may
+     * advance by up to one chunk more.
+     */
+    static final int PIECE_BYTES = 1 << 20;
+
+    private static final int NONE = -1;
+    private static final int BITS_OF_FILTER_MIN = 16;
+
+    /** Reads the previous version. */
+    @FunctionalInterface
+    public interface Reading<E extends Exception> {
+        /** Reads exactly {@code length} bytes at {@code position} into {@code into}, starting at index {@code from}. */
+        void read(long position, byte[] into, int from, int length) throws E;
+    }
+
+    /** Verifies the candidates whose checksums match. */
+    public interface Hit<E extends Exception> {
+        /** Returns whether the bytes are the chunk; if so, the search for that chunk ends. */
+        boolean isRight(int chunk, byte[] bytes, int from, int length) throws E;
+
+        /**
+         * Reports that chunk {@code other} has the same checksums as the just verified chunk {@code right}, and so
+         * probably the same content. The search for {@code other} ends too.
+         */
+        void alike(int right, int other);
+    }
+
+    private final int chunkBytes;
+    private final long earlierBytes;
+    private final RollingSum rolling;
+    private final int[] chunks;
+    private final long[] sums;
+    /**
+     * A chained hash table of the wanted chunks by rolling sum. An entry is an index into {@link #chunks}; {@code
+     * first} holds the first entry of each slot, and {@code next} each entry's successor.
+     */
+    private final int[] first;
+
+    private final int[] next;
+    /** Chains the entries that have identical checksums. Only the head of each chain is in the hash table. */
+    private final int[] alike;
+
+    /**
+     * A bit filter of the wanted chunks' rolling sums, like a Bloom filter with one hash. It is tested at every byte,
+     * and is small enough for the CPU cache.
+     */
+    private final long[] filter;
+
+    private final int filterShift;
+    private final byte[] buffer;
+    /** The offset of the buffer in the previous version. {@link #filled} is the number of valid bytes in it. */
+    private long bufferAt;
+
+    private int filled;
+    /** The start of the next window in the buffer. */
+    private int at;
+    /** The rolling sum of the window at {@link #at}. */
+    private int sum;
+
+    private int left;
+
+    /**
+     * Creates a search.
+     *
+     * @param chunkBytes length of each of the chunks
+     * @param chunks indexes of the chunks to find
+     * @param sums their checksums, from {@link ChunkSums#of}
+     * @param earlierBytes length of the previous version
+     */
+    public ChunkSearch(int chunkBytes, int[] chunks, long[] sums, long earlierBytes) {
+        this.chunkBytes = chunkBytes;
+        this.earlierBytes = earlierBytes;
+        this.rolling = new RollingSum(chunkBytes);
+        this.chunks = chunks.clone();
+        this.sums = sums.clone();
+        this.left = chunks.length;
+        int bits = Math.max(BITS_OF_FILTER_MIN, Integer.SIZE - Integer.numberOfLeadingZeros(chunks.length) + 5);
+        this.filterShift = Integer.SIZE - bits;
+        this.filter = new long[1 << (bits - 6)];
+        this.first = new int[Integer.highestOneBit(Math.max(1, chunks.length)) * 2];
+        this.next = new int[chunks.length];
+        this.buffer = new byte[(int) Math.min(earlierBytes, (long) chunkBytes + PIECE_BYTES)];
+        this.alike = new int[chunks.length];
+        Arrays.fill(first, NONE);
+        Arrays.fill(alike, NONE);
+        for (int entry = chunks.length - 1; entry >= 0; entry--) {
+            add(entry);
+        }
+    }
+
+    private void add(int entry) {
+        int sumOfIt = rolling.ofCrc(ChunkSums.crc32c(sums[entry]));
+        int slot = slot(sumOfIt);
+        for (int other = first[slot]; other != NONE; other = next[other]) {
+            if (sums[other] == sums[entry]) {
+                alike[entry] = alike[other];
+                alike[other] = entry;
+                return;
+            }
+        }
+        filter[sumOfIt >>> filterShift >>> 6] |= 1L << (sumOfIt >>> filterShift);
+        next[entry] = first[slot];
+        first[slot] = entry;
+    }
+
+    private int slot(int sum) {
+        return sum & (first.length - 1);
+    }
+
+    /** Returns the number of bytes of the previous version that have been scanned. */
+    public long searchedBytes() {
+        return bufferAt + at;
+    }
+
+    /**
+     * Scans the next part of the previous version; see {@link #PIECE_BYTES}.
+     *
+     * @return whether both unscanned bytes and wanted chunks remain
+     */
+    public <E extends Exception> boolean next(Reading<E> earlier, Hit<E> hit) throws E {
+        fill(earlier);
+        if (filled < chunkBytes || left == 0) {
+            return false;
+        }
+        int last = filled - chunkBytes;
+        sum = rolling.of(buffer, at);
+        while (goOn(last)) {
+            if (isChunk(hit)) {
+                at += chunkBytes;
+                if (at > last) {
+                    break;
+                }
+                sum = rolling.of(buffer, at);
+            } else if (at < last) {
+                sum = rolling.moved(sum, buffer[at], buffer[at + chunkBytes]);
+                at++;
+            } else {
+                at++;
+                break;
+            }
+        }
+        return left > 0 && bufferAt + at + chunkBytes <= earlierBytes;
+    }
+
+    /** Moves the unscanned bytes to the start of the buffer, and fills the rest. */
+    private <E extends Exception> void fill(Reading<E> earlier) throws E {
+        int kept = Math.max(0, filled - at);
+        System.arraycopy(buffer, filled - kept, buffer, 0, kept);
+        bufferAt += at;
+        at = 0;
+        filled = kept;
+        int more = (int) Math.min(buffer.length - kept, earlierBytes - bufferAt - kept);
+        if (more > 0) {
+            earlier.read(bufferAt + kept, buffer, kept, more);
+            filled += more;
+        }
+    }
+
+    /**
+     * Advances to the next window whose sum passes the filter.
+     *
+     * @return false if there is none up to and including the window at {@code last}
+     */
+    private boolean goOn(int last) {
+        byte[] bytes = buffer;
+        long[] there = filter;
+        int shift = filterShift;
+        int ahead = chunkBytes;
+        int moved = sum;
+        int from = at;
+        while ((there[moved >>> shift >>> 6] & 1L << (moved >>> shift)) == 0) {
+            if (from == last) {
+                at = last + 1;
+                return false;
+            }
+            moved = rolling.moved(moved, bytes[from], bytes[from + ahead]);
+            from++;
+        }
+        at = from;
+        sum = moved;
+        return true;
+    }
+
+    /** Whether the window is a wanted chunk. If so, removes the chunk and its duplicates from the search. */
+    private <E extends Exception> boolean isChunk(Hit<E> hit) throws E {
+        int slot = slot(sum);
+        int before = NONE;
+        for (int entry = first[slot]; entry != NONE; before = entry, entry = next[entry]) {
+            boolean same = rolling.ofCrc(ChunkSums.crc32c(sums[entry])) == sum;
+            if (same && crc32() == ChunkSums.crc32(sums[entry]) && hit.isRight(chunks[entry], buffer, at, chunkBytes)) {
+                if (before == NONE) {
+                    first[slot] = next[entry];
+                } else {
+                    next[before] = next[entry];
+                }
+                left--;
+                for (int other = alike[entry]; other != NONE; other = alike[other]) {
+                    hit.alike(chunks[entry], chunks[other]);
+                    left--;
+                }
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private int crc32() {
+        CRC32 crc = new CRC32();
+        crc.update(buffer, at, chunkBytes);
+        return (int) crc.getValue();
+    }
+}

@@ -1,0 +1,73 @@
+package dev.banyan.overlay.engine.bulk.delta;
+
+import java.util.zip.CRC32C;
+
+/**
+ * A rolling checksum over a window of fixed length. It is CRC32C without the initial value and the final XOR, because
+ * those would prevent rolling. CRC32C is used because the JVM computes it for a whole window with dedicated CPU
+ * instructions.
+ *
+ * <p>Immutable and thread-safe.
+ */
+final class RollingSum {
+    private static final int POLYNOMIAL = 0x82F63B78;
+    private static final int[] ENTER = enter();
+
+    private final int windowBytes;
+    /**
+     * The standard CRC32C of a window of zeros. For any window, the standard CRC32C XOR this value is the rolling sum.
+     */
+    private final int ofZeros;
+    /** For each byte value, its contribution to the sum when it has just left the window. */
+    private final int[] leave = new int[256];
+
+    RollingSum(int windowBytes) {
+        this.windowBytes = windowBytes;
+        ofZeros = crc(new byte[windowBytes], windowBytes);
+        byte[] with = new byte[windowBytes + 1];
+        int without = crc(with, with.length);
+        // The CRC is linear, so a byte's contribution is the XOR of the contributions of its set bits.
+        for (int bit = 1; bit < leave.length; bit <<= 1) {
+            with[0] = (byte) bit;
+            int alone = crc(with, with.length) ^ without;
+            for (int rest = 0; rest < bit; rest++) {
+                leave[bit | rest] = leave[rest] ^ alone;
+            }
+        }
+    }
+
+    private static int[] enter() {
+        int[] table = new int[256];
+        for (int value = 0; value < table.length; value++) {
+            int sum = value;
+            for (int bit = 0; bit < Byte.SIZE; bit++) {
+                sum = (sum >>> 1) ^ ((sum & 1) * POLYNOMIAL);
+            }
+            table[value] = sum;
+        }
+        return table;
+    }
+
+    private static int crc(byte[] bytes, int length) {
+        CRC32C crc = new CRC32C();
+        crc.update(bytes, 0, length);
+        return (int) crc.getValue();
+    }
+
+    /** Converts the standard CRC32C of a window to its rolling sum. */
+    int ofCrc(int crc) {
+        return crc ^ ofZeros;
+    }
+
+    /** Returns the sum of the window that starts at {@code from}. */
+    int of(byte[] bytes, int from) {
+        CRC32C crc = new CRC32C();
+        crc.update(bytes, from, windowBytes);
+        return ofCrc((int) crc.getValue());
+    }
+
+    /** The sum after the window has moved by one byte. */
+    int moved(int sum, byte left, byte entered) {
+        return (sum >>> 8) ^ ENTER[(sum ^ entered) & 0xff] ^ leave[left & 0xff];
+    }
+}

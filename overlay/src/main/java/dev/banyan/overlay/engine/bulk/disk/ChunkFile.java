@@ -1,0 +1,19 @@
+package dev.banyan.overlay.engine.bulk.disk;
+
+import io.netty.buffer.ByteBuf;
+
+/**
+ * A file from which a transfer's chunks are read for sending. On the source, it is the original file. On other members,
+ * it is the copy that is being received. The methods block and are thread-safe.
+ */
+public interface ChunkFile {
+    /**
+     * Appends {@code length} bytes from {@code position} of the file to {@code into}, whose capacity must suffice.
+     *
+     * @throws StoreException if the read fails; {@code into} may then hold some of the bytes
+     */
+    void read(long position, int length, ByteBuf into) throws StoreException;
+
+    /** Closes the file, which makes reads that are in progress fail. Repeated calls do nothing. */
+    void close() throws StoreException;
+}

@@ -1,0 +1,38 @@
+package dev.banyan.overlay.engine.bulk.disk;
+
+import java.io.IOException;
+
+/**
+ * Decides whether the file of one transfer may be committed, that is, given its final name. The methods may block, and
+ * are called on the thread pool for disk operations.
+ */
+public interface CommitGuard {
+    /** A guard that allows every commit. */
+    CommitGuard ALWAYS = new CommitGuard() {
+        @Override
+        public void require() {}
+
+        @Override
+        public void commit(boolean wasThere, Step step) throws IOException {
+            step.run();
+        }
+    };
+
+    /** The action that commits the file. */
+    @FunctionalInterface
+    interface Step {
+        void run() throws IOException;
+    }
+
+    /** Throws if it is already known that the file may not be committed. Called before the temporary file is opened. */
+    void require() throws StoreException;
+
+    /**
+     * Runs the step if the file may still be committed, and throws otherwise. No other transfer commits a file of that
+     * name meanwhile.
+     *
+     * @param wasThere whether a file that is already stored under the final name has the incoming content, so that the
+     *     step keeps that file instead of replacing it
+     */
+    void commit(boolean wasThere, Step step) throws IOException;
+}

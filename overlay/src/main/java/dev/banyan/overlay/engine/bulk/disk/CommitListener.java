@@ -1,0 +1,23 @@
+package dev.banyan.overlay.engine.bulk.disk;
+
+import java.nio.file.Path;
+
+/**
+ * A callback that runs before received content is committed, that is, given its final name. It runs on the thread pool
+ * for disk I/O, and may block.
+ */
+@FunctionalInterface
+public interface CommitListener {
+    /** A listener that does nothing. */
+    CommitListener UNHEARD = (target, what, wasThere) -> {};
+
+    /**
+     * Called just before the commit, which may still fail or be interrupted by a crash.
+     *
+     * @param target the path that the content will have
+     * @param what the current path of the file or directory
+     * @param wasThere whether this node already had the content before the transfer, possibly at {@code target} itself
+     * @throws StoreException to reject the commit; the message gives the reason
+     */
+    void about(Path target, Path what, boolean wasThere) throws StoreException;
+}

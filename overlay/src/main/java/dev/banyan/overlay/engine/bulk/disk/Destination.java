@@ -1,0 +1,315 @@
+package dev.banyan.overlay.engine.bulk.disk;
+
+import dev.banyan.overlay.base.platform.Links;
+import dev.banyan.overlay.base.storage.Claim;
+import dev.banyan.overlay.base.storage.ContentIndex;
+import dev.banyan.overlay.base.storage.DiskBudget;
+import dev.banyan.overlay.base.storage.NoSpaceException;
+import dev.banyan.overlay.engine.bulk.disk.StoreException.Kind;
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.engine.bulk.transfer.TransferKind;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Determines where and how a recipient stores the content of one transfer: as a file, as a version of a directory or,
+ * for a dry run, not at all. The <em>target</em> is the path that the content has once it is complete. {@link #of}
+ * selects the implementation by the kind of the transfer and does not access the disk. Methods that access the disk
+ * block.
+ */
+public abstract class Destination {
+    /**
+     * The maximum number of files that {@link #sameLength} returns. It is limited because comparing each with the
+     * incoming file requires reading two chunks.
+     */
+    private static final int SAME_LENGTH_MAX = 256;
+
+    final Path directory;
+    final TransferHeader header;
+    final FileOpener opener;
+    DiskBudget budget = DiskBudget.plain();
+
+    private Destination(Path directory, TransferHeader header, FileOpener opener) {
+        this.directory = directory;
+        this.header = header;
+        this.opener = opener;
+    }
+
+    /**
+     * Selects the destination of a transfer.
+     *
+     * @param directory the receive directory, or the cache directory for downloaded content
+     */
+    public static Destination of(Path directory, TransferHeader header, DirectoryStore store, FileOpener opener) {
+        return header.kind().accept(new TransferKind.Visitor<Destination>() {
+            @Override
+            public Destination file(TransferKind.File kind) {
+                return new SingleFile(directory, header, opener);
+            }
+
+            @Override
+            public Destination piped(TransferKind.Piped kind) {
+                return new SingleFile(directory, header, opener);
+            }
+
+            @Override
+            public Destination fetched(TransferKind.Fetched kind) {
+                return new CacheFile(directory, header, opener);
+            }
+
+            @Override
+            public Destination release(TransferKind.Release kind) {
+                return new Version(directory, header, store, opener);
+            }
+
+            @Override
+            public Destination supply(TransferKind.Supply kind) {
+                return new Version(directory, header, store, opener);
+            }
+
+            @Override
+            public Destination rollback(TransferKind.Rollback kind) {
+                return new Version(directory, header, store, opener);
+            }
+
+            @Override
+            public Destination dryRun(TransferKind.DryRun kind) {
+                return new ReadOnly(of(directory, kind.realHeader(header), store, opener));
+            }
+        });
+    }
+
+    /**
+     * Checks that the content can be stored under its name, and changes nothing.
+     *
+     * @return the path that the content will have
+     */
+    public abstract Path requireTarget() throws StoreException;
+
+    /** Sets the disk budget in which space for the content is reserved. Call before {@link #open}. */
+    public Destination within(DiskBudget node) {
+        budget = node;
+        return this;
+    }
+
+    /**
+     * Fails unless the file system has room for all of the content. Content that the sender reads from a pipe counts as
+     * 0 bytes, because its length is unknown. Space that the node could free by evicting stored content counts as
+     * available, but this method evicts nothing.
+     */
+    public void requireSpace() throws StoreException {
+        try {
+            budget.check(directory, header.fileName(), header.bytesMin());
+        } catch (NoSpaceException e) {
+            throw StoreException.of("prepare", directory, e);
+        }
+    }
+
+    Claim claim(CopyName name) {
+        return budget.claim(name.part(), header.fileName());
+    }
+
+    /**
+     * Returns other files on this node that have the incoming file's length, and may therefore have the same content.
+     * The list is empty for a directory, a file in the download cache, a file smaller than {@link
+     * ContentIndex#FILE_BYTES_MIN}, and a transfer for which {@link TransferHeader#supportsDelta} is false.
+     */
+    List<Path> sameLength(Path target) {
+        return List.of();
+    }
+
+    /**
+     * Creates the temporary file that receives the content, or resumes a <em>partial copy</em>, which is the temporary
+     * file of an interrupted transfer.
+     *
+     * @param keepsPartialCopies whether the settings allow a single file to be resumed. Directories and files in the
+     *     download cache can always be resumed
+     */
+    public abstract IncomingFile open(boolean keepsPartialCopies) throws StoreException;
+
+    /**
+     * Opens the previous version, from which unchanged chunks can be reused. The caller must close it. The previous
+     * version is normally the current content of the target. If the target does not exist, it is an entry of the same
+     * directory whose name differs only in its version number. Such an entry is used only if the transfer lets
+     * recipients search their own data for chunks ({@link TransferHeader#supportsDelta}), and the incoming content has
+     * at least {@link TransferHeader#REUSE_BYTES_MIN} bytes.
+     */
+    public Optional<SourceContent> previousVersion(Path target) throws IOException {
+        Path previous = previousPath(target);
+        return Files.isRegularFile(previous, LinkOption.NOFOLLOW_LINKS)
+                ? Optional.of(SourceFile.open(previous, opener))
+                : Optional.empty();
+    }
+
+    /** Opens stored content that may be identical to the incoming content. */
+    Optional<ExistingFile> existing(Path target) {
+        return ExistingFile.of(target, header, opener);
+    }
+
+    /** The directory into which the content is unpacked; empty if the temporary file itself is the result. */
+    Optional<DirectoryCopy> unpack(Path target, CopyName name, FileChannel part, BitSet stored) throws IOException {
+        return Optional.empty();
+    }
+
+    private static class SingleFile extends Destination {
+        SingleFile(Path directory, TransferHeader header, FileOpener opener) {
+            super(directory, header, opener);
+        }
+
+        @Override
+        public Path requireTarget() throws StoreException {
+            return IncomingFile.checkedTarget(directory, StoredName.of(header));
+        }
+
+        @Override
+        List<Path> sameLength(Path target) {
+            if (header.bytesMin() < ContentIndex.FILE_BYTES_MIN
+                    || !header.supportsDelta()
+                    || header.kind().cacheKey().isPresent()) {
+                return List.of();
+            }
+            return budget
+                    .index()
+                    .withLength(Set.of(header.fileBytes()))
+                    .getOrDefault(header.fileBytes(), List.of())
+                    .stream()
+                    .filter(file -> !file.equals(target))
+                    .limit(SAME_LENGTH_MAX)
+                    .toList();
+        }
+
+        @Override
+        public IncomingFile open(boolean keepsPartialCopies) throws StoreException {
+            if (keepsPartialCopies) {
+                requireTarget();
+                return IncomingFile.resume(this);
+            }
+            String token = Digests.token(header.id().toString());
+            return IncomingFile.open(
+                    directory, header.fileName(), token, header.fileBytes(), header.bytesMin(), opener, budget);
+        }
+    }
+
+    /**
+     * A file in the download cache. It is always resumable, so that this node keeps the received chunks if another
+     * member takes over the download and sends the file in a new transfer.
+     */
+    private static final class CacheFile extends SingleFile {
+        CacheFile(Path directory, TransferHeader header, FileOpener opener) {
+            super(directory, header, opener);
+        }
+
+        @Override
+        public IncomingFile open(boolean keepsPartialCopies) throws StoreException {
+            return super.open(true);
+        }
+
+        /**
+         * Claims the disk space under the file's final path, so that the claim continues the reservation that the
+         * download cache has already made for this file.
+         */
+        @Override
+        Claim claim(CopyName name) {
+            return budget.claim(directory.resolve(StoredName.of(header)), header.fileName());
+        }
+    }
+
+    private static final class Version extends Destination {
+        private final DirectoryStore store;
+
+        Version(Path directory, TransferHeader header, DirectoryStore store, FileOpener opener) {
+            super(directory, header, opener);
+            this.store = store;
+        }
+
+        @Override
+        public Path requireTarget() throws StoreException {
+            IncomingFile.checkDirectory(directory);
+            Optional<String> obstacle = Links.system().obstacle(directory);
+            if (obstacle.isPresent()) {
+                throw new StoreException(Kind.DIRECTORY_UNUSABLE, obstacle.get());
+            }
+            Path target = SafeName.resolve(directory, header.fileName());
+            store.require(target, header);
+            return target;
+        }
+
+        @Override
+        public IncomingFile open(boolean keepsPartialCopies) throws StoreException {
+            requireTarget();
+            PartialCopyCleaner.removeOthers(directory, header);
+            return IncomingFile.resume(this);
+        }
+
+        @Override
+        public Optional<SourceContent> previousVersion(Path target) throws IOException {
+            return store.previous(previousPath(store.nameOf(target, header)));
+        }
+
+        @Override
+        Claim claim(CopyName name) {
+            return budget.claim(name.part(), store.describe(header));
+        }
+
+        @Override
+        boolean hasPrevious(Path target) {
+            return super.hasPrevious(store.nameOf(target, header));
+        }
+
+        @Override
+        Optional<ExistingFile> existing(Path target) {
+            return store.existing(target, header).map(found -> ExistingFile.of(found, header));
+        }
+
+        @Override
+        Optional<DirectoryCopy> unpack(Path target, CopyName name, FileChannel part, BitSet stored) throws IOException {
+            return Optional.of(store.receive(target, header, name.tree(), part, stored));
+        }
+    }
+
+    /**
+     * The destination of a dry run. It answers queries as the destination of the real transfer would, but cannot be
+     * written.
+     */
+    private static final class ReadOnly extends Destination {
+        private final Destination real;
+
+        ReadOnly(Destination real) {
+            super(real.directory, real.header, real.opener);
+            this.real = real;
+        }
+
+        @Override
+        public Path requireTarget() throws StoreException {
+            return real.requireTarget();
+        }
+
+        @Override
+        public IncomingFile open(boolean keepsPartialCopies) throws StoreException {
+            throw new StoreException(Kind.IO, "the dry run " + header.id() + " stores nothing");
+        }
+
+        @Override
+        public Optional<SourceContent> previousVersion(Path target) throws IOException {
+            return real.previousVersion(target);
+        }
+    }
+
+    /** Whether there may be a {@link #previousVersion}. */
+    boolean hasPrevious(Path target) {
+        return Files.exists(previousPath(target), LinkOption.NOFOLLOW_LINKS);
+    }
+
+    final Path previousPath(Path target) {
+        return !header.supportsDelta() || !header.isWorthReusing() || Files.exists(target, LinkOption.NOFOLLOW_LINKS)
+                ? target
+                : VersionedName.siblings(target).stream().findFirst().orElse(target);
+    }
+}

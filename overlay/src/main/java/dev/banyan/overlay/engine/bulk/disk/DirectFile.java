@@ -1,0 +1,235 @@
+package dev.banyan.overlay.engine.bulk.disk;
+
+import static dev.banyan.overlay.base.BufferPools.ALIGNMENT;
+
+import com.sun.nio.file.ExtendedOpenOption;
+import dev.banyan.overlay.base.BufferPools;
+import dev.banyan.overlay.base.platform.OperatingSystem;
+import dev.banyan.overlay.base.platform.ProcFiles;
+import io.netty.buffer.ByteBuf;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.LinkOption;
+import java.nio.file.OpenOption;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes a large file with direct I/O, which costs a fraction of the CPU time of buffered writes, and evicts nothing
+ * from the page cache. Small writes, partial blocks and the first {@link #CACHED_BYTES} of the file go through the
+ * ordinary channel, as does everything on a file system that refuses direct I/O or has larger blocks (NFS, ZFS).
+ * Syncing that channel makes both kinds of write durable. Content that {@linkplain #displacesCache would displace the
+ * cache} is also read directly.
+ *
+ * <p>Blocking and thread-safe. Writes run one at a time, because a buffered and a direct write must not use one page of
+ * the cache at once.
+ */
+public final class DirectFile implements Closeable {
+    /** Up to this size, the page cache is faster if the application's first read of the file is included. */
+    public static final long CACHED_BYTES = 16 << 20;
+
+    private static final Logger LOG = LoggerFactory.getLogger(DirectFile.class);
+
+    /** A direct read or write waits for the disk, so smaller ones are left to the kernel, which merges them. */
+    private static final int DIRECT_BYTES_MIN = 128 << 10;
+
+    /** The bytes per system call. With its alignment, this still fits a buffer of the pool. */
+    private static final int PIECE_BYTES = 2 << 20;
+
+    private static final Set<OpenOption> OPTIONS = Set.<OpenOption>of(
+            StandardOpenOption.READ, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS, ExtendedOpenOption.DIRECT);
+
+    private static final Set<OpenOption> READ_OPTIONS =
+            Set.<OpenOption>of(StandardOpenOption.READ, ExtendedOpenOption.DIRECT);
+
+    /** Content up to this size may always pass through the page cache. */
+    private static final long HARMLESS_BYTES = 1L << 30;
+
+    /** Content may displace one part in this many of the machine's memory. */
+    private static final int MEMORY_PARTS = 8;
+
+    private static final Pattern MEMORY = Pattern.compile("MemTotal: +(\\d+) kB\\s+MemFree: +(\\d+) kB");
+
+    private final FileChannel buffered;
+    private final @Nullable FileChannel direct;
+
+    /** Whether reads are direct too. Buffered reads would fill the cache, and read ahead into ranges being written. */
+    private volatile boolean inUse;
+
+    /** Shorter reads of a file that is not being written are buffered, because they need the kernel's read-ahead. */
+    private volatile int readBytesMin;
+
+    private boolean refused;
+
+    private DirectFile(FileChannel buffered, @Nullable FileChannel direct) {
+        this.buffered = buffered;
+        this.direct = direct;
+    }
+
+    /** Wraps a file without using direct I/O. */
+    public static DirectFile buffered(FileChannel channel) {
+        return new DirectFile(channel, null);
+    }
+
+    /**
+     * Opens a file a second time for direct I/O, if it is large enough and the system supports that.
+     *
+     * @param channel the open file at {@code path}, which the caller closes
+     * @param sizeBytes the final size, or an upper bound
+     */
+    public static DirectFile open(Path path, FileChannel channel, long sizeBytes, FileOpener opener) {
+        return sizeBytes <= CACHED_BYTES ? buffered(channel) : open(path, channel, OPTIONS, opener);
+    }
+
+    /** As {@link #open(Path, FileChannel, long, FileOpener)}, for reading only. {@code directBytes} is the most that a read should get past the cache. */
+    public static DirectFile reading(Path path, FileChannel channel, long directBytes, FileOpener opener) {
+        DirectFile file =
+                directBytes < DIRECT_BYTES_MIN ? buffered(channel) : open(path, channel, READ_OPTIONS, opener);
+        file.inUse = true;
+        file.readBytesMin = DIRECT_BYTES_MIN;
+        return file;
+    }
+
+    /**
+     * Whether content of this size would push other programs' data out of the page cache. Bypassing the cache then is
+     * worth reading the content from the disk repeatedly.
+     */
+    public static boolean displacesCache(long sizeBytes) {
+        return sizeBytes > HARMLESS_BYTES
+                && displacesCache(sizeBytes, ProcFiles.read("meminfo").orElse(""));
+    }
+
+    static boolean displacesCache(long sizeBytes, String meminfo) {
+        Matcher kib = MEMORY.matcher(meminfo);
+        return kib.find()
+                && sizeBytes >> 10
+                        > Math.max(Long.parseLong(kib.group(1)) / MEMORY_PARTS, Long.parseLong(kib.group(2)));
+    }
+
+    private static DirectFile open(Path path, FileChannel channel, Set<OpenOption> options, FileOpener opener) {
+        if (OperatingSystem.current() != OperatingSystem.LINUX) {
+            return buffered(channel);
+        }
+        try {
+            return new DirectFile(channel, opener.open(path, options));
+        } catch (IOException | UnsupportedOperationException e) {
+            LOG.debug("cannot open {} for direct I/O", path, e);
+            return buffered(channel);
+        }
+    }
+
+    /** Returns the ordinary channel. */
+    public FileChannel channel() {
+        return buffered;
+    }
+
+    /** Writes all readable bytes at {@code position}, without changing the indices of {@code bytes}. */
+    public synchronized void write(long position, ByteBuf bytes) throws IOException {
+        ByteBuf rest = bytes.slice();
+        long end = position + rest.readableBytes();
+        long at = Math.max(CACHED_BYTES, roundUp(position));
+        if (direct != null && !refused && roundDown(end) - at >= DIRECT_BYTES_MIN) {
+            Positional.write(buffered, position, rest.readSlice((int) (at - position)));
+            while (!refused && at < roundDown(end)) {
+                int length = (int) Math.min(PIECE_BYTES, roundDown(end) - at);
+                writeDirect(direct, at, rest.readSlice(length));
+                at += length;
+            }
+        }
+        Positional.write(buffered, end - rest.readableBytes(), rest);
+    }
+
+    private void writeDirect(FileChannel channel, long position, ByteBuf bytes) throws IOException {
+        boolean isAligned = bytes.hasMemoryAddress() && bytes.memoryAddress() % ALIGNMENT == 0;
+        ByteBuf memory =
+                isAligned ? bytes.retain() : allocate(bytes.readableBytes()).writeBytes(bytes.duplicate());
+        try {
+            Positional.write(channel, position, memory);
+            inUse = true;
+        } catch (IOException e) {
+            refuse(e);
+            Positional.write(buffered, position, bytes);
+        } finally {
+            memory.release();
+        }
+    }
+
+    /**
+     * Appends {@code length} bytes, starting at {@code position}, to {@code into}, or fewer if the file ends.
+     *
+     * @return the number of bytes read
+     */
+    public int read(long position, int length, ByteBuf into) throws IOException {
+        int begin = into.writerIndex();
+        try {
+            if (direct != null && inUse && length >= readBytesMin) {
+                return readDirect(direct, position, length, into);
+            }
+        } catch (IOException e) {
+            refuse(e);
+        }
+        return Positional.readUpToEnd(buffered, position, length, into.writerIndex(begin));
+    }
+
+    /** As {@link Positional#read}. */
+    public void readFully(long position, int length, ByteBuf into) throws IOException {
+        int done = read(position, length, into);
+        Positional.read(buffered, position + done, length - done, into);
+    }
+
+    /** Stops using direct I/O. If the cause is a full or failing disk, the buffered call or the sync reports it. */
+    private synchronized void refuse(IOException cause) {
+        LOG.debug("direct I/O has failed; continuing with buffered I/O", cause);
+        refused = true;
+        inUse = false;
+    }
+
+    private static int readDirect(FileChannel direct, long position, int length, ByteBuf into) throws IOException {
+        long end = position + length;
+        long at = position;
+        ByteBuf memory = allocate((int) Math.min(PIECE_BYTES, roundUp(end) - roundDown(position)));
+        try {
+            while (at < end) {
+                long from = roundDown(at);
+                ByteBuffer block = memory.nioBuffer(0, (int) Math.min(PIECE_BYTES, roundUp(end) - from));
+                long to = Math.min(end, from + direct.read(block, from));
+                if (to <= at) {
+                    break;
+                }
+                into.writeBytes(block.limit((int) (to - from)).position((int) (at - from)));
+                at = to;
+            }
+        } finally {
+            memory.release();
+        }
+        return (int) (at - position);
+    }
+
+    private static ByteBuf allocate(int bytes) {
+        return BufferPools.aligned(BufferPools.FILES, bytes, 0);
+    }
+
+    private static long roundDown(long offset) {
+        return offset & -ALIGNMENT;
+    }
+
+    private static long roundUp(long offset) {
+        return roundDown(offset + ALIGNMENT - 1);
+    }
+
+    /** Closes the direct channel only. Under POSIX, that also releases this process's locks on the file. */
+    @Override
+    public void close() throws IOException {
+        if (direct != null) {
+            direct.close();
+        }
+    }
+}

@@ -1,0 +1,81 @@
+package dev.banyan.overlay.engine.bulk.disk;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.BitSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * A directory that is received as one stream of chunks: a manifest that lists its entries, followed by the file
+ * contents. The stream is unpacked into a private directory, and the <em>commit</em> then gives the complete directory
+ * its final name. The private directory is next to the transfer's temporary file, which buffers the chunks that cannot
+ * be unpacked yet.
+ */
+public interface DirectoryCopy extends CopyContent {
+    /** A callback that runs before a directory is committed. */
+    @FunctionalInterface
+    interface BeforeName {
+        /** Called before the commit with the current location of the directory. */
+        void about(Path top) throws IOException;
+    }
+
+    /**
+     * Makes the complete directory durable and commits it atomically. Its content can still be read through this object
+     * afterwards.
+     *
+     * @param beforeName called just before the commit, so that the caller can delete the state that would resume the
+     *     transfer from the unpacked files after a crash
+     */
+    void appear(BeforeName beforeName) throws IOException;
+
+    /**
+     * Returns the disk space that the files and subdirectories need beyond their contents, in bytes. It is 0 until all
+     * chunks of the manifest have been stored with {@link #write}.
+     */
+    default long entryBytes() {
+        return 0;
+    }
+
+    /**
+     * Whether {@link #adoptFiles} may find reusable content. If so, the transfer should wait for that call before it
+     * receives file contents.
+     */
+    default boolean adoptsFiles() {
+        return false;
+    }
+
+    /**
+     * Returns a stage that completes, on any thread, when all chunks of the manifest have been stored with {@link
+     * #write}, even if the manifest is invalid.
+     */
+    default CompletionStage<?> manifestKnown() {
+        return CompletableFuture.completedStage(true);
+    }
+
+    /**
+     * Fills the directory's files from content that the node has stored elsewhere. Call once, after {@link
+     * #manifestKnown} has completed.
+     *
+     * @param room reserves disk space before bytes are copied; if the reservation fails, the bytes are not copied
+     * @return the chunks that may now be complete, which the caller must verify
+     */
+    default BitSet adoptFiles(Room room) throws IOException {
+        return new BitSet();
+    }
+
+    /** Reserves disk space. */
+    @FunctionalInterface
+    interface Room {
+        /**
+         * Reserves space for the given number of bytes. This replaces any earlier reservation, and does not add to it.
+         */
+        void require(long bytes) throws IOException;
+    }
+
+    /** Deletes the unpacked files of a directory that has not been committed. */
+    void remove() throws IOException;
+
+    /** Closes all open files. Repeated calls do nothing. */
+    void close() throws IOException;
+}

@@ -1,0 +1,84 @@
+package dev.banyan.overlay.engine.bulk.disk;
+
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.util.BitSet;
+import java.util.Optional;
+
+/**
+ * Stores the versions of received directories. The <em>current</em> version of a directory is the one that is visible
+ * at the directory's path, the <em>target</em>. The implementation is {@code ReceivedDirectories}. The methods block,
+ * and may be called on any thread.
+ */
+public interface DirectoryStore {
+    /** Rejects every directory. */
+    DirectoryStore NONE = new DirectoryStore() {
+        @Override
+        public void require(Path target, TransferHeader header) throws StoreException {
+            throw new StoreException(
+                    StoreException.Kind.NAME_REFUSED, "cannot receive " + target + ": it is a directory");
+        }
+
+        @Override
+        public Optional<SourceContent> existing(Path target, TransferHeader header) {
+            return Optional.empty();
+        }
+
+        @Override
+        public Optional<SourceContent> previous(Path target) {
+            return Optional.empty();
+        }
+
+        @Override
+        public DirectoryCopy receive(Path target, TransferHeader header, Path tree, FileChannel stream, BitSet there)
+                throws IOException {
+            throw new IOException("it is a directory");
+        }
+    };
+
+    /**
+     * Fails if the directory cannot have this name, or if this node cannot unpack it.
+     *
+     * @param target the path that the directory will have
+     */
+    void require(Path target, TransferHeader header) throws StoreException;
+
+    /**
+     * Opens the stored copy of the incoming version, if there is one. Calling {@link SourceContent#keep} on the result
+     * makes that version current.
+     */
+    Optional<SourceContent> existing(Path target, TransferHeader header);
+
+    /**
+     * Returns the path of the directory to which the incoming version belongs. This is normally the target. However, a
+     * node can request a version only to store it, without making it current. The target of such a transfer is named
+     * {@code NAME@VERSION}, and this method returns the path without the {@code @VERSION} suffix.
+     */
+    default Path nameOf(Path target, TransferHeader header) {
+        return target;
+    }
+
+    /** Returns the name of the content for use in messages to users. */
+    default String describe(TransferHeader header) {
+        return header.fileName();
+    }
+
+    /**
+     * Opens the current version in the form in which it was transferred: its manifest (the list of its entries),
+     * followed by the file contents. Returns empty if there is no current version.
+     */
+    Optional<SourceContent> previous(Path target) throws IOException;
+
+    /**
+     * Starts or resumes the reception of a directory.
+     *
+     * @param tree a private directory for the unpacked files; need not exist
+     * @param stream a file that buffers the chunks that arrive before the manifest (the list of the directory's
+     *     entries); the caller closes it
+     * @param there the chunks that an earlier attempt has recorded as written; they have not been verified yet
+     */
+    DirectoryCopy receive(Path target, TransferHeader header, Path tree, FileChannel stream, BitSet there)
+            throws IOException;
+}

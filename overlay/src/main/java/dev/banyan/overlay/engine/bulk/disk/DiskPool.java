@@ -1,0 +1,144 @@
+package dev.banyan.overlay.engine.bulk.disk;
+
+import dev.banyan.overlay.base.threads.LibraryThreads;
+import java.time.Duration;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
+
+/** A node's thread pool for disk I/O and hashing, with a bounded queue. Thread-safe. */
+public final class DiskPool implements AutoCloseable {
+    private static final long IDLE_SECONDS = 30;
+
+    /**
+     * The executor for all nodes of this JVM that are configured to share threads. Each node still has its own bound on
+     * pending tasks.
+     */
+    private static final class SharedThreads {
+        private static final ThreadPoolExecutor EXECUTOR = LibraryThreads.drainedWithLastNode(executor(
+                Runtime.getRuntime().availableProcessors(), new LinkedBlockingQueue<>(), "banyan-disk-shared-"));
+    }
+
+    private final ThreadPoolExecutor executor;
+    private final boolean shared;
+    private final int tasksMax;
+    private final Semaphore room;
+    private final LongAdder refused = new LongAdder();
+    private final @Nullable DiskPool small;
+    private volatile boolean closed;
+
+    /** Creates a pool, which starts no thread before the first task. {@code node} becomes part of the thread names. */
+    public DiskPool(DiskPoolSettings settings, String node) {
+        this(settings, node, new DiskPool(settings, node, null));
+    }
+
+    private DiskPool(DiskPoolSettings settings, String node, @Nullable DiskPool small) {
+        this.small = small;
+        shared = settings.shared();
+        tasksMax = settings.threads() + settings.queueTasks();
+        room = new Semaphore(tasksMax);
+        executor = shared
+                ? SharedThreads.EXECUTOR
+                : executor(
+                        settings.threads(),
+                        new ArrayBlockingQueue<>(settings.queueTasks()),
+                        "banyan-" + node + "-disk-");
+    }
+
+    private static ThreadPoolExecutor executor(int threads, BlockingQueue<Runnable> queue, String name) {
+        AtomicInteger number = new AtomicInteger();
+        ThreadPoolExecutor executor = new ThreadPoolExecutor(
+                threads,
+                threads,
+                IDLE_SECONDS,
+                TimeUnit.SECONDS,
+                queue,
+                task -> LibraryThreads.daemon(name + number.getAndIncrement(), () -> CpuDemand.runDiskThread(task)),
+                new ThreadPoolExecutor.AbortPolicy());
+        executor.allowCoreThreadTimeOut(true);
+        return executor;
+    }
+
+    /**
+     * Submits a task without blocking. The task must handle its own failures.
+     *
+     * @return whether the task will run; {@code false} if the queue is full or the pool is closed. The refusal is
+     *     counted, and the caller may retry later
+     */
+    public boolean offer(Runnable task) {
+        if (closed || !room.tryAcquire()) {
+            refused.increment();
+            return false;
+        }
+        try {
+            executor.execute(() -> {
+                try {
+                    task.run();
+                } finally {
+                    room.release();
+                }
+            });
+            return true;
+        } catch (RejectedExecutionException e) {
+            room.release();
+            refused.increment();
+            return false;
+        }
+    }
+
+    /** Returns a second pool, which closes with this one. Syncing or hashing a few large files can occupy all threads of this one for minutes. */
+    public DiskPool forSmallContent() {
+        return small == null ? this : small;
+    }
+
+    /** The number of threads, which start on demand and end when they are idle. */
+    public int threads() {
+        return executor.getMaximumPoolSize();
+    }
+
+    /** Whether {@link #close} was called, so that all tasks are refused. */
+    public boolean isClosed() {
+        return closed;
+    }
+
+    /** The number of this node's queued and running tasks. */
+    public int pendingTasks() {
+        return tasksMax - room.availablePermits() + (small == null ? 0 : small.pendingTasks());
+    }
+
+    /** The number of tasks refused since the pool was created. */
+    public long refusedTasks() {
+        return refused.sum();
+    }
+
+    /**
+     * Refuses further tasks. Queued tasks still run, so that files get closed. Threads are never interrupted, because
+     * an interrupt would close a file channel that other tasks still use.
+     */
+    @Override
+    public void close() {
+        closed = true;
+        if (small != null) {
+            small.close();
+        }
+        if (!shared) {
+            executor.shutdown();
+        }
+    }
+
+    /** Waits for the remaining tasks after {@link #close}; {@code false} when the time ran out first. */
+    public boolean awaitEnd(Duration atMost) throws InterruptedException {
+        boolean ended = room.tryAcquire(tasksMax, atMost.toNanos(), TimeUnit.NANOSECONDS);
+        if (ended) {
+            room.release(tasksMax);
+        }
+        return ended && (small == null || small.awaitEnd(atMost));
+    }
+}

@@ -1,0 +1,61 @@
+package dev.banyan.overlay.engine.bulk.disk;
+
+import dev.banyan.overlay.base.platform.FileModes;
+import dev.banyan.overlay.engine.bulk.transfer.FileMetadata;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileTime;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Reads and applies the {@link FileMetadata} of single files. */
+final class FileAttributes {
+    private static final Logger LOG = LoggerFactory.getLogger(FileAttributes.class);
+
+    private FileAttributes() {}
+
+    static FileMetadata of(Path file, BasicFileAttributes attributes) throws IOException {
+        return new FileMetadata(FileModes.of(file), nanos(attributes.lastModifiedTime()));
+    }
+
+    /** Converts to nanoseconds since the epoch, saturating outside the years 1677 to 2262. */
+    private static long nanos(FileTime time) {
+        return Math.max(time.to(TimeUnit.NANOSECONDS), Long.MIN_VALUE + 1);
+    }
+
+    /**
+     * Applies the metadata to a file. A failure is only logged, because the content is still intact.
+     *
+     * @param target the file's final path
+     */
+    static void give(Path file, FileMetadata metadata, Path target) {
+        give(file, metadata, target, false);
+    }
+
+    /**
+     * Like {@link #give}, for a file that only its owner could read until now. If the metadata has no mode, the file
+     * gets the default mode of new files, but no permission that the file it replaces lacks.
+     */
+    static void giveNew(Path file, FileMetadata metadata, Path target) {
+        give(file, metadata, target, true);
+    }
+
+    private static int defaultMode(Path file, Path target) throws IOException {
+        int mode = FileModes.ofNewFiles(file.resolveSibling(""));
+        return Files.isRegularFile(target) ? mode & FileModes.of(target) : mode;
+    }
+
+    private static void give(Path file, FileMetadata metadata, Path target, boolean isNew) {
+        try {
+            FileModes.set(file, isNew && !metadata.hasMode() ? defaultMode(file, target) : metadata.mode());
+            if (metadata.hasModifiedTime()) {
+                Files.setLastModifiedTime(file, FileTime.from(metadata.modifiedNanos(), TimeUnit.NANOSECONDS));
+            }
+        } catch (IOException e) {
+            LOG.warn("cannot set the mode and modification time of {}: {}", target, e.toString());
+        }
+    }
+}

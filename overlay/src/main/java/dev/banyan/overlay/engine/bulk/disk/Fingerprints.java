@@ -1,0 +1,36 @@
+package dev.banyan.overlay.engine.bulk.disk;
+
+import dev.banyan.overlay.engine.bulk.delta.ChunkSums;
+import io.netty.buffer.ByteBuf;
+import java.nio.ByteBuffer;
+
+/**
+ * The digests of consecutive chunks, and the checksums with which a recipient finds those chunks in its previous
+ * version of the file. Threads may set different chunks at once.
+ */
+public final class Fingerprints {
+    private final ByteBuffer digests;
+    private final ByteBuffer sums;
+
+    /** Allocates space for the given number of chunks. */
+    public Fingerprints(int chunks) {
+        digests = ByteBuffer.allocate(chunks * Digests.DIGEST_BYTES);
+        sums = ByteBuffer.allocate(chunks * ChunkSums.BYTES);
+    }
+
+    /** Computes the digest and checksums of the chunk in a slot, without changing the indices of {@code chunk}. */
+    public void set(int slot, ByteBuf chunk) {
+        digests.put(slot * Digests.DIGEST_BYTES, Digests.ofChunk(chunk));
+        sums.putLong(slot * ChunkSums.BYTES, ChunkSums.of(chunk));
+    }
+
+    /** The concatenated digests; must not be modified. */
+    public byte[] digests() {
+        return digests.array();
+    }
+
+    /** The concatenated checksums; must not be modified. */
+    public byte[] sums() {
+        return sums.array();
+    }
+}

@@ -1,0 +1,71 @@
+package dev.banyan.overlay.engine.bulk.disk;
+
+import dev.banyan.overlay.base.platform.Scratch;
+import dev.banyan.overlay.engine.bulk.disk.StoreException.Kind;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+
+/**
+ * Handles files whose content is generated on read, such as those in /proc and /sys, and whose reported size is
+ * therefore wrong. Such a file is read once into an unnamed copy, which is sent instead and deleted when it is closed.
+ */
+final class GeneratedContent {
+    /** The maximum size of a copy: several times the size of the largest files in /proc. */
+    private static final long BYTES_MAX = 256L << 20;
+
+    /**
+     * The largest size that a generated file reports. Such files report 0 or the size of a memory page, which is 64 KiB
+     * on some processors.
+     */
+    private static final long SAID_BYTES_MAX = 64 << 10;
+
+    private static final int PIECE_BYTES = 64 << 10;
+
+    private GeneratedContent() {}
+
+    /**
+     * Whether the file's content is generated on read. This is assumed if the file reports a size of 0 but has content,
+     * or has less content than it reports. Returns false if the reported size exceeds {@link #SAID_BYTES_MAX} or
+     * changes during the check.
+     */
+    static boolean isIn(FileChannel file) throws IOException {
+        long said = file.size();
+        if (said > SAID_BYTES_MAX) {
+            return false;
+        }
+        boolean hasByte = file.read(ByteBuffer.allocate(1), Math.max(0, said - 1)) > 0;
+        return hasByte == (said == 0) && file.size() == said;
+    }
+
+    /**
+     * Copies the whole content.
+     *
+     * @param path for messages
+     * @return an open, unnamed file with the content
+     */
+    static FileChannel copyOf(Path path, FileChannel file) throws IOException {
+        FileChannel copy = Scratch.open("banyan-", ".spool");
+        try {
+            ByteBuffer piece = ByteBuffer.allocate(PIECE_BYTES);
+            while (file.read(piece.clear()) >= 0) {
+                piece.flip();
+                while (piece.hasRemaining()) {
+                    copy.write(piece);
+                }
+                if (copy.size() > BYTES_MAX) {
+                    throw new StoreException(
+                            Kind.IO,
+                            "cannot send " + path
+                                    + ": its content is generated on read and exceeds "
+                                    + BYTES_MAX + " bytes; pipe it instead: banyan send - --name NAME < " + path);
+                }
+            }
+            return copy;
+        } catch (IOException e) {
+            copy.close();
+            throw e;
+        }
+    }
+}

@@ -1,0 +1,767 @@
+package dev.banyan.overlay.engine.bulk.disk;
+
+import dev.banyan.overlay.base.platform.AtomicFile;
+import dev.banyan.overlay.base.storage.Claim;
+import dev.banyan.overlay.base.storage.DiskBudget;
+import dev.banyan.overlay.base.storage.NoSpaceException;
+import dev.banyan.overlay.engine.bulk.disk.StoreException.Kind;
+import dev.banyan.overlay.engine.bulk.transfer.Distribution;
+import dev.banyan.overlay.engine.bulk.transfer.FileMetadata;
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.engine.bulk.transfer.TransferKind;
+import io.netty.buffer.ByteBuf;
+import java.io.IOException;
+import java.nio.channels.ClosedChannelException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.OpenOption;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A file that is being received. It is written to the hidden temporary file {@code .NAME.<hex>.part} in the receive
+ * directory, and atomically renamed to {@code NAME} when complete. That step is the <em>commit</em>, and the final path
+ * is the <em>target</em>. Readers see the previous file or the new one, never a partial or missing one. The content may
+ * also be a directory, which {@link DirectoryCopy} unpacks next to the temporary file. <em>Piped input</em> is content
+ * that the sender is still reading from a pipe, so that its length is not known in advance.
+ *
+ * <p>The temporary file is locked while it is open, and one that is locked by another transfer or node is left alone.
+ * {@link #resume} continues an abandoned temporary file, called a <em>partial copy</em>, according to its state file,
+ * {@code .NAME.<hex>.state}. {@link #open} truncates an abandoned file and keeps no state.
+ *
+ * <p>If {@link #resume} finds no partial copy, the file at the target may be identical to the incoming one ({@link
+ * #existing}). If the two prove identical, {@link #finish} keeps the file at the target and deletes the temporary file.
+ *
+ * <p>The methods block, and several threads may read and write at once. {@link #finish} must follow the last write.
+ * {@link #discard} may be called at any time, and makes running calls fail.
+ */
+public final class IncomingFile implements ChunkFile {
+    /**
+     * Serializes commits. The file system may treat two different names as equal, and the second commit must then see
+     * the first file.
+     */
+    private static final Object NAMING = new Object();
+
+    private static final Set<OpenOption> READ = Set.of(StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS);
+
+    private final Path target;
+    private final Path temporary;
+    /** The size of the content. For piped input, this is an upper bound until {@link #endsAt} is called. */
+    private volatile long sizeBytes;
+
+    private final LockedFile part;
+    private final FileChannel channel;
+
+    /** The content as a file; null if it is a directory. */
+    private final @Nullable SparseFile sparse;
+
+    private final CopyContent content;
+    /** The content as a directory; null if it is a file. */
+    private final @Nullable DirectoryCopy tree;
+
+    private volatile @Nullable ChangeWatch watch;
+
+    private final FileOpener opener;
+    private final @Nullable ResumeFile state;
+    private final Optional<PartialCopy> earlier;
+    private final Optional<ExistingFile> existing;
+    /** Whether a file with exactly this name existed when the transfer began. */
+    private final boolean replaces;
+
+    private volatile boolean hasPrevious;
+
+    private final Claim room;
+
+    /**
+     * The offset at which the deferred reservation of disk space takes place: the first write at or beyond this offset
+     * reserves {@link #missingBytes}. The reservation is deferred if content that this node already stores may make it
+     * unnecessary. The offset is 0 if there is an {@link #existing} copy. For a directory that may reuse stored files,
+     * it is the end of the list of files with which the content begins. The value is {@link Long#MAX_VALUE} if no
+     * reservation is pending.
+     */
+    private volatile long roomUpTo = Long.MAX_VALUE;
+
+    private volatile long missingBytes;
+
+    private final AtomicBoolean hasRoomForEntries = new AtomicBoolean();
+
+    /** The stored file that was passed to {@link #reuse}. It may have any name. */
+    private volatile Optional<Path> twin = Optional.empty();
+
+    private volatile List<Path> sameLength = List.of();
+
+    private volatile boolean renamed;
+    /**
+     * The complete file, set during the commit. Its reads fail if the file has been modified since, so that changed
+     * content is not served.
+     */
+    private volatile @Nullable SourceFile received;
+
+    /**
+     * Each read holds the read lock. The commit takes the write lock to switch reads to {@link #received}, so that it
+     * does not close the writable channel during a read.
+     */
+    private final ReadWriteLock handover = new ReentrantReadWriteLock();
+
+    private IncomingFile(
+            Path target,
+            Path temporary,
+            long sizeBytes,
+            LockedFile part,
+            @Nullable ResumeFile state,
+            Optional<PartialCopy> earlier,
+            Optional<ExistingFile> existing,
+            @Nullable DirectoryCopy tree,
+            FileOpener opener,
+            Claim room,
+            boolean isReadAtOnce)
+            throws IOException {
+        this.room = room;
+        this.target = target;
+        this.temporary = temporary;
+        this.sizeBytes = sizeBytes;
+        this.part = part;
+        this.channel = part.channel();
+        this.tree = tree;
+        this.opener = opener;
+        this.state = state;
+        this.earlier = earlier;
+        this.existing = existing;
+        this.replaces = Files.exists(target, LinkOption.NOFOLLOW_LINKS);
+        if (replaces && tree == null) {
+            // A file whose name differs only in case may have been committed since the target was checked.
+            SafeName.requireOwnName(target);
+        }
+        this.hasPrevious = replaces;
+        if (tree == null) {
+            // A client that follows the download would otherwise read every chunk back from the disk.
+            DirectFile direct = isReadAtOnce
+                    ? DirectFile.buffered(channel)
+                    : DirectFile.open(temporary, channel, sizeBytes, opener);
+            part.closeWith(direct);
+            this.sparse = new SparseFile(direct, sizeBytes);
+            this.content = sparse;
+        } else {
+            this.sparse = null;
+            this.content = tree;
+        }
+    }
+
+    /**
+     * Checks the name, the directory and the free space, and creates a temporary file that cannot be resumed after a
+     * restart.
+     *
+     * @param directory the directory of the target; must exist
+     * @param name the sender's name for the file; refused unless it is a plain file name without a path
+     * @param transfer identifies the transfer in the name of the temporary file
+     * @param sizeBytes size of the whole file; 0 or more
+     * @throws StoreException if a check fails or the file cannot be created; no file is left behind
+     */
+    public static IncomingFile open(Path directory, String name, String transfer, long sizeBytes, FileOpener opener)
+            throws StoreException {
+        return open(directory, name, transfer, sizeBytes, sizeBytes, opener, DiskBudget.plain());
+    }
+
+    /**
+     * Like {@link #open(Path, String, String, long, FileOpener)}, for a file whose size may not be known yet.
+     *
+     * @param sizeBytes an upper bound of the size, until {@link #endsAt}
+     * @param roomBytes the disk space to reserve now
+     */
+    public static IncomingFile open(
+            Path directory,
+            String name,
+            String transfer,
+            long sizeBytes,
+            long roomBytes,
+            FileOpener opener,
+            DiskBudget budget)
+            throws StoreException {
+        if (sizeBytes < 0) {
+            throw new IllegalArgumentException("the size of " + name + " must not be negative: " + sizeBytes);
+        }
+        Path target = checkedTarget(directory, name);
+        Path temporary = SafeName.temporary(directory, name, transfer, SafeName.PART);
+        LockedFile part = LockedFile.open(temporary, opener)
+                .orElseThrow(() -> inUse("another node is receiving this transfer into " + temporary));
+        Claim room = budget.claim(temporary, name);
+        try {
+            part.channel().truncate(0);
+            room.require(roomBytes);
+            return new IncomingFile(
+                    target,
+                    temporary,
+                    sizeBytes,
+                    part,
+                    null,
+                    Optional.empty(),
+                    Optional.empty(),
+                    null,
+                    opener,
+                    room,
+                    false);
+        } catch (IOException e) {
+            room.close();
+            throw part.closing(deleting(temporary, StoreException.of("prepare", temporary, e)));
+        }
+    }
+
+    /**
+     * Creates an unnamed file, which is never committed. Its space is freed when it is closed or the process ends.
+     *
+     * @param sizeBytes an upper bound of the size
+     * @param roomBytes the disk space to reserve now
+     */
+    public static IncomingFile unnamed(
+            Path directory, long sizeBytes, long roomBytes, FileOpener opener, DiskBudget budget)
+            throws StoreException {
+        IncomingFile file = open(
+                directory,
+                "banyan-relay",
+                Digests.token(UUID.randomUUID().toString()),
+                sizeBytes,
+                roomBytes,
+                opener,
+                budget);
+        try {
+            Files.delete(file.temporary);
+        } catch (IOException e) {
+            file.room.close();
+            throw file.part.closing(StoreException.of("prepare", file.temporary, e));
+        }
+        return file;
+    }
+
+    /**
+     * Like {@link #open}, but records the written chunks on disk, and resumes the partial copy that an earlier run of
+     * this node or an earlier transfer has left ({@link #earlier}). Only the missing bytes need free space. An unusable
+     * partial copy is overwritten, and the reason is logged. A copy that another writer has locked is left alone, and a
+     * new copy is created next to it.
+     *
+     * @param destination a destination whose target has been checked
+     * @throws StoreException if the file cannot be opened or does not fit on the disk; an earlier partial copy is then
+     *     left unchanged
+     */
+    static IncomingFile resume(Destination destination) throws StoreException {
+        for (CopyName name : CopyName.all(destination.directory, destination.header)) {
+            Optional<LockedFile> part = LockedFile.open(name.part(), destination.opener);
+            if (part.isPresent()) {
+                return resume(destination, name, part.get());
+            }
+        }
+        throw inUse(CopyName.COPIES_MAX + " copies of " + destination.header.fileName() + " are being received into "
+                + destination.directory.toAbsolutePath());
+    }
+
+    private static IncomingFile resume(Destination destination, CopyName name, LockedFile part) throws StoreException {
+        Path directory = destination.directory;
+        TransferHeader header = destination.header;
+        FileOpener opener = destination.opener;
+        ResumeAttempt attempt = new ResumeAttempt(null, Optional.empty());
+        Claim room = destination.claim(name);
+        try {
+            attempt = ResumeAttempt.of(
+                    name.state(),
+                    header,
+                    opener,
+                    name.wasThere() ? part.channel().size() : -1);
+            if (attempt.earlier().isEmpty()) {
+                part.channel().truncate(0);
+            }
+            Path target = SafeName.resolve(directory, StoredName.of(header));
+            Optional<ExistingFile> existing =
+                    attempt.earlier().isPresent() ? Optional.empty() : destination.existing(target);
+            DirectoryCopy tree = destination
+                    .unpack(
+                            target,
+                            name,
+                            part.channel(),
+                            attempt.earlier().map(PartialCopy::claimed).orElseGet(BitSet::new))
+                    .orElse(null);
+            IncomingFile store = new IncomingFile(
+                    target,
+                    name.part(),
+                    header.fileBytes(),
+                    part,
+                    attempt.state(),
+                    attempt.earlier(),
+                    existing,
+                    tree,
+                    opener,
+                    room,
+                    header.kind().distribution() == Distribution.ON_DEMAND
+                            && !DirectFile.displacesCache(header.bytesMin()));
+            // Reserve no space for piped input, whose size is only an upper bound. Also reserve none for a rollback to
+            // a stored version of a directory, which transfers no content and must work on a full disk.
+            if (header.bytesMin() > 0 && header.kind().sendsChunks()) {
+                store.missingBytes = header.bytesMin() - attempt.claimedBytes(header);
+                if (existing.isPresent()) {
+                    store.roomUpTo = 0;
+                } else if (tree != null && tree.adoptsFiles()) {
+                    store.roomUpTo =
+                            TransferKind.Directory.of(header).directory().manifestBytes();
+                } else {
+                    room.require(store.missingBytes);
+                }
+            }
+            store.hasPrevious = destination.hasPrevious(target);
+            store.sameLength = destination.sameLength(target);
+            return store;
+        } catch (IOException e) {
+            room.close();
+            StoreException failure = StoreException.of("prepare", name.part(), e);
+            if (attempt.earlier().isPresent()) {
+                // Keep the partial copy, so that a later attempt can resume it.
+                attempt.close();
+                throw part.closing(failure);
+            }
+            attempt.remove();
+            throw part.closing(deleting(name.part(), deleting(name.tree(), failure)));
+        }
+    }
+
+    private static StoreException deleting(Path temporary, StoreException failure) {
+        try {
+            RecursiveDelete.delete(temporary);
+        } catch (IOException e) {
+            failure.addSuppressed(e);
+        }
+        return failure;
+    }
+
+    private static StoreException inUse(String how) {
+        return new StoreException(Kind.IN_USE, how + "; give each node its own receive directory");
+    }
+
+    static Path checkedTarget(Path directory, String name) throws StoreException {
+        Path target = SafeName.resolve(directory, name);
+        checkDirectory(directory);
+        SafeName.requireOwnName(target);
+        if (Files.isDirectory(target, LinkOption.NOFOLLOW_LINKS)) {
+            throw new StoreException(
+                    Kind.NAME_REFUSED,
+                    "cannot receive " + target + ": a directory with this name exists; move or remove it");
+        }
+        try {
+            requireNoDirectory(target);
+        } catch (IOException e) {
+            throw StoreException.of("inspect", target, e);
+        }
+        return target;
+    }
+
+    private static void requireNoDirectory(Path target) throws IOException {
+        if (StoredName.isReceivedDirectory(target)) {
+            throw new StoreException(
+                    Kind.NAME_REFUSED,
+                    "cannot receive the file " + target
+                            + ": a directory was received under this name; remove its symbolic link,"
+                            + " or send the file under another name");
+        }
+    }
+
+    /**
+     * Whether a previous version of the content, from which unchanged chunks can be reused, existed when this file was
+     * opened or has been passed to {@link #reuse}. This does not guarantee that the previous version can be read.
+     */
+    public boolean hasPrevious() {
+        return hasPrevious;
+    }
+
+    /**
+     * The other files on this node that had the same length as the incoming file when it was opened. They may have the
+     * same content.
+     */
+    public List<Path> sameLength() {
+        return sameLength;
+    }
+
+    /** Uses a stored file as the previous version from which chunks are reused, in place of the file at the target. */
+    public void reuse(Path stored) {
+        twin = Optional.of(stored);
+        hasPrevious = true;
+    }
+
+    /** Returns the file that was passed to {@link #reuse}; empty if there was no such call. */
+    public Optional<Path> reused() {
+        return twin;
+    }
+
+    /** The content as a directory; empty if it is a file. */
+    public Optional<DirectoryCopy> directory() {
+        return Optional.ofNullable(tree);
+    }
+
+    /** Reserves space for the bytes that remain to be written. Call once it is known which bytes are already stored. */
+    public void requireRoom(long bytes) throws StoreException {
+        try {
+            room.require(bytes);
+            roomUpTo = Long.MAX_VALUE;
+        } catch (NoSpaceException e) {
+            throw StoreException.of("prepare", temporary, e);
+        }
+    }
+
+    /** The partial copy that this file resumes; empty if there is none. */
+    public Optional<PartialCopy> earlier() {
+        return earlier;
+    }
+
+    /** The stored content that may be identical to the incoming content. The caller must compare them. */
+    public Optional<ExistingFile> existing() {
+        return existing;
+    }
+
+    /**
+     * Records a written chunk in the state file. A failure only prevents resumption.
+     *
+     * @param index the chunk, whose {@link #write} has returned
+     * @param page supplies the chunk's digest page (the digests of a group of consecutive chunks) in its wire format;
+     *     called once per page
+     */
+    public void claim(int index, Supplier<byte[]> page) {
+        if (state != null) {
+            state.claim(index, page);
+        }
+    }
+
+    /** The path that the file has after the commit. */
+    public Path target() {
+        return target;
+    }
+
+    /**
+     * Sets the final length of piped input. Call after all of it has been written.
+     *
+     * @throws StoreException if another process has modified the file
+     */
+    public void endsAt(long bytes) throws StoreException {
+        try {
+            if (sparse != null) {
+                sparse.endsAt(bytes);
+            }
+            sizeBytes = bytes;
+        } catch (IOException e) {
+            throw StoreException.of("finish", temporary, e);
+        }
+    }
+
+    /** Writes all readable bytes at {@code position} of the file, without changing the indices of {@code bytes}. */
+    public void write(long position, ByteBuf bytes) throws StoreException {
+        checkRange(position, bytes.readableBytes());
+        try {
+            if (position >= roomUpTo) {
+                requireRoom(missingBytes);
+            } else if (roomUpTo < Long.MAX_VALUE) {
+                room.grow(bytes.readableBytes());
+            }
+            if (tree != null
+                    && roomUpTo == Long.MAX_VALUE
+                    && tree.entryBytes() > 0
+                    && !hasRoomForEntries.getAndSet(true)) {
+                room.grow(tree.entryBytes());
+            }
+            room.write(bytes.readableBytes());
+            ChangeWatch watching = watch;
+            if (watching == null || sparse == null) {
+                content.write(position, bytes);
+            } else {
+                watching.write(() -> sparse.writeAndMeasure(position, bytes));
+            }
+        } catch (IOException e) {
+            StoreException failure = StoreException.of("write", temporary, e);
+            if (failure.kind() == Kind.DISK_FULL
+                    && !(e instanceof NoSpaceException)
+                    && !(e.getCause() instanceof NoSpaceException)) {
+                room.exhausted();
+            }
+            throw failure;
+        }
+    }
+
+    /**
+     * Appends {@code length} bytes from {@code position} of the file to {@code into}. Those bytes must have been
+     * written.
+     *
+     * @throws StoreException if the read fails, or if the file has been modified since the commit
+     */
+    @Override
+    public void read(long position, int length, ByteBuf into) throws StoreException {
+        checkRange(position, length);
+        handover.readLock().lock();
+        try {
+            SourceFile whole = received;
+            if (whole != null) {
+                whole.read(position, length, into);
+            } else {
+                content.read(position, length, into);
+            }
+        } catch (IOException e) {
+            throw StoreException.of("read back", temporary, e);
+        } finally {
+            handover.readLock().unlock();
+        }
+    }
+
+    /** Guards a file against other programs, for {@link #isUntouched}. Call before the first write. A directory does this by itself. */
+    public void watch() {
+        if (sparse != null) {
+            ChangeWatch.setReadOnly(temporary);
+            watch = new ChangeWatch(temporary);
+        }
+    }
+
+    /** See {@link CopyContent#isUntouched}. */
+    public boolean isUntouched() {
+        ChangeWatch watching = watch;
+        return watching == null ? content.isUntouched() : watching.isUntouched();
+    }
+
+    /**
+     * Syncs the data that has been written so far, so that little remains for {@link #finish}, which must not run at
+     * the same time. A directory does this by itself.
+     */
+    public void writeBack() throws StoreException {
+        try {
+            if (tree == null) {
+                channel.force(false);
+            }
+        } catch (IOException e) {
+            throw StoreException.of("sync", temporary, e);
+        }
+    }
+
+    /**
+     * Commits the file: applies the metadata, syncs it, renames it over the target and syncs the directory. If the
+     * {@link #existing} file is identical, it gets the metadata and is kept instead. Reads continue to work until
+     * {@link #close}, for neighbours that still need chunks.
+     *
+     * @param naming notified before the commit
+     * @throws StoreException if the file was not committed
+     */
+    public void finish(FileMetadata metadata, CommitListener naming) throws StoreException {
+        finish(metadata, naming, CommitGuard.ALWAYS);
+    }
+
+    /**
+     * Like {@link #finish(FileMetadata, CommitListener)}, but commits only if the guard allows it. A newly unpacked
+     * directory is committed without asking the guard.
+     */
+    public void finish(FileMetadata metadata, CommitListener naming, CommitGuard admission) throws StoreException {
+        room.close();
+        try {
+            if (existing.isPresent() && existing.get().isWhole()) {
+                admission.commit(true, () -> {
+                    naming.about(target, existing.get().path(), true);
+                    existing.get().keep(metadata);
+                    syncDirectory();
+                });
+                removeTemporary();
+                return;
+            }
+            content.complete();
+            if (tree != null) {
+                appear(tree, naming);
+                return;
+            }
+            SourceFile whole = seal(metadata);
+            admission.commit(false, () -> {
+                naming.about(target, temporary, false);
+                takeName();
+                whole.named(opener.replacement());
+                if (state != null) {
+                    state.remove();
+                }
+                part.close();
+                syncDirectory();
+            });
+        } catch (NoSuchFileException e) {
+            throw new StoreException(
+                    Kind.IO,
+                    "cannot finish " + target + ": another program has removed " + e.getFile() + "; send it again",
+                    e);
+        } catch (IOException e) {
+            throw StoreException.of("finish", target, e);
+        }
+        // The replaced file occupies disk space for as long as it is open.
+        closeExisting();
+    }
+
+    /**
+     * Applies the metadata, syncs the file, and switches all later reads to a read-only channel, so that the writable
+     * channel can be closed. While a file is open for writing, Linux does not execute it, and most Windows programs
+     * cannot open it.
+     */
+    private SourceFile seal(FileMetadata metadata) throws IOException {
+        // Open the reader first, because the final mode may forbid reading.
+        FileChannel reader = opener.open(temporary, READ);
+        try {
+            FileAttributes.giveNew(temporary, metadata, target);
+            channel.force(true);
+            // Read the attributes after the sync, which changes the modification time on some file systems.
+            SourceFile whole =
+                    SourceFile.received(target, reader, Files.readAttributes(temporary, BasicFileAttributes.class));
+            handover.writeLock().lock();
+            try {
+                received = whole;
+            } finally {
+                handover.writeLock().unlock();
+            }
+            if (!channel.isOpen()) {
+                throw new ClosedChannelException(); // The file was discarded meanwhile.
+            }
+            return whole;
+        } catch (IOException e) {
+            reader.close();
+            throw e;
+        }
+    }
+
+    private void closeChannels() throws IOException {
+        try {
+            part.close();
+        } finally {
+            SourceFile whole = received;
+            if (whole != null) {
+                whole.close();
+            }
+        }
+    }
+
+    private void appear(DirectoryCopy directory, CommitListener naming) throws IOException {
+        directory.appear(top -> {
+            naming.about(target, top, top.startsWith(StoredName.versions(target)));
+            if (state != null) {
+                state.remove();
+            }
+        });
+        syncDirectory();
+        Files.deleteIfExists(temporary);
+        renamed = true;
+        closeExisting();
+    }
+
+    private void takeName() throws IOException {
+        synchronized (NAMING) {
+            // A directory may have been received under this name meanwhile.
+            requireNoDirectory(target);
+            if (!replaces) {
+                SafeName.requireOwnName(target);
+            }
+            opener.replacement().move(temporary, target);
+        }
+        renamed = true;
+    }
+
+    /**
+     * Closes the file and, unless it has been committed or was already closed, deletes the temporary file and the state
+     * file. Repeated calls do nothing.
+     */
+    public void discard() throws StoreException {
+        closeExisting();
+        removeTemporary();
+    }
+
+    private void closeExisting() throws StoreException {
+        if (existing.isPresent()) {
+            existing.get().close();
+        }
+    }
+
+    private void removeTemporary() throws StoreException {
+        room.close();
+        try {
+            if (channel.isOpen() && state != null && !renamed) {
+                state.remove();
+            }
+            // Delete before closing the channel releases the lock. Afterwards, the path might belong to another writer.
+            try {
+                if (channel.isOpen() && !renamed) {
+                    if (tree != null) {
+                        tree.remove();
+                    }
+                    Files.deleteIfExists(temporary);
+                }
+            } finally {
+                if (tree != null) {
+                    tree.close();
+                }
+                closeChannels();
+            }
+        } catch (IOException e) {
+            throw StoreException.of("remove", temporary, e);
+        }
+    }
+
+    /** Closes an unfinished file so that it can be resumed later, or deletes it if it has no recorded chunks. */
+    public void keep() throws StoreException {
+        if (state == null || state.isEmpty()) {
+            discard();
+        } else {
+            close();
+        }
+    }
+
+    /**
+     * Closes the file. If {@link #finish} has not been called, the temporary file stays on disk. Repeated calls do
+     * nothing.
+     */
+    @Override
+    public void close() throws StoreException {
+        room.close();
+        closeExisting();
+        try {
+            if (state != null) {
+                state.close();
+            }
+            if (tree != null) {
+                tree.close();
+            }
+            closeChannels();
+        } catch (IOException e) {
+            throw StoreException.of("close", target, e);
+        }
+    }
+
+    private void checkRange(long position, int length) {
+        if (position < 0 || length < 0 || position > sizeBytes - length) {
+            throw new IllegalArgumentException(
+                    "range " + position + "+" + length + " is outside " + target + " of " + sizeBytes + " bytes");
+        }
+    }
+
+    private void syncDirectory() {
+        Path directory = target.getParent();
+        if (directory != null) {
+            AtomicFile.syncDirectory(directory, opener);
+        }
+    }
+
+    static void checkDirectory(Path directory) throws StoreException {
+        String reason = null;
+        if (!Files.exists(directory)) {
+            reason = "it does not exist; create it";
+        } else if (!Files.isDirectory(directory)) {
+            reason = "it is not a directory; choose another";
+        } else if (!Files.isWritable(directory)) {
+            reason = "it is not writable; change its permissions or choose another";
+        }
+        if (reason != null) {
+            throw new StoreException(
+                    Kind.DIRECTORY_UNUSABLE, "cannot receive into " + directory.toAbsolutePath() + ": " + reason);
+        }
+    }
+}

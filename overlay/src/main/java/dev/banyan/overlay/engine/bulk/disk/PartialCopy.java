@@ -1,0 +1,27 @@
+package dev.banyan.overlay.engine.bulk.disk;
+
+import java.util.BitSet;
+import java.util.Collections;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The chunks of an incomplete file that an earlier run of this node, or an earlier transfer, has recorded as written.
+ * They must be read back and verified.
+ *
+ * @param claimed the indices of the chunks that are recorded as written to the temporary file; the set is copied
+ * @param pages the digest pages that were stored for the current transfer, by page number. A digest page holds the
+ *     digests of consecutive chunks. Pages of an earlier transfer are omitted, because that transfer may have had
+ *     different content. A chunk without a page here can be verified only when its page has arrived from a peer
+ */
+public record PartialCopy(BitSet claimed, SortedMap<Integer, byte[]> pages) {
+    public PartialCopy {
+        claimed = (BitSet) claimed.clone();
+        pages = Collections.unmodifiableSortedMap(new TreeMap<>(pages));
+    }
+
+    @Override
+    public BitSet claimed() {
+        return (BitSet) claimed.clone();
+    }
+}

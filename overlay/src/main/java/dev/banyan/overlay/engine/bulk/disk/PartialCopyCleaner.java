@@ -1,0 +1,235 @@
+package dev.banyan.overlay.engine.bulk.disk;
+
+import dev.banyan.overlay.base.platform.PrivateFile;
+import dev.banyan.overlay.base.storage.StorageKind;
+import dev.banyan.overlay.base.storage.StoredItem;
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import java.io.IOException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Deletes abandoned partial copies, the temporary files of transfers that did not finish. It also makes the remaining
+ * partial copies unreadable for other users, unless they are locked by a transfer. A {@link #sweep} runs when a
+ * directory is used to receive files. It runs at most once an hour, or once per {@code banyan.bulk.resume-keep} if that
+ * time is shorter and not zero.
+ *
+ * <p>A sweep deletes only files that have Banyan's temporary names, are directly in that directory, are unlocked, and
+ * have not been written for {@code resume-keep}. {@link #removeOthers} and the delete actions that {@link #items}
+ * returns remove copies of any age. A failure is logged and fails no transfer. The methods block, and may run on any
+ * thread of the pool for disk I/O.
+ */
+public final class PartialCopyCleaner {
+    /**
+     * A cleaner that disables resumption. Its clock always returns {@link Instant#MIN}, so no existing partial copy
+     * expires.
+     */
+    public static final PartialCopyCleaner NONE = new PartialCopyCleaner(Duration.ZERO, () -> Instant.MIN);
+
+    private static final Logger LOG = LoggerFactory.getLogger(PartialCopyCleaner.class);
+    private static final Pattern OURS = Pattern.compile("(\\..+\\.[0-9a-f]{16})\\.(part|state)", Pattern.DOTALL);
+
+    /** The maximum number of remembered directories. A forgotten directory is merely scanned again. */
+    private static final int DIRECTORIES_MAX = 1000;
+
+    private static final Duration AGAIN_AFTER = Duration.ofHours(1);
+
+    private final Duration keep;
+    private final InstantSource clock;
+    private final LinkedHashMap<Path, Instant> seen = new LinkedHashMap<>();
+
+    /**
+     * Creates a cleaner.
+     *
+     * @param keep how long a partial copy is kept after its last write; zero to keep none
+     * @param clock a wall clock that is comparable with the file system's modification times
+     */
+    public PartialCopyCleaner(Duration keep, InstantSource clock) {
+        this.keep = keep;
+        this.clock = clock;
+    }
+
+    /** Whether partial copies are kept for resumption at all. */
+    public boolean areKept() {
+        return !keep.isZero();
+    }
+
+    /**
+     * Deletes expired partial copies, unless the directory was swept recently. Concurrent callers wait for the sweep.
+     */
+    public synchronized void sweep(Path directory) {
+        Path real = directory.toAbsolutePath().normalize();
+        Instant now = clock.instant();
+        Instant last = seen.get(real);
+        boolean lately = last != null
+                && now.isBefore(last.plus(areKept() && keep.compareTo(AGAIN_AFTER) < 0 ? keep : AGAIN_AFTER));
+        if (!Files.isDirectory(real) || lately) {
+            return;
+        }
+        seen.put(real, now);
+        if (seen.size() > DIRECTORIES_MAX) {
+            seen.remove(seen.keySet().iterator().next());
+        }
+        Set<String> stems = new TreeSet<>();
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(real, PartialCopyCleaner::isOurs)) {
+            files.forEach(file -> stems.add(stem(file)));
+        } catch (IOException | DirectoryIteratorException e) {
+            LOG.warn("cannot scan for partial copies in {}: {}", real, e.toString());
+        }
+        for (String stem : stems) {
+            remove(real.resolve(stem + SafeName.PART), real.resolve(stem + SafeName.STATE));
+        }
+    }
+
+    /**
+     * Deletes the unlocked partial copies of other versions of the content that {@code header} describes. Called before
+     * this node receives a new version of a distributed directory.
+     *
+     * @param directory the receive directory, which contains the partial copies
+     */
+    static void removeOthers(Path directory, TransferHeader header) throws StoreException {
+        Set<Path> own =
+                CopyName.all(directory, header).stream().map(CopyName::part).collect(Collectors.toSet());
+        Pattern sameName = Pattern.compile(
+                "\\." + Pattern.quote(header.fileName()) + "\\.[0-9a-f]{16}" + Pattern.quote(SafeName.PART),
+                Pattern.DOTALL);
+        try (DirectoryStream<Path> parts = Files.newDirectoryStream(
+                directory,
+                file -> sameName.matcher(String.valueOf(file.getFileName())).matches())) {
+            for (Path part : parts) {
+                if (!own.contains(part)) {
+                    removeUnlocked(part, part.resolveSibling(stem(part) + SafeName.STATE), lastWrite(part));
+                }
+            }
+        } catch (IOException | DirectoryIteratorException e) {
+            LOG.warn(
+                    "cannot remove partial copies of other versions of {} in {}: {}",
+                    header.fileName(),
+                    directory,
+                    e.toString());
+        }
+    }
+
+    /**
+     * Returns the partial copies among the entries of a receive directory. A copy that no transfer has open is marked
+     * as one that can be deleted to free disk space.
+     */
+    public static List<StoredItem> items(List<Path> entries) {
+        List<StoredItem> items = new ArrayList<>();
+        Set<String> stems = new TreeSet<>();
+        for (Path entry : entries) {
+            if (isOurs(entry) && stems.add(stem(entry))) {
+                String stem = stem(entry);
+                Path part = entry.resolveSibling(stem + SafeName.PART);
+                Path state = part.resolveSibling(stem + SafeName.STATE);
+                Instant written = Instant.ofEpochMilli(
+                        Math.max(part.toFile().lastModified(), state.toFile().lastModified()));
+                items.add(new StoredItem(
+                        StorageKind.PARTIAL,
+                        stem.substring(1, stem.lastIndexOf('.')),
+                        List.of(part, state, part.resolveSibling(stem + SafeName.TREE)),
+                        written,
+                        LockedFile.isOpen(part)
+                                ? Optional.empty()
+                                : Optional.of(() -> removeUnlocked(part, state, written))));
+            }
+        }
+        return items;
+    }
+
+    private static boolean isOurs(Path file) {
+        return OURS.matcher(String.valueOf(file.getFileName())).matches()
+                && Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS);
+    }
+
+    private static String stem(Path file) {
+        String name = String.valueOf(file.getFileName());
+        return name.substring(0, name.lastIndexOf('.'));
+    }
+
+    private void remove(Path part, Path state) {
+        try {
+            Instant newest = newest(lastWrite(part), lastWrite(state));
+            boolean hasPart = Files.isRegularFile(part, LinkOption.NOFOLLOW_LINKS);
+            if (newest.plus(keep).isAfter(clock.instant())) {
+                if (hasPart) {
+                    closeToOthers(part, state);
+                }
+                return;
+            }
+            if (hasPart) {
+                removeUnlocked(part, state, newest);
+            } else {
+                removeLogged(state, newest);
+            }
+        } catch (IOException e) {
+            LOG.warn("cannot remove the partial copy {}: {}; remove it manually", part, e.toString());
+        }
+    }
+
+    /**
+     * Restricts the permissions of a copy that an earlier Banyan release left readable for other users. A locked copy
+     * keeps its permissions, because its transfer may be about to rename it to the final file.
+     */
+    private static void closeToOthers(Path part, Path state) throws IOException {
+        boolean hasState = Files.isRegularFile(state, LinkOption.NOFOLLOW_LINKS);
+        if (PrivateFile.isOpenToOthers(part) || (hasState && PrivateFile.isOpenToOthers(state))) {
+            Optional<LockedFile> locked = LockedFile.open(part, FileOpener.SYSTEM);
+            if (locked.isPresent()) {
+                if (hasState) {
+                    PrivateFile.closeToOthers(state);
+                }
+                locked.get().close();
+            }
+        }
+    }
+
+    /** Deletes a partial copy unless it is in use. Holds its lock meanwhile, so that no transfer resumes it. */
+    private static boolean removeUnlocked(Path part, Path state, Instant lastWrite) throws IOException {
+        Optional<LockedFile> locked = LockedFile.open(part, FileOpener.SYSTEM);
+        if (locked.isEmpty()) {
+            LOG.debug("{} is in use", part);
+            return false;
+        }
+        try {
+            removeLogged(state, lastWrite);
+            RecursiveDelete.delete(part.resolveSibling(stem(part) + SafeName.TREE));
+            removeLogged(part, lastWrite);
+            return true;
+        } finally {
+            locked.get().close();
+        }
+    }
+
+    private static void removeLogged(Path file, Instant lastWrite) throws IOException {
+        if (Files.deleteIfExists(file)) {
+            LOG.info("removed the abandoned partial copy {}, last written at {}", file, lastWrite);
+        }
+    }
+
+    private static Instant lastWrite(Path file) throws IOException {
+        return Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)
+                ? Files.getLastModifiedTime(file, LinkOption.NOFOLLOW_LINKS).toInstant()
+                : Instant.MIN;
+    }
+
+    private static Instant newest(Instant one, Instant other) {
+        return one.isAfter(other) ? one : other;
+    }
+}

@@ -1,0 +1,136 @@
+package dev.banyan.overlay.engine.bulk.disk;
+
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import java.io.IOException;
+import java.util.Optional;
+
+/**
+ * The offsets of the claims and digest pages in a {@link ResumeFile}, the state file that lets an interrupted transfer
+ * continue. A <em>claim</em> is a byte that marks one chunk of the content as written. A <em>digest page</em> holds the
+ * digests of consecutive chunks. Below, "file" means the resume file, and "content" means the transferred data.
+ */
+sealed interface ResumeLayout {
+    int IDENTITY_BYTES = 64;
+
+    /** Reads a range of the file. */
+    @FunctionalInterface
+    interface Reader {
+        byte[] read(long position, int length) throws IOException;
+    }
+
+    static ResumeLayout of(TransferHeader header) {
+        return header.kind().announcesLength() ? new Fixed(header) : new Growing(header);
+    }
+
+    TransferHeader header();
+
+    /** Identifies the layout on disk. */
+    int version();
+
+    /** Offset of the claim of a chunk. */
+    long claimAt(int index);
+
+    /** Offset of a digest page. The page's checksum directly follows it. */
+    long pageAt(int page);
+
+    /** Returns the length of a new file, in which no chunk is marked as written. */
+    long initialBytes();
+
+    /**
+     * Returns the layout of an existing file that was written for the given chunk size and has the given length; empty
+     * if the transfer cannot be resumed from such a file.
+     */
+    Optional<ResumeLayout> written(int chunkBytes, long fileBytes);
+
+    /** Reads the claims, one byte for each chunk, from a file of this length. */
+    byte[] readClaims(Reader file, long fileBytes) throws IOException;
+
+    /** The layout for content of known length: all claims, followed by all pages. */
+    record Fixed(TransferHeader header) implements ResumeLayout {
+        @Override
+        public int version() {
+            return 3;
+        }
+
+        @Override
+        public long claimAt(int index) {
+            return IDENTITY_BYTES + (long) index;
+        }
+
+        @Override
+        public long pageAt(int page) {
+            // Each page is followed by its checksum. If pages have one chunk each, every page also has room for the
+            // digest of the whole content, although only the last page contains that digest.
+            int digests = header.chunksPerPage() + (header.chunksPerPage() == 1 ? 2 : 1);
+            return claimAt(header.chunkCount()) + (long) page * digests * Digests.DIGEST_BYTES;
+        }
+
+        @Override
+        public long initialBytes() {
+            int last = header.pageCount() - 1;
+            return last < 0 ? IDENTITY_BYTES : pageAt(last) + header.pageBytes(last) + Digests.DIGEST_BYTES;
+        }
+
+        @Override
+        public Optional<ResumeLayout> written(int chunkBytes, long fileBytes) {
+            try {
+                ResumeLayout layout = new Fixed(header.withChunkBytes(chunkBytes));
+                return layout.initialBytes() == fileBytes ? Optional.of(layout) : Optional.empty();
+            } catch (IllegalArgumentException invalidChunkSize) {
+                return Optional.empty();
+            }
+        }
+
+        @Override
+        public byte[] readClaims(Reader file, long fileBytes) throws IOException {
+            return file.read(claimAt(0), header.chunkCount());
+        }
+    }
+
+    /**
+     * The layout for content of unknown length, in which each page has one digest. Each chunk has one slot with its
+     * claim, its digest and the page's checksum. The file grows as needed.
+     */
+    record Growing(TransferHeader header) implements ResumeLayout {
+        private static final int SLOT_BYTES = 1 + 2 * Digests.DIGEST_BYTES;
+
+        @Override
+        public int version() {
+            return 4;
+        }
+
+        @Override
+        public long claimAt(int index) {
+            return IDENTITY_BYTES + (long) index * SLOT_BYTES;
+        }
+
+        @Override
+        public long pageAt(int page) {
+            return claimAt(page) + 1;
+        }
+
+        @Override
+        public long initialBytes() {
+            return IDENTITY_BYTES;
+        }
+
+        /**
+         * Accepts only a file that was written with the current chunk size. If the length of the content is unknown,
+         * the chunk size depends only on settings, which rarely change. It is therefore not worthwhile to convert
+         * claims that were written for another chunk size.
+         */
+        @Override
+        public Optional<ResumeLayout> written(int chunkBytes, long fileBytes) {
+            return chunkBytes == header.chunkBytes() ? Optional.of(this) : Optional.empty();
+        }
+
+        @Override
+        public byte[] readClaims(Reader file, long fileBytes) throws IOException {
+            byte[] claims = new byte[(int) Math.min(header.chunkCount(), (fileBytes - IDENTITY_BYTES) / SLOT_BYTES)];
+            for (int index = 0; index < claims.length; index++) {
+                claims[index] = file.read(claimAt(index), 1)[0];
+            }
+            return claims;
+        }
+    }
+}

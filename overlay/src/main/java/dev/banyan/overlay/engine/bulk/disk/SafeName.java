@@ -1,0 +1,135 @@
+package dev.banyan.overlay.engine.bulk.disk;
+
+import dev.banyan.overlay.base.platform.NameRules;
+import java.io.IOException;
+import java.nio.CharBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/** Turns the file name a sender chose into a path that is directly inside one directory, or refuses it. */
+public final class SafeName {
+    /** The longest file name, in UTF-8 bytes, that common file systems accept. */
+    static final int NAME_BYTES_MAX = 255;
+
+    /** The suffix of a temporary file. */
+    static final String PART = ".part";
+
+    /** The suffix of the state file, which records the chunks that have been written to a temporary file. */
+    static final String STATE = ".state";
+
+    /** The suffix of the directory into which a received directory is unpacked. */
+    static final String TREE = ".tree";
+
+    private SafeName() {}
+
+    /**
+     * Returns the path of {@code name} in {@code directory}.
+     *
+     * <p>Slashes and backslashes are refused on every system, so that a name means the same at each receiver. Control
+     * characters are refused because the name is shown on terminals and in logs.
+     *
+     * @throws StoreException of kind {@link StoreException.Kind#NAME_REFUSED}
+     */
+    static Path resolve(Path directory, String name) throws StoreException {
+        if (name.isEmpty()) {
+            throw refused(name, "it is empty");
+        }
+        if (name.equals(".") || name.equals("..")) {
+            throw refused(name, "it names a directory");
+        }
+        for (int at = 0; at < name.length(); at++) {
+            char c = name.charAt(at);
+            if (c == '/' || c == '\\') {
+                throw refused(name, "it contains a path separator");
+            }
+            if (Character.isISOControl(c)) {
+                throw refused(name, "it contains the control character U+" + String.format("%04X", (int) c));
+            }
+        }
+        int bytes = utf8Bytes(name);
+        if (bytes > NAME_BYTES_MAX) {
+            throw refused(
+                    name.substring(0, 40) + "...", "it has " + bytes + " bytes, the maximum is " + NAME_BYTES_MAX);
+        }
+        Optional<String> refusal = refusal(NameRules.current(), name);
+        if (refusal.isPresent()) {
+            throw new StoreException(StoreException.Kind.NAME_REFUSED, refusal.get());
+        }
+        return inside(directory, name);
+    }
+
+    /** Returns the reason why a system cannot store a file under this name; empty if it can. Does not block. */
+    public static Optional<String> refusal(NameRules rules, String name) {
+        return rules.violation(name).map(rule -> "rejected the file name '" + name + "': " + rule);
+    }
+
+    /**
+     * Returns the path of the hidden file {@code .NAME.<transfer>SUFFIX} next to the final file. {@code NAME} is
+     * truncated so that the result fits the file system's limit with any of the suffixes.
+     *
+     * @param suffix {@link #PART}, {@link #STATE} or {@link #TREE}
+     */
+    static Path temporary(Path directory, String name, String transfer, String suffix) throws StoreException {
+        String tail = "." + transfer + suffix;
+        int room = NAME_BYTES_MAX - 1 - utf8Bytes("." + transfer + STATE);
+        if (room < 1) {
+            throw refused(transfer, "the transfer ID is too long for a file name");
+        }
+        String head = name;
+        while (utf8Bytes(head) > room) {
+            head = head.substring(0, head.offsetByCodePoints(head.length(), -1));
+        }
+        return resolve(directory, "." + head + tail);
+    }
+
+    /**
+     * Refuses a name that the file system treats as the name of another existing file. This happens on file systems
+     * that ignore case or Unicode normalization. Storing the received file would replace that other file.
+     */
+    static void requireOwnName(Path target) throws StoreException {
+        Optional<Path> other;
+        try {
+            other = NameRules.namesake(target);
+        } catch (IOException e) {
+            throw StoreException.of("list", target.resolveSibling(""), e);
+        }
+        if (other.isPresent()) {
+            throw refused(
+                    String.valueOf(target.getFileName()),
+                    "the recipient's file system treats it as " + other.get() + ", which would be replaced");
+        }
+    }
+
+    private static Path inside(Path directory, String name) throws StoreException {
+        Path base = directory.toAbsolutePath().normalize();
+        try {
+            Path resolved = base.resolve(name).normalize();
+            if (!base.equals(resolved.getParent())) {
+                throw refused(name, "it resolves outside the receive directory");
+            }
+            return resolved;
+        } catch (InvalidPathException e) {
+            throw refused(name, "this system cannot store it: " + e.getReason());
+        }
+    }
+
+    private static int utf8Bytes(String name) throws StoreException {
+        try {
+            return StandardCharsets.UTF_8
+                    .newEncoder()
+                    .encode(CharBuffer.wrap(name))
+                    .remaining();
+        } catch (CharacterCodingException e) {
+            throw refused("(not printable)", "it is not valid Unicode");
+        }
+    }
+
+    private static StoreException refused(String name, String reason) {
+        return new StoreException(
+                StoreException.Kind.NAME_REFUSED,
+                "rejected the file name '" + name + "': " + reason + "; send the file under another name");
+    }
+}

@@ -1,0 +1,71 @@
+package dev.banyan.overlay.engine.bulk.disk;
+
+import dev.banyan.overlay.base.platform.Scratch;
+import io.netty.buffer.ByteBuf;
+import java.io.Closeable;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+
+/**
+ * A private, unlinked file for content that passes through the node. It disappears when it is closed, or however the process ends. Large writes
+ * bypass the page cache, as described in {@link DirectFile}. Blocking; thread-safe.
+ */
+public final class ScratchFile implements Closeable {
+    private final DirectFile file;
+
+    private ScratchFile(DirectFile file) {
+        this.file = file;
+    }
+
+    /**
+     * Creates an empty file.
+     *
+     * @param directBytesMax an upper bound of its size, or 0 for content that is read in small pieces, which needs the cache
+     */
+    public static ScratchFile create(Path directory, String suffix, long directBytesMax) throws IOException {
+        Path path = Scratch.createFile(directory, "banyan-", suffix);
+        try {
+            FileChannel channel = FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE);
+            return new ScratchFile(DirectFile.open(path, channel, directBytesMax, FileOpener.SYSTEM));
+        } finally {
+            Files.delete(path);
+        }
+    }
+
+    /** Returns the ordinary channel. */
+    public FileChannel channel() {
+        return file.channel();
+    }
+
+    /** Writes all readable bytes at {@code position}, without changing the indices of {@code bytes}. */
+    public void write(long position, ByteBuf bytes) throws IOException {
+        file.write(position, bytes);
+    }
+
+    /** Appends exactly {@code length} bytes, starting at {@code position}, to {@code into}, or throws {@link EOFException}. */
+    public void read(long position, int length, ByteBuf into) throws IOException {
+        file.readFully(position, length, into);
+    }
+
+    /** Returns the ordinary channel, which the caller then closes instead of this object. */
+    FileChannel detach() {
+        try {
+            file.close();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return file.channel();
+    }
+
+    @Override
+    public void close() throws IOException {
+        try (file) {
+            file.channel().close();
+        }
+    }
+}

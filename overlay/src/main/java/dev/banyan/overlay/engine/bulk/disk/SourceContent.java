@@ -1,0 +1,101 @@
+package dev.banyan.overlay.engine.bulk.disk;
+
+import dev.banyan.overlay.engine.bulk.transfer.FileMetadata;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.io.Closeable;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.function.BiPredicate;
+import java.util.stream.IntStream;
+
+/**
+ * Content that is open for reading: a file, or a whole directory as one stream of bytes. It is either the content that
+ * this node sends, or a stored copy that this node compares with incoming content. Reads fail with {@link
+ * StoreException.Kind#SOURCE_CHANGED} if the content has changed since it was opened. The methods block and are
+ * thread-safe.
+ */
+public interface SourceContent extends ChunkFile, Closeable {
+    /** The path with which the content was opened. */
+    Path path();
+
+    /** The size of the content when it was opened. */
+    long sizeBytes();
+
+    /** The mode and modification time of the content when it was opened. */
+    FileMetadata metadata();
+
+    /** Reads one version of the whole content into an array. Use only for small content. */
+    default byte[] readAll() throws StoreException {
+        byte[] bytes = readOnce();
+        if (isMutable() && !Arrays.equals(bytes, readOnce())) {
+            throw changed();
+        }
+        return bytes;
+    }
+
+    private byte[] readOnce() throws StoreException {
+        byte[] bytes = new byte[Math.toIntExact(sizeBytes())];
+        read(0, bytes.length, Unpooled.wrappedBuffer(bytes).clear());
+        return bytes;
+    }
+
+    /** Reads chunks of {@linkplain #isMutable mutable} content again, and fails if one is not as it was first read. */
+    default void requireUnchanged(
+            IntStream chunks, int chunkBytes, ByteBuf buffer, BiPredicate<Integer, ByteBuf> isUnchanged)
+            throws StoreException {
+        for (int chunk : isMutable() ? chunks.toArray() : new int[0]) {
+            long position = (long) chunk * chunkBytes;
+            read(position, (int) Math.min(chunkBytes, sizeBytes() - position), buffer.clear());
+            if (!isUnchanged.test(chunk, buffer)) {
+                throw changed();
+            }
+        }
+    }
+
+    /** Whether another program can change the content without failing its reads, as through a memory mapping. */
+    default boolean isMutable() {
+        return false;
+    }
+
+    /**
+     * Whether a change time has moved since the content was opened. A writer can restore a file's modification time, but
+     * not its change time.
+     */
+    default boolean isTouched() {
+        return false;
+    }
+
+    /**
+     * Writes cached changes to the disk, so that the next store through a memory mapping updates the change time.
+     *
+     * @return whether {@link #isTouched} shows every later change
+     */
+    default boolean flush() {
+        return false;
+    }
+
+    /** Whether {@link #flush} can cost less than reading the whole content again. */
+    default boolean isWorthFlushing() {
+        return sizeBytes() > DirectFile.CACHED_BYTES;
+    }
+
+    /** The failure for two reads that have returned different bytes. */
+    default StoreException changed() {
+        return new StoreException(
+                StoreException.Kind.SOURCE_CHANGED,
+                path() + " changed while it was being sent; send it again when it is no longer being modified");
+    }
+
+    /**
+     * Keeps this content as the result of an incoming transfer, because the two are identical. If the content is a
+     * single file, applies the given metadata to the file and syncs it to disk. An entry of the node's download cache
+     * is left unchanged.
+     *
+     * @throws StoreException if the content has been modified, renamed or removed since it was opened
+     */
+    void keep(FileMetadata metadata) throws StoreException;
+
+    @Override
+    void close() throws StoreException;
+}

@@ -1,0 +1,334 @@
+package dev.banyan.overlay.engine.bulk.disk;
+
+import dev.banyan.overlay.base.platform.FileStatus;
+import dev.banyan.overlay.base.platform.Replacement;
+import dev.banyan.overlay.engine.bulk.disk.StoreException.Kind;
+import dev.banyan.overlay.engine.bulk.transfer.FileMetadata;
+import io.netty.buffer.ByteBuf;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The file being sent. It stays open for the whole transfer, so that renaming or removing it meanwhile does no harm. A
+ * change of its content fails the transfer, so that two versions are not mixed; {@link #checkUnchanged} describes how a
+ * change is detected.
+ *
+ * <p>The methods block. Several threads may read at once.
+ */
+public final class SourceFile implements SourceContent {
+    /** The Unicode replacement character, which stands for undecodable bytes in a path. */
+    private static final char UNREADABLE = '\uFFFD';
+
+    private final Path path;
+    private final FileChannel channel;
+    private volatile DirectFile reader;
+    private final long sizeBytes;
+    private volatile Replacement.@Nullable Handle tracked;
+    private volatile FileTime modified;
+    private volatile FileMetadata metadata;
+    private final @Nullable Object fileKey;
+
+    /** The change time when the file was opened for sending; null if no other program can write it. */
+    private volatile @Nullable Instant changed;
+
+    private SourceFile(
+            Path path,
+            FileChannel channel,
+            long sizeBytes,
+            FileMetadata metadata,
+            FileTime modified,
+            @Nullable Object fileKey) {
+        this.path = path;
+        this.channel = channel;
+        this.reader = DirectFile.buffered(channel);
+        this.sizeBytes = sizeBytes;
+        this.modified = modified;
+        this.fileKey = fileKey;
+        this.metadata = metadata;
+    }
+
+    /**
+     * Opens a regular file for sending; a symbolic link is followed.
+     *
+     * @throws StoreException when it is missing, not a regular file or cannot be read
+     */
+    public static SourceFile open(Path path, FileOpener opener) throws StoreException {
+        try {
+            if (!Files.readAttributes(path, BasicFileAttributes.class).isRegularFile()) {
+                throw new StoreException(Kind.IO, cannotSend(path) + "it is not a regular file");
+            }
+            FileChannel channel = opener.open(path, Set.of(StandardOpenOption.READ));
+            try {
+                BasicFileAttributes attributes = Files.readAttributes(path, BasicFileAttributes.class);
+                FileMetadata metadata = FileAttributes.of(path, attributes);
+                if (GeneratedContent.isIn(channel)) {
+                    try (FileChannel generated = channel) {
+                        return nameless(path, GeneratedContent.copyOf(path, generated), metadata);
+                    }
+                }
+                SourceFile file = new SourceFile(
+                        path, channel, channel.size(), metadata, attributes.lastModifiedTime(), attributes.fileKey());
+                file.changed = FileStatus.targetChanged(path);
+                if (DirectFile.displacesCache(file.sizeBytes)) {
+                    file.bypassCache(opener);
+                }
+                return file.named(opener.replacement());
+            } catch (IOException e) {
+                channel.close();
+                throw e;
+            }
+        } catch (NoSuchFileException e) {
+            throw new StoreException(Kind.IO, cannotSend(path) + whyMissing(path), e);
+        } catch (AccessDeniedException e) {
+            throw new StoreException(
+                    Kind.IO,
+                    cannotSend(path) + "user " + System.getProperty("user.name")
+                            + ", who runs this node, has no read permission; grant it, or use 'banyan send - --name NAME <FILE'",
+                    e);
+        } catch (IOException e) {
+            throw StoreException.of("open", path, e);
+        }
+    }
+
+    private void bypassCache(FileOpener opener) throws IOException {
+        DirectFile direct = DirectFile.reading(path, channel, sizeBytes, opener);
+        try {
+            // The path may have been given to another file since the first channel was opened.
+            if (hasItsName()) {
+                reader = direct;
+            }
+        } finally {
+            if (!direct.equals(reader)) {
+                direct.close();
+            }
+        }
+    }
+
+    private static String whyMissing(Path path) throws StoreException {
+        if (Files.isSymbolicLink(path)) {
+            try {
+                return "it is a link to " + Files.readSymbolicLink(path) + ", which does not exist";
+            } catch (IOException e) {
+                throw StoreException.of("open", path, e);
+            }
+        }
+        return path.toString().indexOf(UNREADABLE) < 0
+                ? "it does not exist"
+                : "its name is not valid UTF-8; rename the file, or pipe its content under another"
+                        + " name: banyan send - --name NAME < FILE";
+    }
+
+    private static String cannotSend(Path path) {
+        return "cannot send " + path.toAbsolutePath() + ": ";
+    }
+
+    /**
+     * Wraps an open file that has been unlinked.
+     *
+     * @param previous its former path; any file that is there now is unrelated
+     */
+    public static SourceFile nameless(Path previous, FileChannel channel, long sizeBytes) {
+        return new SourceFile(previous, channel, sizeBytes, FileMetadata.UNKNOWN, FileTime.fromMillis(0), new Object());
+    }
+
+    private static SourceFile nameless(Path path, FileChannel content, FileMetadata metadata) throws IOException {
+        return new SourceFile(path, content, content.size(), metadata, FileTime.fromMillis(0), new Object());
+    }
+
+    /**
+     * Wraps a received file in order to keep serving it. The application may modify the file from now on.
+     *
+     * @param path the path that the file has or is about to get
+     * @param channel closed when the result is closed
+     */
+    static SourceFile received(Path path, FileChannel channel, BasicFileAttributes attributes) {
+        return new SourceFile(
+                path,
+                channel,
+                attributes.size(),
+                FileMetadata.UNKNOWN,
+                attributes.lastModifiedTime(),
+                attributes.fileKey());
+    }
+
+    /**
+     * Registers the open file, so that it can be closed when a newer version must replace it on a system that cannot
+     * replace open files. Call once the file is at its path.
+     */
+    SourceFile named(Replacement replacement) throws StoreException {
+        tracked = replacement.track(path, channel);
+        if (!channel.isOpen()) {
+            close();
+        }
+        return this;
+    }
+
+    @Override
+    public Path path() {
+        return path;
+    }
+
+    @Override
+    public long sizeBytes() {
+        return sizeBytes;
+    }
+
+    /** Overrides the mode that {@link #metadata} returns. The file on disk does not change. */
+    public void announceMode(int mode) {
+        metadata = new FileMetadata(mode, metadata.modifiedNanos());
+    }
+
+    /**
+     * The mode and modification time of the file when it was opened, unless {@link #announceMode} has overridden the
+     * mode. Returns {@link FileMetadata#UNKNOWN} for a file that was wrapped after it had been received or unlinked.
+     */
+    @Override
+    public FileMetadata metadata() {
+        return metadata;
+    }
+
+    /**
+     * Appends {@code length} bytes, starting at {@code position}, to {@code into}, whose capacity must suffice.
+     *
+     * @throws StoreException of kind {@link Kind#SOURCE_CHANGED} if the file has changed since it was opened
+     */
+    @Override
+    public void read(long position, int length, ByteBuf into) throws StoreException {
+        readUnchecked(position, length, into);
+        // Check after reading, so that bytes that changed during the read are not sent.
+        checkUnchanged();
+    }
+
+    private void readUnchecked(long position, int length, ByteBuf into) throws StoreException {
+        if (position < 0 || length < 0 || position > sizeBytes - length) {
+            throw new IllegalArgumentException(
+                    "range " + position + "+" + length + " is outside " + path + " of " + sizeBytes + " bytes");
+        }
+        try {
+            reader.readFully(position, length, into);
+        } catch (IOException e) {
+            checkUnchanged();
+            throw StoreException.of("read", path, e);
+        }
+    }
+
+    /**
+     * Checks that the size and modification time are the same as when the file was opened. If the file was renamed or
+     * removed, only its size is checked: the open file is still read, and another file under its old name does not
+     * matter.
+     *
+     * @throws StoreException of kind {@link Kind#SOURCE_CHANGED}
+     */
+    public void checkUnchanged() throws StoreException {
+        try {
+            long now = channel.size();
+            if (now != sizeBytes) {
+                throw changed("its size changed from " + sizeBytes + " to " + now + " bytes");
+            }
+            BasicFileAttributes attributes = Files.readAttributes(path, BasicFileAttributes.class);
+            if (Objects.equals(fileKey, attributes.fileKey()) && !modified.equals(attributes.lastModifiedTime())) {
+                throw changed("it was modified at " + attributes.lastModifiedTime() + ", after the transfer started");
+            }
+        } catch (NoSuchFileException e) {
+            // The file has been renamed or removed.
+            return;
+        } catch (IOException e) {
+            Replacement.Handle handle = tracked;
+            if (handle != null && handle.isDisplaced()) {
+                throw changed("this node has closed it in order to replace it with a newer version");
+            }
+            throw StoreException.of("inspect", path, e);
+        }
+    }
+
+    /** Closes the file; running reads fail. Repeated calls do nothing. */
+    @Override
+    public void close() throws StoreException {
+        try (Closeable unused = Objects.<Closeable>requireNonNullElse(tracked, channel)) {
+            reader.close();
+        } catch (IOException e) {
+            throw StoreException.of("close", path, e);
+        }
+    }
+
+    /**
+     * Applies an incoming transfer's metadata to this file, which is kept because it already has that transfer's
+     * content. {@link #checkUnchanged} accepts the new modification time. No thread may read the file during this call.
+     */
+    @Override
+    public void keep(FileMetadata others) throws StoreException {
+        checkUnchanged();
+        if (!hasItsName()) {
+            throw new StoreException(
+                    Kind.SOURCE_CHANGED,
+                    path + " was up to date, but was replaced or removed during the transfer; send it again");
+        }
+        FileAttributes.give(path, others, path);
+        try {
+            modified = Files.getLastModifiedTime(path);
+            channel.force(true);
+        } catch (IOException e) {
+            throw StoreException.of("sync", path, e);
+        }
+    }
+
+    @Override
+    public boolean isTouched() {
+        try {
+            Instant before = changed;
+            return before != null && !before.equals(FileStatus.targetChanged(path));
+        } catch (IOException e) {
+            return true;
+        }
+    }
+
+    @Override
+    public boolean isMutable() {
+        return changed != null;
+    }
+
+    @Override
+    public boolean flush() {
+        try {
+            if (!FileStatus.timesStores(path)) {
+                return false;
+            }
+            channel.force(false);
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    /** Whether the path still refers to the open file. */
+    private boolean hasItsName() throws StoreException {
+        try {
+            return Files.exists(path)
+                    && Objects.equals(
+                            fileKey,
+                            Files.readAttributes(path, BasicFileAttributes.class)
+                                    .fileKey());
+        } catch (IOException e) {
+            throw StoreException.of("inspect", path, e);
+        }
+    }
+
+    private StoreException changed(String how) {
+        return new StoreException(
+                Kind.SOURCE_CHANGED,
+                "the file " + path.toAbsolutePath() + " changed while it was being sent: " + how
+                        + "; send it again when it is no longer being modified");
+    }
+}

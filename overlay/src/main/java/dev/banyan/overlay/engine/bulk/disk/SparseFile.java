@@ -1,0 +1,168 @@
+package dev.banyan.overlay.engine.bulk.disk;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * A file that is written in any order, and in which runs of zeros remain holes that occupy no disk space.
+ *
+ * <p>Nothing is written for a hole, so until {@link #complete} the file may be too short for its trailing zeros. Reads
+ * return those zeros anyway.
+ *
+ * <p>Blocking; several threads may read and write at once, as long as their writes do not overlap.
+ */
+public final class SparseFile implements CopyContent {
+    /** Holes are aligned to this size, the block size of most file systems. */
+    static final int BLOCK_BYTES = 4096;
+
+    private static final ByteBuffer ZEROS = ByteBuffer.allocate(BLOCK_BYTES);
+
+    private final DirectFile file;
+    private final FileChannel channel;
+    private volatile long sizeBytes;
+    /**
+     * The length of the file when it was opened. That range may hold arbitrary old data; beyond it are only holes and
+     * new writes.
+     */
+    private final long previousBytes;
+    /**
+     * The end of the data that has been written so far. If the file is shorter than this, another process has truncated
+     * it.
+     */
+    private final AtomicLong writtenBytes;
+
+    /**
+     * Wraps an open file.
+     *
+     * @param channel the file, which may hold older content
+     * @param sizeBytes the final size. If the sender reads the content from a pipe, the size is not known in advance,
+     *     and this is an upper bound until {@link #endsAt} is called
+     */
+    public SparseFile(FileChannel channel, long sizeBytes) throws IOException {
+        this(DirectFile.buffered(channel), sizeBytes);
+    }
+
+    /** As {@link #SparseFile(FileChannel, long)}, with direct I/O. */
+    public SparseFile(DirectFile file, long sizeBytes) throws IOException {
+        this.file = file;
+        this.channel = file.channel();
+        this.sizeBytes = sizeBytes;
+        this.previousBytes = channel.size();
+        this.writtenBytes = new AtomicLong(previousBytes);
+    }
+
+    /**
+     * Sets the final length of content whose size was not known in advance, and truncates older content beyond that
+     * length.
+     */
+    void endsAt(long bytes) throws IOException {
+        requireUncut();
+        sizeBytes = bytes;
+        if (previousBytes > bytes) {
+            channel.truncate(bytes);
+            writtenBytes.set(bytes);
+        }
+    }
+
+    /** Frees the space after the first {@code bytes} bytes. No other call may run at the same time. */
+    public void truncate(long bytes) throws IOException {
+        channel.truncate(bytes);
+        writtenBytes.accumulateAndGet(bytes, Math::min);
+    }
+
+    /** Writes all readable bytes at {@code position}, without changing the indices of {@code bytes}. */
+    @Override
+    public void write(long position, ByteBuf bytes) throws IOException {
+        int from = 0;
+        int to = 0;
+        for (ByteBuffer part : bytes.nioBuffers()) {
+            for (int at = part.position(); at < part.limit(); ) {
+                int length = (int) Math.min(part.limit() - at, BLOCK_BYTES - (position + to) % BLOCK_BYTES);
+                // The first byte quickly rejects most blocks that hold data.
+                if (part.get(at) == 0 && isZeros(part.slice(at, length)) && readsAsZeros(position + to, length)) {
+                    writeRange(position, bytes, from, to);
+                    from = to + length;
+                }
+                at += length;
+                to += length;
+            }
+        }
+        writeRange(position, bytes, from, to);
+    }
+
+    private void writeRange(long position, ByteBuf bytes, int from, int to) throws IOException {
+        if (from < to) {
+            file.write(position + from, bytes.slice(bytes.readerIndex() + from, to - from));
+            writtenBytes.accumulateAndGet(position + to, Math::max);
+        }
+    }
+
+    private static boolean isZeros(ByteBuffer block) {
+        return block.equals(ZEROS.slice(0, block.remaining()));
+    }
+
+    /** Whether a range within one block already reads as zeros. Older content would remain if the write were skipped. */
+    private boolean readsAsZeros(long position, int length) throws IOException {
+        if (position >= previousBytes) {
+            return true;
+        }
+        ByteBuf previous = Unpooled.wrappedBuffer(new byte[length]).clear();
+        Positional.readUpToEnd(channel, position, length, previous);
+        return isZeros(previous.nioBuffer());
+    }
+
+    /**
+     * Appends {@code length} bytes, starting at {@code position}, to {@code into}, whose capacity must suffice. The
+     * range must have been written.
+     *
+     * @throws EOFException if another process has truncated the file
+     */
+    @Override
+    public void read(long position, int length, ByteBuf into) throws IOException {
+        int missing = length - file.read(position, length, into);
+        if (missing > 0) {
+            requireUncut();
+            into.writeZero(missing);
+        }
+    }
+
+    /**
+     * Extends the file to its full length. Call after the last write.
+     *
+     * @throws IOException also if another process has changed its length
+     */
+    @Override
+    public void complete() throws IOException {
+        requireUncut();
+        if (channel.size() < sizeBytes) {
+            Positional.write(channel, sizeBytes - 1, Unpooled.wrappedBuffer(new byte[1]));
+        }
+        if (channel.size() != sizeBytes) {
+            throw new IOException("it has " + channel.size() + " bytes instead of " + sizeBytes
+                    + "; another program may have modified it");
+        }
+    }
+
+    /** As {@link #write}. Returns the length that the file now has at least, unless another process has truncated it. */
+    public long writeAndMeasure(long position, ByteBuf bytes) throws IOException {
+        write(position, bytes);
+        return writtenBytes.get();
+    }
+
+    /** Fails if another process has truncated the file. */
+    private void requireUncut() throws IOException {
+        // Read writtenBytes before the file's size, because a concurrent write extends the file before it raises
+        // writtenBytes.
+        long written = writtenBytes.get();
+        long size = channel.size();
+        if (size < written) {
+            throw new EOFException("it has " + size + " bytes, but " + written
+                    + " were written; another program may have modified it");
+        }
+    }
+}

@@ -1,0 +1,20 @@
+package dev.banyan.overlay.engine.bulk.patch;
+
+/** Content in memory. */
+final class ArrayInput implements PatchInput {
+    private final byte[] bytes;
+
+    ArrayInput(byte[] bytes) {
+        this.bytes = bytes;
+    }
+
+    @Override
+    public long sizeBytes() {
+        return bytes.length;
+    }
+
+    @Override
+    public void read(long position, byte[] into, int from, int length) {
+        System.arraycopy(bytes, Math.toIntExact(position), into, from, length);
+    }
+}

@@ -1,0 +1,135 @@
+package dev.banyan.overlay.engine.bulk.patch;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+
+/**
+ * The tokens of the <em>base</em> (the old version), divided into <em>spans</em> of consecutive deflate blocks.
+ * <em>Tokens</em> are the literals and matches of a deflate block without their Huffman coding; see {@link Tokeniser}.
+ *
+ * <p>A patch builds the <em>target</em> (the new version) partly by copying ranges of these tokens. It
+ * <em>declares</em> a span, that is, states its position, when a copy first reads from it. The decoder tokenises only
+ * the declared spans.
+ */
+final class BaseSpans {
+    private record Span(long startBit, long endBit, long tokenStart, long tokenEnd, long blockCount) {}
+
+    private static final int SPANS_MAX = 1 << 16;
+    private static final int SPAN_BYTES_MIN = 1 << 16;
+
+    /**
+     * The number of compressed bytes that are tokenised as a sample when the target contains a gzip member of the base
+     * unchanged. The sample shows whether that member resembles the target's changed members, and so is worth
+     * tokenising in full.
+     */
+    static final int PROBE_BYTES = 1 << 19;
+
+    private static final double PROBE_SHARE_MIN = 0.1;
+
+    private final List<Span> spans = new ArrayList<>();
+    private final BitSet declared = new BitSet();
+    private final PageCache base;
+    private final ScratchFile tokens;
+    private final UnchangedBlocks blocks;
+    private final long spanBits;
+    private Span lastDeclared = new Span(0, 0, 0, 0, 0);
+
+    BaseSpans(PageCache base, ScratchFile tokens, UnchangedBlocks blocks) {
+        this.base = base;
+        this.tokens = tokens;
+        this.blocks = blocks;
+        spanBits = 8 * Math.max(SPAN_BYTES_MIN, base.sizeBytes() / (SPANS_MAX / 2));
+    }
+
+    /**
+     * Tokenises the base's gzip members, except for those shorter than {@link GzipScanner#MEMBER_BYTES_MIN}. A member
+     * of at least {@link #PROBE_BYTES} bytes that the target contains unchanged is sampled first. It is omitted if less
+     * than the fraction {@link #PROBE_SHARE_MIN} of the sample occurs in the target's changed members. Returns whether
+     * any member was omitted for that reason.
+     */
+    boolean scan(UnchangedMembers unchanged, CopyFinder changedTokens) throws IOException {
+        spans.clear();
+        tokens.truncate(0);
+        GzipScanner scanner = new GzipScanner(base, tokens);
+        boolean omitted = false;
+        for (long at = scanner.find(0); at >= 0 && spans.size() < SPANS_MAX; ) {
+            int firstSpan = spans.size();
+            long tokenStart = tokens.sizeBytes();
+            scanner.open(at);
+            addBlocks(scanner, at + PROBE_BYTES);
+            boolean useful = scanner.end() - at >= GzipScanner.MEMBER_BYTES_MIN;
+            if (scanner.end() - at >= PROBE_BYTES && unchanged.isRetained(at)) {
+                scanner.keep();
+                useful = changedTokens.sampleShare(tokens, tokenStart, tokens.sizeBytes()) >= PROBE_SHARE_MIN;
+                omitted |= !useful;
+            }
+            if (useful) {
+                addBlocks(scanner, Long.MAX_VALUE);
+                scanner.keep();
+            } else {
+                scanner.discard();
+                spans.subList(firstSpan, spans.size()).clear();
+            }
+            at = scanner.find(useful ? scanner.end() : at + 1);
+        }
+        return omitted;
+    }
+
+    boolean isDeclared(long position, int length) {
+        int next = declared.nextClearBit(indexOf(position));
+        return next >= spans.size() || spans.get(next).tokenStart() >= position + length;
+    }
+
+    /** Declares in the patch those spans that overlap a range of tokens and have not been declared yet. */
+    void declare(long position, int length, ColumnWriter patch) throws IOException {
+        int last = indexOf(position + length - 1);
+        for (int i = declared.nextClearBit(indexOf(position)); i <= last; i = declared.nextClearBit(i)) {
+            Span span = spans.get(i);
+            patch.number(PatchFormat.SPANS, span.blockCount());
+            patch.number(PatchFormat.SPANS, PatchFormat.zigzag(span.startBit() - lastDeclared.endBit()));
+            patch.number(PatchFormat.SPANS, PatchFormat.zigzag(span.tokenStart() - lastDeclared.tokenEnd()));
+            lastDeclared = span;
+            declared.set(i);
+        }
+        patch.number(PatchFormat.SPANS, 0);
+    }
+
+    private void addBlocks(GzipScanner scanner, long end) throws IOException {
+        while (scanner.end() < end && spans.size() < SPANS_MAX) {
+            Tokeniser.Block block = scanner.nextBlock();
+            if (block == null) {
+                return;
+            }
+            blocks.add(block);
+            Span last = spans.isEmpty() ? null : spans.get(spans.size() - 1);
+            if (last != null && last.endBit() == block.startBit() && last.endBit() - last.startBit() < spanBits) {
+                spans.set(
+                        spans.size() - 1,
+                        new Span(
+                                last.startBit(),
+                                block.endBit(),
+                                last.tokenStart(),
+                                block.tokenEnd(),
+                                last.blockCount() + 1));
+            } else {
+                spans.add(new Span(block.startBit(), block.endBit(), block.tokenStart(), block.tokenEnd(), 1));
+            }
+        }
+    }
+
+    private int indexOf(long position) {
+        int low = 0;
+        int high = spans.size() - 1;
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            if (spans.get(middle).tokenEnd() <= position) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return low;
+    }
+}

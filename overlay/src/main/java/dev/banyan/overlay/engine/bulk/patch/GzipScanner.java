@@ -1,0 +1,194 @@
+package dev.banyan.overlay.engine.bulk.patch;
+
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds gzip members (RFC 1952) and large zip entries at any offset, and passes their deflate blocks to a {@link
+ * Tokeniser}, which converts them to <em>tokens</em>: their literals and matches without the Huffman coding. Patches
+ * are computed on tokens, because a small change of the content alters all later compressed bytes. Gzip members and zip
+ * entries are both called <em>members</em> here. A member ends before the first block that cannot be reproduced from
+ * its tokens; gzip headers and trailers remain raw bytes. The scanner has a work budget that is proportional to the
+ * input. If false signature matches exhaust it, no more members are found.
+ */
+final class GzipScanner {
+    /** Shorter members gain nothing from tokenisation. */
+    static final int MEMBER_BYTES_MIN = 256;
+
+    /** Shorter zip entries are not tokenised, because jars have thousands of them. */
+    static final int ZIP_ENTRY_BYTES_MIN = 1 << 16;
+
+    private static final int ZIP_HEADER_BYTES = 30;
+    private static final int ZIP_DEFLATED = 8;
+    private static final int ZIP_SIZE_FOLLOWS = 8;
+    private static final int FIXED_HEADER_BYTES = 10;
+    private static final int TEXT_BYTES_MAX = 1 << 16;
+
+    // Costs against the work budget. One unit is about the time needed to tokenise one byte of input.
+    private static final int ATTEMPT_WORK = 1024;
+    private static final int BLOCK_WORK = 128;
+
+    private final byte[] buffer = new byte[1 << 12];
+    private final byte[] probe = new byte[1 << 10];
+    private final PageCache input;
+    private final long sizeBytes;
+    private final ScratchFile tokens;
+    private final Tokeniser tokeniser;
+    private long workLeft;
+    private long blocksLeft;
+    private long memberBlockCount;
+    private long memberTokenStart;
+    private long tokenEnd;
+    private long endBit;
+    private boolean ended;
+
+    /**
+     * The position of the zip entry's data if {@link #find} last stopped at a zip entry. {@link #open} uses it to
+     * distinguish zip entries from gzip members.
+     */
+    private long zipData = -1;
+
+    GzipScanner(PageCache input, ScratchFile tokens) {
+        this.input = input;
+        this.tokens = tokens;
+        sizeBytes = input.sizeBytes();
+        tokeniser = new Tokeniser(input, tokens);
+        workLeft = 4 * sizeBytes + (1 << 20);
+        blocksLeft = PatchFormat.blockCountMax(sizeBytes);
+    }
+
+    /**
+     * Returns the first position from {@code from} on that looks like the start of a member, or -1. For a zip entry,
+     * that is the position after its header. The header contains a timestamp, which would make an unchanged entry look
+     * different in each build of the archive.
+     */
+    long find(long from) throws IOException {
+        workLeft -= ATTEMPT_WORK;
+        for (long start = from; workLeft > 0 && start + MEMBER_BYTES_MIN <= sizeBytes; ) {
+            int count = (int) Math.min(buffer.length - 3, sizeBytes - MEMBER_BYTES_MIN + 1 - start);
+            input.read(start, buffer, 0, count + 3);
+            int gzip = Words.indexOf(buffer, 0, count, 0x1F);
+            while (gzip < count
+                    && !(buffer[gzip + 1] == (byte) 0x8B && buffer[gzip + 2] == 8 && (buffer[gzip + 3] & 0xE0) == 0)) {
+                gzip = Words.indexOf(buffer, gzip + 1, count, 0x1F);
+            }
+            for (int at = findZipRecord(buffer, 0, gzip, 3); at < gzip; at = findZipRecord(buffer, at + 1, gzip, 3)) {
+                zipData = largeEntryData(start + at);
+                if (zipData >= 0) {
+                    return zipData;
+                }
+            }
+            if (gzip < count) {
+                return start + gzip;
+            }
+            start += count;
+        }
+        return -1;
+    }
+
+    /**
+     * Returns the index of the signature {@code 'P', 'K', kind, kind + 1}, or {@code end} if there is none. The array
+     * must extend three bytes beyond {@code end}.
+     */
+    private static int findZipRecord(byte[] bytes, int from, int end, int kind) {
+        int at = Words.indexOf(bytes, from, end, 'P');
+        while (at < end && !(bytes[at + 1] == 'K' && bytes[at + 2] == kind && bytes[at + 3] == kind + 1)) {
+            at = Words.indexOf(bytes, at + 1, end, 'P');
+        }
+        return at;
+    }
+
+    /** Returns the start of the data if a local header belongs to a large, deflated entry; otherwise -1. */
+    private long largeEntryData(long header) throws IOException {
+        long data = header + ZIP_HEADER_BYTES + shortAt(header + 26) + shortAt(header + 28);
+        if (shortAt(header + 8) != ZIP_DEFLATED || data + ZIP_ENTRY_BYTES_MIN > sizeBytes) {
+            return -1;
+        }
+        if ((shortAt(header + 6) & ZIP_SIZE_FOLLOWS) == 0) {
+            return shortAt(header + 20) > 0 ? data : -1;
+        }
+        for (int done = 0; done + probe.length <= ZIP_ENTRY_BYTES_MIN; done += probe.length - 3) {
+            workLeft -= probe.length / 16;
+            input.read(data + done, probe, 0, probe.length);
+            if (findZipRecord(probe, 0, probe.length - 3, 7) < probe.length - 3) {
+                return -1;
+            }
+        }
+        return data;
+    }
+
+    private int shortAt(long position) throws IOException {
+        return (input.get(position) & 255) | ((input.get(position + 1) & 255) << 8);
+    }
+
+    /** Starts the member at the position that {@link #find} has just returned. */
+    void open(long position) throws IOException {
+        boolean isZip = position == zipData;
+        int flags = isZip ? 0 : input.get(position + 3);
+        long at = position + (isZip ? 0 : FIXED_HEADER_BYTES);
+        if ((flags & 4) != 0) {
+            at += 2 + (input.get(at) & 255) + ((input.get(at + 1) & 255) << 8);
+        }
+        at = (flags & 8) != 0 ? skipText(at) : at;
+        at = (flags & 16) != 0 ? skipText(at) : at;
+        at += flags & 2;
+        workLeft -= at - position;
+        memberTokenStart = tokens.sizeBytes();
+        tokenEnd = memberTokenStart;
+        endBit = 8 * position;
+        memberBlockCount = 0;
+        ended = false;
+        tokeniser.seek(8 * at, tokenEnd);
+    }
+
+    /** Tokenises the member's next block, or returns null at its end. */
+    Tokeniser.@Nullable Block nextBlock() throws IOException {
+        if (ended || blocksLeft == 0) {
+            return null;
+        }
+        long startBit = tokeniser.bitPosition();
+        try {
+            Tokeniser.Block block = tokeniser.next();
+            ended = tokeniser.wasLast();
+            endBit = block.endBit();
+            tokenEnd = block.tokenEnd();
+            memberBlockCount++;
+            blocksLeft--;
+            return block;
+        } catch (DeflateException notReproducible) {
+            ended = true;
+            return null;
+        } finally {
+            workLeft -= BLOCK_WORK + (tokeniser.bitPosition() - startBit) / 8;
+        }
+    }
+
+    /** Returns the position after the byte in which the member's latest block ends. */
+    long end() {
+        return (endBit + 7) >>> 3;
+    }
+
+    /**
+     * Writes the tokens of the blocks that {@link #nextBlock} has returned for this member to the token file. Tokens of
+     * a block that could not be reproduced are discarded.
+     */
+    void keep() throws IOException {
+        tokeniser.flush();
+        tokens.truncate(tokenEnd);
+    }
+
+    /** Ends the member and discards its tokens. */
+    void discard() {
+        tokens.truncate(memberTokenStart);
+        blocksLeft += memberBlockCount;
+    }
+
+    private long skipText(long from) throws IOException {
+        long limit = Math.min(sizeBytes, from + TEXT_BYTES_MAX);
+        long at = from;
+        while (at < limit && input.get(at) != 0) {
+            at++;
+        }
+        return at + 1;
+    }
+}

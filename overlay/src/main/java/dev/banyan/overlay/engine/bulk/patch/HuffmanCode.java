@@ -1,0 +1,111 @@
+package dev.banyan.overlay.engine.bulk.patch;
+
+import java.util.Arrays;
+
+/**
+ * A canonical Huffman code of RFC 1951, section 3.2.2. Some bit sequences may belong to no symbol, but none belongs to
+ * two symbols.
+ */
+final class HuffmanCode {
+    /**
+     * The entry in {@link #encoding} of a symbol that has no code. As a code length, this value exceeds the number of
+     * bits of any valid literal or match. A writer can therefore detect a missing code from the total length alone.
+     */
+    static final int ABSENT = 64;
+
+    private static final int LENGTH_MAX = 15;
+    private static final int SYMBOLS_MAX = 288;
+
+    /** For each symbol, {@code code << 8 | length}, with the code's first bit lowest. */
+    final int[] encoding = new int[SYMBOLS_MAX];
+
+    private final int[] decoding;
+    private final int[] counts = new int[LENGTH_MAX + 1];
+    private final int[] firstCodes = new int[LENGTH_MAX + 1];
+    private final int[] firstRanks = new int[LENGTH_MAX + 1];
+    private final int[] symbolsByRank = new int[SYMBOLS_MAX];
+    private final int tableBits;
+    private boolean decodingBuilt;
+
+    HuffmanCode(int tableBits) {
+        this.tableBits = tableBits;
+        decoding = new int[1 << tableBits];
+    }
+
+    static int symbol(int entry) {
+        return (entry >>> 8) & 511;
+    }
+
+    void assign(byte[] lengths, int from, int count) throws DeflateException {
+        decodingBuilt = false;
+        Arrays.fill(counts, 0);
+        Arrays.fill(encoding, ABSENT);
+        for (int symbol = 0; symbol < count; symbol++) {
+            counts[lengths[from + symbol]]++;
+        }
+        int code = 0;
+        int rank = 0;
+        for (int length = 1; length <= LENGTH_MAX; length++) {
+            firstCodes[length] = code;
+            firstRanks[length] = rank;
+            rank += counts[length];
+            code = 2 * (code + counts[length]);
+            counts[length] = 0;
+        }
+        if (code > 2 << LENGTH_MAX) {
+            throw new DeflateException("oversubscribed Huffman code");
+        }
+        for (int symbol = 0; symbol < count; symbol++) {
+            add(symbol, lengths[from + symbol]);
+        }
+    }
+
+    private void add(int symbol, int length) {
+        if (length > 0) {
+            int index = counts[length]++;
+            symbolsByRank[firstRanks[length] + index] = symbol;
+            encoding[symbol] = ((Integer.reverse(firstCodes[length] + index) >>> (32 - length)) << 8) | length;
+        }
+    }
+
+    /**
+     * Returns the lookup table that maps the next {@code tableBits} bits of the compressed data to {@code symbol << 8 |
+     * length}. An entry is positive for a literal byte, except for {@link PatchFormat#ESCAPE}, which the caller must
+     * escape. The entries of that byte and of all other symbols have their sign bit set. An entry is zero for a code
+     * that is unassigned or longer than {@code tableBits}.
+     */
+    int[] decoding() {
+        if (!decodingBuilt) {
+            decoding[0] = 0;
+            for (int length = 1; length <= tableBits; length++) {
+                growDecoding(length);
+            }
+            decodingBuilt = true;
+        }
+        return decoding;
+    }
+
+    private void growDecoding(int length) {
+        int half = 1 << (length - 1);
+        System.arraycopy(decoding, 0, decoding, half, half);
+        for (int index = 0; index < counts[length]; index++) {
+            int symbol = symbolsByRank[firstRanks[length] + index];
+            int sign = symbol > 255 || symbol == PatchFormat.ESCAPE ? Integer.MIN_VALUE : 0;
+            decoding[encoding[symbol] >>> 8] = sign | (symbol << 8) | length;
+        }
+    }
+
+    /**
+     * Decodes a code that is too long for the table of {@link #decoding()}, and returns {@code symbol << 8 | length}.
+     */
+    int decodeLong(long bits) throws DeflateException {
+        int reversed = Integer.reverse((int) bits);
+        for (int length = tableBits + 1; length <= LENGTH_MAX; length++) {
+            int index = (reversed >>> (32 - length)) - firstCodes[length];
+            if (index >= 0 && index < counts[length]) {
+                return (symbolsByRank[firstRanks[length] + index] << 8) | length;
+            }
+        }
+        throw new DeflateException("unassigned Huffman code");
+    }
+}

@@ -1,0 +1,142 @@
+package dev.banyan.overlay.engine.bulk.patch;
+
+import java.io.IOException;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A direct-mapped cache with read-ahead over a {@link PatchInput} (the <em>input</em>), which it divides into pages of
+ * 4 KiB. Reads of the input may be expensive, so each miss loads a <em>run</em> of consecutive pages. If scattered
+ * reads keep missing, the input is copied once to a temporary file, from which single pages are cheap to read.
+ */
+final class PageCache implements PatchInput {
+    private static final int PAGE_BITS = 12;
+    private static final int PAGE_BYTES = 1 << PAGE_BITS;
+    private static final int SCATTERED_RUN_BYTES = 1 << 15;
+    private static final int RUN_BYTES_MAX = 1 << 18;
+    private static final int FREE_SCATTERED_READS = 1024;
+
+    private final byte[] data;
+
+    /** For each slot of the cache, the number of the page that it holds, plus one; 0 if the slot is empty. */
+    private final long[] tags;
+
+    private PatchInput input;
+    private @Nullable ScratchFile spill;
+    private long scatteredReadCount;
+    private long runEnd;
+
+    /**
+     * The bytes that have been used since the last miss. The run length doubles only if at least an eighth of the last
+     * run was used; otherwise each read of a few bytes could cost a whole run.
+     */
+    private long usedBytes;
+
+    private int runBytes = SCATTERED_RUN_BYTES;
+
+    /**
+     * Creates a cache. {@code spill} is the temporary file to which the input may be copied; null if {@code input} is
+     * itself a temporary file.
+     */
+    PageCache(PatchInput input, long capacityBytes, @Nullable ScratchFile spill) {
+        this.input = input;
+        this.spill = spill;
+        data = new byte[Words.powerOfTwo(capacityBytes, SCATTERED_RUN_BYTES, 1 << 30)];
+        tags = new long[data.length >>> PAGE_BITS];
+    }
+
+    @Override
+    public long sizeBytes() {
+        return input.sizeBytes();
+    }
+
+    @Override
+    public void read(long position, byte[] into, int from, int length) throws IOException {
+        for (int done = 0; done < length; ) {
+            int offset = locate(position + done);
+            int count = Math.min(length - done, restOfPage(offset));
+            System.arraycopy(data, offset, into, from + done, count);
+            usedBytes += count;
+            done += count;
+        }
+    }
+
+    byte get(long position) throws IOException {
+        return data[locate(position)];
+    }
+
+    /**
+     * Returns the length of the common prefix of the input at {@code position} and {@code other} at {@code from}, up to
+     * {@code length}. The input must have {@code length} bytes there.
+     */
+    int commonLength(long position, byte[] other, int from, int length) throws IOException {
+        for (int done = 0; done < length; ) {
+            int offset = locate(position + done);
+            if (data[offset] != other[from + done]) {
+                return done;
+            }
+            int count = Math.min(length - done, restOfPage(offset));
+            int equal = Arrays.mismatch(data, offset, offset + count, other, from + done, from + done + count);
+            if (equal >= 0) {
+                usedBytes += equal;
+                return done + equal;
+            }
+            usedBytes += count;
+            done += count;
+        }
+        return length;
+    }
+
+    /** Drops the cached pages of a range of the input, after the caller has written to that range. */
+    void invalidate(long from, long to) {
+        for (long page = from >>> PAGE_BITS; page <= to >>> PAGE_BITS; page++) {
+            tags[(int) page & (tags.length - 1)] = 0;
+        }
+        runEnd = from & -PAGE_BYTES;
+        runBytes = Words.powerOfTwo(to - from, PAGE_BYTES, RUN_BYTES_MAX);
+    }
+
+    private static int restOfPage(int offset) {
+        return PAGE_BYTES - (offset & (PAGE_BYTES - 1));
+    }
+
+    private int locate(long position) throws IOException {
+        int offset = (int) position & (data.length - 1);
+        if (tags[offset >>> PAGE_BITS] != (position >>> PAGE_BITS) + 1) {
+            load(position);
+        }
+        return offset;
+    }
+
+    private void load(long position) throws IOException {
+        int unit = spill == null ? PAGE_BYTES : SCATTERED_RUN_BYTES;
+        long start = position & -unit;
+        if (start == runEnd && usedBytes >= runBytes / 8) {
+            runBytes = Math.min(RUN_BYTES_MAX, 2 * runBytes);
+        } else {
+            runBytes = unit;
+            if (spill != null && ++scatteredReadCount > FREE_SCATTERED_READS + sizeBytes() / SCATTERED_RUN_BYTES) {
+                moveTo(spill);
+            }
+        }
+        int offset = (int) start & (data.length - 1);
+        int count = (int) Math.min(Math.min(runBytes, data.length - offset), sizeBytes() - start);
+        input.read(start, data, offset, count);
+        for (int done = 0; done < count; done += PAGE_BYTES) {
+            tags[(offset + done) >>> PAGE_BITS] = ((start + done) >>> PAGE_BITS) + 1;
+        }
+        runEnd = start + count;
+        usedBytes = 0;
+    }
+
+    private void moveTo(ScratchFile file) throws IOException {
+        byte[] run = new byte[RUN_BYTES_MAX];
+        for (long at = 0; at < sizeBytes(); at += run.length) {
+            int count = (int) Math.min(run.length, sizeBytes() - at);
+            input.read(at, run, 0, count);
+            file.write(at, run, count);
+        }
+        input = file;
+        spill = null;
+    }
+}

@@ -1,0 +1,198 @@
+package dev.banyan.overlay.engine.bulk.patch;
+
+import java.io.IOException;
+import java.io.OutputStream;
+
+/**
+ * Computes the patch from which {@link PatchDecoder} restores a target (the new version) from a base (the old version).
+ * Both may contain <em>gzip members</em>, which are compressed streams in the gzip format. Changed members are compared
+ * as <em>tokens</em>, the literals and matches of their deflate blocks without the Huffman coding; see {@link
+ * Tokeniser}.
+ */
+public final class PatchEncoder {
+    private static final int SOURCE_CACHE_BYTES_MAX = 4 << 20;
+    private static final int TARGET_CACHE_BYTES_MAX = 1 << 20;
+
+    // The sizes of the hash indexes. At most two indexes exist at a time, with four bytes per slot.
+    private static final int TOKEN_INDEX_SLOTS = HashIndex.SLOTS_MAX;
+    private static final int OTHER_INDEX_SLOTS = HashIndex.SLOTS_MAX / 2;
+
+    /** The base and the target count as unrelated if less than this fraction of the target is found in the base. */
+    private static final double RELATED_SHARE_MIN = 0.1;
+
+    /**
+     * When {@link BaseSpans#scan} tokenises the base, it omits a gzip member that the target contains unchanged if a
+     * sample of that member has few tokens in common with the target's changed members. If less than this fraction of
+     * the target's tokens is then found in the base, the omitted members are tokenised too. They stay omitted if the
+     * target's tokenised blocks have fewer than {@link BaseSpans#PROBE_BYTES} compressed bytes in total.
+     */
+    private static final double SUFFICIENT_SHARE = 0.5;
+
+    private final byte[] window = new byte[PatchFormat.WINDOW_BYTES];
+    private final PageCache base;
+    private final PageCache target;
+    private final BitReader targetBits;
+    private final TargetBlocks blocks;
+    private final ScratchFile baseTokens;
+    private final UnchangedBlocks unchangedBlocks;
+    private final BaseSpans spans;
+    private final ColumnWriter patch;
+    private final CopyFinder rawFinder;
+    private CopyFinder tokenFinder;
+    private long copiedEndBit;
+
+    private PatchEncoder(
+            PageCache base, PageCache target, TargetBlocks blocks, ScratchFile baseTokens, ColumnWriter patch) {
+        this.base = base;
+        this.target = target;
+        this.blocks = blocks;
+        this.baseTokens = baseTokens;
+        this.patch = patch;
+        targetBits = new BitReader(target, PatchFormat.BLOCK_HEADER_BYTES_MAX);
+        unchangedBlocks = new UnchangedBlocks(base, target);
+        spans = new BaseSpans(base, baseTokens, unchangedBlocks);
+        rawFinder = new CopyFinder(base, OTHER_INDEX_SLOTS);
+        tokenFinder = finderIn(baseTokens, TOKEN_INDEX_SLOTS);
+    }
+
+    /**
+     * Writes a patch of at most {@code bytesMax} to {@code patch}, which is neither flushed nor closed.
+     *
+     * <p>Uses at most 64 MB of heap. Its temporary files take at most 5.3 times the combined size of the base and the
+     * target, plus 3 MiB.
+     *
+     * @return false if the patch exceeds {@code bytesMax}, or if samples show that the contents are unrelated and more
+     *     than {@code bytesMax} of the target is new; the caller must then discard what has been written
+     * @throws IOException if one of the arguments throws it; the exception is passed on unchanged
+     */
+    public static boolean encode(PatchInput base, PatchInput target, OutputStream patch, long bytesMax, Scratch scratch)
+            throws IOException {
+        try (ScratchFile baseSpill = new ScratchFile(scratch);
+                ScratchFile targetSpill = new ScratchFile(scratch);
+                ScratchFile baseTokens = new ScratchFile(scratch);
+                TargetBlocks blocks = new TargetBlocks(scratch);
+                ColumnWriter columns = new ColumnWriter(patch, bytesMax)) {
+            PatchEncoder encoder = new PatchEncoder(
+                    new PageCache(base, Math.min(base.sizeBytes(), SOURCE_CACHE_BYTES_MAX), baseSpill),
+                    new PageCache(target, Math.min(target.sizeBytes(), TARGET_CACHE_BYTES_MAX), targetSpill),
+                    blocks,
+                    baseTokens,
+                    columns);
+            double tokenShare = encoder.tokenise();
+            return encoder.isPromising(tokenShare, bytesMax) && encoder.writePieces();
+        }
+    }
+
+    private static CopyFinder finderIn(ScratchFile tokens, int indexSlots) {
+        return new CopyFinder(
+                new PageCache(tokens, Math.min(tokens.sizeBytes(), SOURCE_CACHE_BYTES_MAX), null), indexSlots);
+    }
+
+    /**
+     * Tokenises the target's changed gzip members and the base's members, and estimates the share of the target's
+     * tokens that the base has.
+     */
+    private double tokenise() throws IOException {
+        UnchangedMembers unchanged = new UnchangedMembers(base, target);
+        if (unchanged.scanBase(new GzipScanner(base, baseTokens))) {
+            blocks.scan(target, unchanged);
+        }
+        if (blocks.count() == 0) {
+            return 0;
+        }
+        while (true) {
+            boolean omitted = spans.scan(unchanged, finderIn(blocks.tokens, OTHER_INDEX_SLOTS));
+            tokenFinder = finderIn(baseTokens, TOKEN_INDEX_SLOTS);
+            double share = tokenFinder.sampleShare(blocks.tokens, 0, blocks.tokens.sizeBytes());
+            if (!omitted || share >= SUFFICIENT_SHARE || blocks.compressedBytes() < BaseSpans.PROBE_BYTES) {
+                return share;
+            }
+            unchanged.clearRetained();
+        }
+    }
+
+    private boolean isPromising(double tokenShare, long bytesMax) throws IOException {
+        long size = target.sizeBytes();
+        double neededBytes = Math.min(RELATED_SHARE_MIN * size, (double) size - bytesMax);
+        double foundBytes = tokenShare * blocks.compressedBytes();
+        return foundBytes >= neededBytes || foundBytes + rawFinder.sampleShare(target, 0, size) * size >= neededBytes;
+    }
+
+    private boolean writePieces() throws IOException {
+        patch.header(base.sizeBytes(), target.sizeBytes());
+        long bit = 0;
+        for (long i = 0; i < blocks.count() && !patch.isOverLimit(); i++) {
+            Tokeniser.Block block = blocks.get(i);
+            writeGap(bit, block.startBit());
+            writeBlock(block);
+            bit = block.endBit();
+        }
+        writeGap(bit, 8 * target.sizeBytes());
+        patch.number(PatchFormat.PIECES, PatchFormat.END);
+        patch.endFrame();
+        return !patch.isOverLimit();
+    }
+
+    /**
+     * Writes the part of the target before, between or after its tokenised deflate blocks. This gap is patched as raw
+     * bytes, not as tokens. Unless it is empty, it ends at a byte boundary.
+     */
+    private void writeGap(long fromBit, long toBit) throws IOException {
+        if (fromBit < toBit && (fromBit & 7) != 0) {
+            patch.number(PatchFormat.PIECES, PatchFormat.PADDING);
+            patch.number(PatchFormat.PIECES, (target.get(fromBit >>> 3) & 255L) >>> (fromBit & 7));
+        }
+        long from = (fromBit + 7) >>> 3;
+        if (from < toBit >>> 3) {
+            patch.number(PatchFormat.PIECES, PatchFormat.RAW);
+            writeContent(false, from, toBit >>> 3);
+        }
+    }
+
+    private void writeBlock(Tokeniser.Block block) throws IOException {
+        long baseBit = unchangedBlocks.find(block);
+        if (baseBit >= 0) {
+            patch.number(PatchFormat.PIECES, PatchFormat.BASE_BITS);
+            patch.number(PatchFormat.PIECES, PatchFormat.zigzag(baseBit - copiedEndBit));
+            patch.number(PatchFormat.PIECES, block.bitCount());
+            copiedEndBit = baseBit + block.bitCount();
+            return;
+        }
+        targetBits.seek(block.startBit());
+        int count = 0;
+        for (int left = block.headerBits(); left > 0; left -= 8) {
+            window[count++] = (byte) targetBits.take(Math.min(left, 8));
+        }
+        patch.number(PatchFormat.PIECES, PatchFormat.BLOCK);
+        patch.number(PatchFormat.PIECES, block.headerBits());
+        patch.bytes(PatchFormat.BLOCK_HEADERS, window, 0, count);
+        writeContent(true, block.tokenStart(), block.tokenEnd());
+    }
+
+    private void writeContent(boolean tokens, long from, long to) throws IOException {
+        PatchInput content = tokens ? blocks.tokens : target;
+        CopyFinder finder = tokens ? tokenFinder : rawFinder;
+        patch.number(PatchFormat.PIECES, to - from);
+        for (long start = from; start < to && !patch.isOverLimit(); start += window.length) {
+            int end = (int) Math.min(window.length, to - start);
+            content.read(start, window, 0, end);
+            int done = finder.find(window, end, (insertFrom, at, length, position, move) -> {
+                boolean declares = tokens && !spans.isDeclared(position, length);
+                writeInsertion(insertFrom, at);
+                patch.number(PatchFormat.COPIES, at + length == end ? 0 : length);
+                patch.number(PatchFormat.MOVES, (PatchFormat.zigzag(move) << 1) | (declares ? 1 : 0));
+                if (declares) {
+                    spans.declare(position, length, patch);
+                }
+            });
+            if (done < end) {
+                writeInsertion(done, end);
+            }
+        }
+    }
+
+    private void writeInsertion(int from, int to) throws IOException {
+        patch.number(PatchFormat.INSERTS, to - from);
+        patch.bytes(PatchFormat.LITERALS, window, from, to - from);
+    }
+}

@@ -1,0 +1,135 @@
+package dev.banyan.overlay.engine.bulk.patch;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+
+/**
+ * Finds the changed gzip members of the target (the new version of a file), and stores their deflate blocks and the
+ * blocks' tokens in temporary files. A <em>member</em> is one compressed stream of the gzip format, with its header and
+ * trailer. <em>Tokens</em> are a block's literals and matches without their Huffman coding; see {@link Tokeniser}. A
+ * <em>run</em> is a range of bytes that is equal in the old and the new version.
+ */
+final class TargetBlocks implements Closeable {
+    private static final int RECORD_BYTES = 36;
+
+    /**
+     * A member that starts within this many bytes of the end of a run may extend beyond the run. It is therefore
+     * decoded, even in the pass that skips runs.
+     */
+    private static final int RUN_TAIL_BYTES = 1 << 14;
+
+    /**
+     * The maximum number of bytes outside all members and runs that the first pass of {@link #scan} tolerates. The
+     * limit is 1/64 of the target's size if that is less. Such bytes may belong to a member that was wrongly assumed to
+     * be unchanged, in which case the patch treats them as raw bytes instead of tokens.
+     */
+    private static final int UNEXPLAINED_BYTES_MAX = 1 << 16;
+
+    final ScratchFile tokens;
+    private final ScratchFile records;
+    private final byte[] record = new byte[RECORD_BYTES];
+    private long compressedBytes;
+
+    TargetBlocks(Scratch scratch) {
+        tokens = new ScratchFile(scratch);
+        records = new ScratchFile(scratch);
+    }
+
+    /**
+     * Tokenises the changed members. Only decoding shows where a member ends, so the first pass skips runs on the
+     * assumption that they hold whole members. The assumption is wrong for a member that has an unchanged start and
+     * differs later; the rest of such a member then belongs to no known member or run. If there are too many such
+     * bytes, a second pass decodes every member.
+     */
+    void scan(PageCache target, UnchangedMembers unchanged) throws IOException {
+        if (!scanOnce(target, unchanged, true)) {
+            tokens.truncate(0);
+            records.truncate(0);
+            compressedBytes = 0;
+            unchanged.clearRetained();
+            scanOnce(target, unchanged, false);
+        }
+    }
+
+    long count() {
+        return records.sizeBytes() / RECORD_BYTES;
+    }
+
+    long compressedBytes() {
+        return compressedBytes;
+    }
+
+    Tokeniser.Block get(long index) throws IOException {
+        records.read(index * RECORD_BYTES, record, 0, RECORD_BYTES);
+        ByteBuffer fields = ByteBuffer.wrap(record);
+        return new Tokeniser.Block(
+                fields.getLong(), fields.getLong(), fields.getInt(), fields.getLong(), fields.getLong());
+    }
+
+    private boolean scanOnce(PageCache target, UnchangedMembers unchanged, boolean skipRuns) throws IOException {
+        GzipScanner scanner = new GzipScanner(target, tokens);
+        UnchangedMembers.Run run = new UnchangedMembers.Run(0, 0, 0);
+        long unexplainedBytesLeft = Math.min(UNEXPLAINED_BYTES_MAX, target.sizeBytes() / 64);
+        long explainedEnd = 0;
+        boolean skipped = false;
+        for (long from = 0; ; ) {
+            long at = scanner.find(from);
+            if (skipped) {
+                unexplainedBytesLeft -= Math.max(0, (at < 0 ? target.sizeBytes() : at) - explainedEnd);
+            }
+            if (at < 0 || unexplainedBytesLeft < 0) {
+                return unexplainedBytesLeft >= 0;
+            }
+            if (run.targetEnd() - at <= RUN_TAIL_BYTES) {
+                run = unchanged.runAt(at);
+            }
+            if (skipRuns && run.targetEnd() - at > RUN_TAIL_BYTES) {
+                skipped = true;
+                from = run.targetEnd() - RUN_TAIL_BYTES;
+            } else {
+                from = addMember(scanner, at, run.targetEnd());
+            }
+            if (from <= run.targetEnd()) {
+                unchanged.retain(run, from);
+            }
+            explainedEnd = Math.max(explainedEnd, Math.max(from, run.targetEnd()));
+        }
+    }
+
+    /**
+     * Decodes the member that starts at {@code at}, and stores its blocks unless it is unchanged or shorter than {@link
+     * GzipScanner#MEMBER_BYTES_MIN}. Returns the position at which the search for members continues.
+     */
+    private long addMember(GzipScanner scanner, long at, long unchangedEnd) throws IOException {
+        long recordsStart = records.sizeBytes();
+        scanner.open(at);
+        for (Tokeniser.Block block = scanner.nextBlock(); block != null; block = scanner.nextBlock()) {
+            ByteBuffer.wrap(record)
+                    .putLong(block.startBit())
+                    .putLong(block.endBit())
+                    .putInt(block.headerBits())
+                    .putLong(block.tokenStart())
+                    .putLong(block.tokenEnd());
+            records.write(records.sizeBytes(), record, RECORD_BYTES);
+        }
+        boolean tiny = scanner.end() - at < GzipScanner.MEMBER_BYTES_MIN;
+        if (tiny || scanner.end() <= unchangedEnd) {
+            scanner.discard();
+            records.truncate(recordsStart);
+        } else {
+            scanner.keep();
+            compressedBytes += scanner.end() - at;
+        }
+        return tiny ? at + 1 : scanner.end();
+    }
+
+    @Override
+    public void close() throws IOException {
+        try {
+            tokens.close();
+        } finally {
+            records.close();
+        }
+    }
+}

@@ -1,0 +1,219 @@
+package dev.banyan.overlay.engine.bulk.patch;
+
+import java.io.IOException;
+import java.io.OutputStream;
+
+/**
+ * Writes the <em>target</em>, the content that a patch restores, from bytes, bits and <em>tokens</em>. Tokens are the
+ * literals and matches of a deflate block without their Huffman coding; see {@link Tokeniser}. This class applies the
+ * block's Huffman codes to them again. It never writes more than the target's declared length.
+ */
+final class TargetWriter {
+    private static final int BUFFER_BYTES = 1 << 17;
+
+    /**
+     * The bytes of tokens that are encoded in one step. With many short calls, the JIT compiles the hot loop early, and
+     * without on-stack replacement.
+     */
+    private static final int STEP_BYTES = 512;
+
+    /** The space beyond {@link #BUFFER_BYTES} holds the output of one step: less than two bytes per byte of tokens. */
+    private final byte[] buffer = new byte[BUFFER_BYTES + 2 * STEP_BYTES + 32];
+
+    private final BlockHeader header = new BlockHeader();
+
+    /**
+     * The Huffman codes of the literals. The byte {@link PatchFormat#ESCAPE} is marked as absent, because it starts a
+     * longer token and must not be encoded as a plain literal.
+     */
+    private final int[] plainLiterals = new int[256];
+
+    private final OutputStream out;
+    private long remainingBytes;
+    private int filled;
+    private long pending;
+    private int pendingBits;
+
+    TargetWriter(OutputStream out, long targetBytes) {
+        this.out = out;
+        remainingBytes = targetBytes;
+    }
+
+    void bytes(byte[] bytes, int from, int length) throws IOException {
+        checkAligned();
+        for (int done = 0; done < length; ) {
+            makeRoom();
+            int count = Math.min(length - done, BUFFER_BYTES - filled);
+            System.arraycopy(bytes, from + done, buffer, filled, count);
+            filled += count;
+            done += count;
+        }
+    }
+
+    void copyBits(BitReader in, long count) throws IOException {
+        for (long left = count; left > 0; left -= BitReader.WORD_BITS) {
+            int step = (int) Math.min(left, BitReader.WORD_BITS);
+            bits(in.takeLong(step), step);
+        }
+    }
+
+    /** Fills the remaining bits of the current byte with {@code value}. */
+    void pad(long value) throws IOException {
+        if (pendingBits == 0 || value >>> (8 - pendingBits) != 0) {
+            throw new PatchException("the patch has invalid padding");
+        }
+        bits(value, 8 - pendingBits);
+    }
+
+    void startBlock(byte[] headerBytes, int headerBits) throws IOException {
+        BitReader in = new BitReader(new ArrayInput(headerBytes), headerBytes.length);
+        header.read(in);
+        if (headerBits != in.position() + (header.isStored() ? (-(pendingBits + 3) & 7) + 32 : 0)) {
+            throw new DeflateException("wrong header length");
+        }
+        in.seek(0);
+        copyBits(in, headerBits);
+        System.arraycopy(header.symbols.encoding, 0, plainLiterals, 0, plainLiterals.length);
+        plainLiterals[PatchFormat.ESCAPE] = HuffmanCode.ABSENT;
+    }
+
+    /**
+     * Writes the tokens that start before {@code end}, and returns the index after the last of these tokens. The array
+     * must extend three bytes beyond {@code end}.
+     */
+    int tokens(byte[] tokens, int end) throws IOException {
+        int at = 0;
+        while (at < end) {
+            makeRoom();
+            int limit = Math.min(end, at + STEP_BYTES);
+            at = header.isStored() ? unescape(tokens, at, limit) : encode(tokens, at, limit);
+        }
+        return at;
+    }
+
+    void endBlock() throws IOException {
+        if (!header.isStored()) {
+            int entry = header.symbols.encoding[BlockHeader.END_OF_BLOCK];
+            if (entry == HuffmanCode.ABSENT) {
+                throw new DeflateException("no code for the end of the block");
+            }
+            bits(entry >>> 8, entry & 255);
+        }
+    }
+
+    void finish() throws IOException {
+        checkAligned();
+        flush();
+        if (remainingBytes > 0) {
+            throw new PatchException("the patch ends " + remainingBytes + " bytes before the end of the target");
+        }
+    }
+
+    private void checkAligned() throws PatchException {
+        if (pendingBits != 0) {
+            throw new PatchException("the patch leaves a byte incomplete");
+        }
+    }
+
+    private void bits(long value, int count) throws IOException {
+        makeRoom();
+        pending |= value << pendingBits;
+        pendingBits += count;
+        Words.put(buffer, filled, pending);
+        filled += pendingBits >>> 3;
+        pending >>>= pendingBits & ~7;
+        pendingBits &= 7;
+    }
+
+    private void makeRoom() throws IOException {
+        if (filled >= BUFFER_BYTES) {
+            flush();
+        }
+    }
+
+    private void flush() throws IOException {
+        if (filled > remainingBytes) {
+            throw new PatchException("the patch produces more bytes than the target has");
+        }
+        out.write(buffer, 0, filled);
+        remainingBytes -= filled;
+        filled = 0;
+    }
+
+    private int unescape(byte[] tokens, int from, int end) throws DeflateException {
+        int escape = Words.indexOf(tokens, from, end, PatchFormat.ESCAPE);
+        System.arraycopy(tokens, from, buffer, filled, escape - from);
+        filled += escape - from;
+        if (escape == end) {
+            return end;
+        }
+        if (tokens[escape + 1] != (byte) PatchFormat.ESCAPED_LITERAL) {
+            throw new DeflateException("a match in a stored block");
+        }
+        buffer[filled++] = (byte) PatchFormat.ESCAPE;
+        return escape + 2;
+    }
+
+    /** Applies the Huffman codes. It is a single method so that the loop's state stays in registers. */
+    private int encode(byte[] tokens, int from, int end) throws DeflateException {
+        int[] literals = plainLiterals;
+        byte[] output = buffer;
+        long word = pending;
+        int count = pendingBits;
+        int to = filled;
+        int at = from;
+        while (at < end) {
+            int entry = literals[tokens[at] & 255];
+            if (entry != HuffmanCode.ABSENT) {
+                // Encode up to three literals at a time; three codes of 15 bits always fit into the word.
+                word |= (long) (entry >>> 8) << count;
+                count += entry & 255;
+                entry = literals[tokens[++at] & 255];
+                if (entry != HuffmanCode.ABSENT && at + 1 < end) {
+                    word |= (long) (entry >>> 8) << count;
+                    count += entry & 255;
+                    entry = literals[tokens[++at] & 255];
+                    if (entry != HuffmanCode.ABSENT) {
+                        word |= (long) (entry >>> 8) << count;
+                        count += entry & 255;
+                        at++;
+                    }
+                }
+            } else {
+                boolean literal = tokens[at + 1] == (byte) PatchFormat.ESCAPED_LITERAL;
+                long code = literal ? header.symbols.encoding[PatchFormat.ESCAPE] : encodeMatch(tokens, at);
+                word |= (code >>> 8) << count;
+                count += (int) code & 255;
+                if (count >= HuffmanCode.ABSENT || tokens[at] != (byte) PatchFormat.ESCAPE) {
+                    throw new DeflateException("a token has no Huffman code");
+                }
+                at += literal ? 2 : 4;
+            }
+            Words.put(output, to, word);
+            to += count >>> 3;
+            word >>>= count & ~7;
+            count &= 7;
+        }
+        pending = word;
+        pendingBits = count;
+        filled = to;
+        return at;
+    }
+
+    /** Returns {@code bits << 8 | count}; the count is at least {@link HuffmanCode#ABSENT} if a code is missing. */
+    private long encodeMatch(byte[] tokens, int at) {
+        int distance = ((tokens[at + 1] & 255) << 8) | (tokens[at + 2] & 255);
+        int length = tokens[at + 3] & 255;
+        int symbol = MatchCodes.LENGTH_SYMBOL[length];
+        int entry = header.symbols.encoding[symbol];
+        int count = entry & 255;
+        long code = (entry >>> 8) | ((long) (length - MatchCodes.LENGTH_BASE[symbol]) << count);
+        count += MatchCodes.LENGTH_BITS[symbol];
+        int extraBits = 30 - Integer.numberOfLeadingZeros(distance | 2);
+        entry = header.distances.encoding[2 * extraBits + (distance >>> extraBits)];
+        code |= (long) (entry >>> 8) << count;
+        count += entry & 255;
+        code |= (long) (distance & ((1 << extraBits) - 1)) << count;
+        return (code << 8) | (count + extraBits);
+    }
+}

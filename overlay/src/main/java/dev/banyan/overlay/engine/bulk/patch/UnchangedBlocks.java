@@ -1,0 +1,75 @@
+package dev.banyan.overlay.engine.bulk.patch;
+
+import java.io.IOException;
+
+/**
+ * Finds the deflate blocks of the target (the new version of a file) that also occur, bit for bit, in the base (the old
+ * version). When the patch is applied, such blocks are copied from the base without being decompressed.
+ */
+final class UnchangedBlocks {
+    private static final int SLOTS_MAX = 1 << 18;
+    private static final int BLOCK_BITS_MIN = 1024;
+
+    private final long[] startBits;
+    private final int[] hashes;
+    private final BitReader base;
+    private final BitReader target;
+    private final long baseBits;
+
+    /** The bit position of the last matched block in the base, minus its position in the target. */
+    private long displacement;
+
+    private boolean foundPrevious;
+
+    UnchangedBlocks(PatchInput base, PatchInput target) {
+        this.base = new BitReader(base, 1024);
+        this.target = new BitReader(target, 1024);
+        baseBits = 8 * base.sizeBytes();
+        startBits = new long[Words.powerOfTwo(base.sizeBytes() / 1024, 64, SLOTS_MAX)];
+        hashes = new int[startBits.length];
+    }
+
+    void add(Tokeniser.Block block) throws IOException {
+        if (block.bitCount() >= BLOCK_BITS_MIN) {
+            int hash = hash(base, block);
+            hashes[hash & (hashes.length - 1)] = hash;
+            startBits[hash & (hashes.length - 1)] = block.startBit();
+        }
+    }
+
+    /**
+     * Returns the bit position at which the base has the same bits as the target's block, or -1 if none is found. The
+     * search is not exhaustive: it tries the position that the previous block's match predicts, and then, for a block
+     * of at least {@link #BLOCK_BITS_MIN} bits, one candidate from a hash table.
+     */
+    long find(Tokeniser.Block block) throws IOException {
+        foundPrevious = foundPrevious && isAt(block.startBit() + displacement, block);
+        if (!foundPrevious && block.bitCount() >= BLOCK_BITS_MIN) {
+            int hash = hash(target, block);
+            int slot = hash & (hashes.length - 1);
+            displacement = startBits[slot] - block.startBit();
+            foundPrevious = hashes[slot] == hash && isAt(startBits[slot], block);
+        }
+        return foundPrevious ? block.startBit() + displacement : -1;
+    }
+
+    private boolean isAt(long startBit, Tokeniser.Block block) throws IOException {
+        if (startBit + block.bitCount() > baseBits) {
+            return false;
+        }
+        base.seek(startBit);
+        target.seek(block.startBit());
+        for (long left = block.bitCount(); left > 0; left -= BitReader.WORD_BITS) {
+            int count = (int) Math.min(left, BitReader.WORD_BITS);
+            if (base.takeLong(count) != target.takeLong(count)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static int hash(BitReader in, Tokeniser.Block block) throws IOException {
+        in.seek(block.endBit() - BitReader.WORD_BITS);
+        return (int) (((in.takeLong(BitReader.WORD_BITS) + block.bitCount()) * Words.SPREAD) >>> 32);
+    }
+}

@@ -1,0 +1,109 @@
+package dev.banyan.overlay.engine.bulk.patch;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Recognises gzip members that the base (the old version of a file) and the target (the new version) have in common, by
+ * comparing their compressed bytes. A <em>member</em> is one compressed stream of the gzip format, with its header and
+ * trailer.
+ */
+final class UnchangedMembers {
+    /** A range of bytes that is equal in base and target. It may end inside a member or cover several. */
+    record Run(long baseStart, long targetStart, long targetEnd) {}
+
+    private static final int MEMBERS_MAX = 1 << 14;
+    private static final int SAME_START_MAX = 16;
+
+    private final Map<Integer, List<Long>> startsByHash = new HashMap<>();
+
+    /** The ranges of the base that the target contains unchanged, as a map from start to end. */
+    private final TreeMap<Long, Long> retained = new TreeMap<>();
+
+    private final byte[] buffer = new byte[1 << 12];
+    private final PageCache base;
+    private final PageCache target;
+    private long comparedBytesLeft;
+
+    UnchangedMembers(PageCache base, PageCache target) {
+        this.base = base;
+        this.target = target;
+        comparedBytesLeft = 2L * SAME_START_MAX * target.sizeBytes();
+    }
+
+    /**
+     * Records where the base's members start, and returns whether the base has any members. At most {@link
+     * #MEMBERS_MAX} members are recorded, and at most {@link #SAME_START_MAX} whose first bytes have the same hash.
+     */
+    boolean scanBase(GzipScanner scanner) throws IOException {
+        int count = 0;
+        for (long at = scanner.find(0); at >= 0 && count < MEMBERS_MAX; at = scanner.find(at + 1)) {
+            List<Long> starts = startsByHash.computeIfAbsent(hash(base, at), hash -> new ArrayList<>(1));
+            if (starts.size() < SAME_START_MAX) {
+                starts.add(at);
+                count++;
+            }
+        }
+        return count > 0;
+    }
+
+    /**
+     * Returns the longest run that starts with the target's member at {@code position}; it may be empty. All calls
+     * share a limit on the number of compared bytes. The call that reaches the limit may return a shorter run, and
+     * later calls return empty runs.
+     */
+    Run runAt(long position) throws IOException {
+        Run best = new Run(0, position, position);
+        for (long start : startsByHash.getOrDefault(hash(target, position), List.of())) {
+            long end = position + commonLength(start, position);
+            if (end > best.targetEnd()) {
+                best = new Run(start, position, end);
+            }
+        }
+        return best;
+    }
+
+    /**
+     * Records that the target contains a prefix of the run unchanged. The prefix ends at the target's position {@code
+     * targetEnd}.
+     */
+    void retain(Run run, long targetEnd) {
+        retained.merge(run.baseStart(), run.baseStart() + targetEnd - run.targetStart(), Math::max);
+    }
+
+    boolean isRetained(long basePosition) {
+        Map.Entry<Long, Long> range = retained.floorEntry(basePosition);
+        return range != null && basePosition < range.getValue();
+    }
+
+    void clearRetained() {
+        retained.clear();
+    }
+
+    private long commonLength(long baseStart, long targetStart) throws IOException {
+        long limit = Math.min(base.sizeBytes() - baseStart, target.sizeBytes() - targetStart);
+        long length = 0;
+        while (length < limit && comparedBytesLeft > 0) {
+            int count = (int) Math.min(buffer.length, limit - length);
+            target.read(targetStart + length, buffer, 0, count);
+            int equal = base.commonLength(baseStart + length, buffer, 0, count);
+            comparedBytesLeft -= count;
+            length += equal;
+            if (equal < count) {
+                break;
+            }
+        }
+        return length;
+    }
+
+    private static int hash(PatchInput input, long position) throws IOException {
+        byte[] start = new byte[GzipScanner.MEMBER_BYTES_MIN];
+        input.read(position, start, 0, start.length);
+        return Arrays.hashCode(start);
+    }
+}

@@ -1,0 +1,93 @@
+package dev.banyan.overlay.engine.bulk.plan;
+
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.Site;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Chooses the additional links that members open to <em>pull</em> (request) missing chunks. The regular links are those
+ * of the {@link StripePlan}, which assigns each recipient the parents that send it chunks. Members pull only within
+ * their <em>site</em>, a set of members that share a fast network.
+ *
+ * <p>In each site, the recipients that accept connections and have a parent in the plan form a ring. Each dials up to
+ * {@link #COUNT} members in the half of the ring that follows it. Thus no two members dial each other, and each accepts
+ * about as many links as it dials. The members outside the ring dial members of the ring. If the source accepts
+ * connections, a sample of the recipients in its site also dials it. {@link TransferHeader#sourcePeerCount} limits the
+ * size of that sample, separately for the ring and for the recipients that accept no connections.
+ */
+final class PullPeers {
+    /** The maximum number of peers that one member dials, excluding the source. */
+    static final int COUNT = 8;
+
+    private final StripePlan plan;
+
+    /**
+     * For each site, the ring: the indices in {@link StripePlan#seats} (the plan's list of members) of the recipients
+     * that accept connections, in ascending order.
+     */
+    private final Map<Site, List<Integer>> rings = new TreeMap<>();
+
+    /** For each site, the indices in {@link StripePlan#seats} of the recipients that only dial out. */
+    private final Map<Site, List<Integer>> outbound = new TreeMap<>();
+
+    PullPeers(StripePlan plan) {
+        this.plan = plan;
+        for (int index = 0; index < plan.seats().size(); index++) {
+            StripePlan.Seat seat = plan.seats().get(index);
+            if (seat.parents().get(0) != StripePlan.NO_PARENT) {
+                (seat.node().isDialable() ? rings : outbound)
+                        .computeIfAbsent(seat.siteOrNone(), site -> new ArrayList<>())
+                        .add(index);
+            }
+        }
+    }
+
+    /** Returns the peers that a member should dial, excluding its parents and children in the plan. */
+    List<Routing.Peer> of(NodeId member, Site site, TransferHeader header) {
+        int seat = plan.seatOf(member).orElse(-1);
+        List<Integer> ring = rings.getOrDefault(site, List.of());
+        List<Integer> alike = member.isDialable() ? ring : outbound.getOrDefault(site, List.of());
+        int position = Collections.binarySearch(alike, seat);
+        Set<Integer> chosen = new TreeSet<>();
+        if (position >= 0 && member.isDialable()) {
+            addFollowing(ring, position, chosen);
+        } else if (!ring.isEmpty()) {
+            // Members that only dial out may far outnumber those in the ring, which accept a limited number of links.
+            // The more members only dial out, the fewer peers each of them dials.
+            int count = Math.min(COUNT, 2 * COUNT * ring.size() / Math.max(1, alike.size()));
+            for (int i = 0; i < count; i++) {
+                chosen.add(ring.get(Math.floorMod(member.digest() + i, ring.size())));
+            }
+        }
+        int sample = header.sourcePeerCount();
+        if (position >= 0
+                && (long) position * sample % alike.size() < sample
+                && header.source().isDialable()) {
+            plan.seatOf(header.source())
+                    .filter(source -> plan.seats().get(source).siteOrNone().equals(site))
+                    .ifPresent(chosen::add);
+        }
+        return chosen.stream()
+                .filter(other -> seat < 0 || !(plan.isParent(seat, other) || plan.isParent(other, seat)))
+                .map(plan.seats()::get)
+                .map(other -> new Routing.Peer(other.node(), other.dataAddress(), other.site()))
+                .toList();
+    }
+
+    /** Chooses successors on the ring at geometrically growing distances, so that few hops connect any two members. */
+    private static void addFollowing(List<Integer> ring, int position, Set<Integer> chosen) {
+        int half = (2 * position < ring.size() ? ring.size() : ring.size() - 1) / 2;
+        int distance = 0;
+        for (int i = 1; i <= COUNT && distance < half; i++) {
+            distance = Math.max(distance + 1, (int) StrictMath.pow(ring.size() / 2.5, (double) i / COUNT));
+            chosen.add(ring.get((position + distance) % ring.size()));
+        }
+    }
+}

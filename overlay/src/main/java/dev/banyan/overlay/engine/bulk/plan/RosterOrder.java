@@ -1,0 +1,49 @@
+package dev.banyan.overlay.engine.bulk.plan;
+
+import dev.banyan.tree.protocol.NodeId;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+
+/**
+ * Orders the members of a roster by their position in the group's tree. The roster is the list of members that the root
+ * of that tree keeps.
+ */
+final class RosterOrder {
+    private RosterOrder() {}
+
+    /**
+     * Returns all members in depth-first pre-order. A member whose parent is not in the roster starts a separate
+     * subtree.
+     */
+    static List<RosterMember> depthFirst(SortedMap<NodeId, RosterMember> roster) {
+        Map<NodeId, List<RosterMember>> children = new LinkedHashMap<>();
+        Set<NodeId> known = new LinkedHashSet<>(roster.keySet());
+        List<RosterMember> tops = new ArrayList<>();
+        for (RosterMember member : roster.values()) {
+            NodeId parent = member.parent().orElse(null);
+            if (parent != null && known.contains(parent)) {
+                children.computeIfAbsent(parent, absent -> new ArrayList<>()).add(member);
+            } else {
+                tops.add(member);
+            }
+        }
+        // Members report their parents at different times, so the roster can contain a cycle. No subtree includes the
+        // members of a cycle, so append all members as further starting points.
+        tops.addAll(roster.values());
+        Map<NodeId, RosterMember> visited = new LinkedHashMap<>();
+        ArrayDeque<RosterMember> open = new ArrayDeque<>(tops);
+        while (!open.isEmpty()) {
+            RosterMember member = open.removeFirst();
+            if (visited.putIfAbsent(member.id(), member) == null) {
+                children.getOrDefault(member.id(), List.of()).forEach(open::addFirst);
+            }
+        }
+        return List.copyOf(visited.values());
+    }
+}

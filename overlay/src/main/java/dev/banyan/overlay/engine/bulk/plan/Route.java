@@ -1,0 +1,187 @@
+package dev.banyan.overlay.engine.bulk.plan;
+
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.Site;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * One member's part of a {@link StripePlan}, the plan of who sends which chunks of a file to whom. The root of the
+ * group computes the plan, which has one tree for each <em>stripe</em>. A stripe is every n-th chunk of the file. The
+ * size of a route does not depend on the size of the group.
+ *
+ * @param seated whether the plan includes the member
+ * @param recipient whether the member is a selected recipient, in a transfer whose list of recipients is too long to be
+ *     announced to all members; false in any other transfer
+ * @param candidates for each stripe, the parent followed by the backups that replace it if it is lost
+ * @param children up to {@link #CHILDREN_MAX} of the member's children that accept connections. Most children are
+ *     omitted, because a child normally dials its parent. A child is listed only if the member itself accepts no
+ *     connections, if the child is also in {@code candidates}, or if the child is in another site (a location such as a
+ *     data centre).
+ * @param pullPeers the additional peers from which the member may request individual chunks; present only in a route
+ *     that the member has requested from the root
+ * @param reversals the links on which the parent dials the child, although normally the child dials
+ */
+public record Route(
+        NodeId node,
+        boolean seated,
+        boolean recipient,
+        List<List<Peer>> candidates,
+        List<Peer> children,
+        Optional<List<Peer>> pullPeers,
+        Reversals reversals)
+        implements Routing {
+    /**
+     * A member's links on which the parent dials the child, because the child cannot dial the parent.
+     *
+     * @param children the children that the member dials
+     * @param parents the parents that dial the member
+     */
+    public record Reversals(List<Peer> children, List<Peer> parents) {
+        public static final Reversals NONE = new Reversals(List.of(), List.of());
+    }
+
+    /**
+     * The maximum number of candidates per stripe. A member that has lost all of them requests a new route from the
+     * root.
+     */
+    public static final int CANDIDATES_MAX = 3;
+
+    public static final int CHILDREN_MAX = 64;
+    public static final int PULL_PEERS_MAX = 32;
+
+    public Route {
+        candidates = List.copyOf(candidates);
+        children = List.copyOf(children);
+    }
+
+    /**
+     * Extracts a member's route.
+     *
+     * @param gone identifies the members of the plan that have left the group, which are skipped as candidates
+     */
+    public static Route of(StripePlan plan, RosterMember member, boolean recipient, Predicate<NodeId> gone) {
+        NodeId node = member.id();
+        Routing whole = Routing.of(plan, node, member.site());
+        Optional<Integer> seat = plan.seatOf(node);
+        List<List<Peer>> candidates = new ArrayList<>();
+        Set<NodeId> named = new LinkedHashSet<>();
+        for (int stripe = 0; stripe < plan.stripeCount(); stripe++) {
+            List<NodeId> found = new ArrayList<>();
+            Predicate<NodeId> lost = peer -> found.contains(peer) || gone.test(peer);
+            for (int i = 0; i < CANDIDATES_MAX && found.size() == i; i++) {
+                Optional<NodeId> next = seat.isPresent()
+                        ? plan.upstream(seat.get(), stripe, lost)
+                        : plan.substitutes().forNewcomer(node, member.site(), stripe, lost);
+                next.ifPresent(found::add);
+            }
+            named.addAll(found);
+            List<Peer> peers = new ArrayList<>(found.size());
+            for (NodeId peer : found) {
+                peers.add(whole.peer(peer).orElseThrow());
+            }
+            candidates.add(List.copyOf(peers));
+        }
+        // This method uses loops instead of streams for speed. A JVM's first plan runs it for every member, before the
+        // JIT has compiled the stream classes.
+        List<Peer> children = new ArrayList<>();
+        for (int index : seat.map(plan.substitutes()::childrenOf).orElse(List.of())) {
+            StripePlan.Seat child = plan.seats().get(index);
+            boolean matters = !node.isDialable()
+                    || named.contains(child.node())
+                    || !child.siteOrNone().equals(member.site());
+            if (matters && child.node().isDialable() && children.size() < CHILDREN_MAX) {
+                children.add(new Peer(child.node(), child.dataAddress(), child.site()));
+            }
+        }
+        return new Route(
+                node, seat.isPresent(), recipient, candidates, children, Optional.empty(), reversals(whole, named));
+    }
+
+    private static Reversals reversals(Routing whole, Set<NodeId> upstreams) {
+        List<Peer> children = new ArrayList<>();
+        for (NodeId child : whole.dialledChildren()) {
+            if (children.size() < CHILDREN_MAX) {
+                children.add(whole.peer(child).orElseThrow());
+            }
+        }
+        List<Peer> parents = new ArrayList<>();
+        for (NodeId parent : upstreams) {
+            if (whole.isDialledBy(parent)) {
+                parents.add(whole.peer(parent).orElseThrow());
+            }
+        }
+        return children.isEmpty() && parents.isEmpty() ? Reversals.NONE : new Reversals(children, parents);
+    }
+
+    /** Returns a copy of this route in which {@code pullPeers} is present. */
+    public Route withPullPeers(StripePlan plan, Site site, TransferHeader header) {
+        return new Route(
+                node,
+                seated,
+                recipient,
+                candidates,
+                children,
+                Optional.of(plan.pullPeers().of(node, site, header)),
+                reversals);
+    }
+
+    @Override
+    public Optional<List<Peer>> pullPeers(TransferHeader header) {
+        return pullPeers;
+    }
+
+    @Override
+    public List<Optional<NodeId>> upstreams(Set<NodeId> lost) {
+        return candidates.stream()
+                .map(ofStripe -> ofStripe.stream()
+                        .map(Peer::node)
+                        .filter(peer -> !lost.contains(peer))
+                        .findFirst())
+                .toList();
+    }
+
+    @Override
+    public boolean isChild(NodeId peer) {
+        return children.stream().anyMatch(child -> child.node().equals(peer));
+    }
+
+    /**
+     * Returns the members in {@code children}, which this member must dial if it is the source of the file and accepts
+     * no connections. Ignores {@code lost}, because the root makes a new plan when one of these children fails.
+     */
+    @Override
+    public List<NodeId> childrenToDial(Set<NodeId> lost) {
+        return children.stream().map(Peer::node).toList();
+    }
+
+    @Override
+    public List<NodeId> dialledChildren() {
+        return reversals.children().stream().map(Peer::node).toList();
+    }
+
+    @Override
+    public boolean isDialledBy(NodeId peer) {
+        return reversals.parents().stream().anyMatch(parent -> parent.node().equals(peer));
+    }
+
+    @Override
+    public Optional<Peer> peer(NodeId other) {
+        return peers().filter(peer -> peer.node().equals(other)).findFirst();
+    }
+
+    /**
+     * Returns the candidates, the children, and the children that this member dials, possibly with duplicates. The
+     * result omits {@code pullPeers}.
+     */
+    public Stream<Peer> peers() {
+        return Stream.concat(candidates.stream(), Stream.of(children, reversals.children()))
+                .flatMap(List::stream);
+    }
+}

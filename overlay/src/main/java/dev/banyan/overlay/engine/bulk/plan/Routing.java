@@ -1,0 +1,119 @@
+package dev.banyan.overlay.engine.bulk.plan;
+
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.Site;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * One member's view of the plan of a file transfer. The root of the group's tree computes the plan, which has one tree
+ * for each <em>stripe</em>. A stripe is every n-th chunk of the file.
+ *
+ * <p>The view is derived either from the whole {@link StripePlan} or from a {@link Route}, which is the part of the
+ * plan that concerns one member.
+ */
+public interface Routing {
+    /**
+     * Another member of the plan.
+     *
+     * @param dataAddress the {@code host:port} at which the member accepts links
+     * @param site the member's location, such as a data centre; absent if the plan has no sites
+     */
+    record Peer(NodeId node, String dataAddress, Optional<Site> site) {}
+
+    /** Whether the plan includes this member. It does not if the member joined after the plan was made. */
+    boolean seated();
+
+    /**
+     * Returns, for each stripe, the upstream: the peer from which this member receives the stripe. That is the planned
+     * parent, or a replacement if the parent is in {@code lost}. An element is empty if the member has no parent in
+     * that stripe, or if no replacement remains.
+     */
+    List<Optional<NodeId>> upstreams(Set<NodeId> lost);
+
+    /**
+     * Whether the plan makes the peer a child of this member in any stripe. A peer can be an upstream in one stripe and
+     * a child in another. Call this method only for a peer that {@link #upstreams} can return, because a {@link Route}
+     * omits most other children.
+     */
+    boolean isChild(NodeId peer);
+
+    /**
+     * Returns the children that this member must dial if it is the source of the transfer and accepts no connections.
+     * In a view of the whole plan, they include the members for which it replaces a parent that is in {@code lost}. A
+     * {@link Route} ignores {@code lost}.
+     */
+    List<NodeId> childrenToDial(Set<NodeId> lost);
+
+    /** Returns the children that this member dials because they cannot dial it. Normally the child dials the parent. */
+    List<NodeId> dialledChildren();
+
+    /** Whether the peer is a parent that dials this member. */
+    boolean isDialledBy(NodeId peer);
+
+    /**
+     * Returns the additional peers to dial in order to request individual chunks from them. The result is absent if
+     * this view is a {@link Route} that does not list these peers; the member must then ask the root for them.
+     */
+    Optional<List<Peer>> pullPeers(TransferHeader header);
+
+    /** Looks up another member; empty if this view of the plan does not contain it. */
+    Optional<Peer> peer(NodeId node);
+
+    /** Returns the view of a member that has the whole plan. */
+    static Routing of(StripePlan plan, NodeId self, Site site) {
+        Optional<Integer> seat = plan.seatOf(self);
+        return new Routing() {
+            @Override
+            public boolean seated() {
+                return seat.isPresent();
+            }
+
+            @Override
+            public List<Optional<NodeId>> upstreams(Set<NodeId> lost) {
+                return seat.map(own -> plan.parentsOf(own, lost)).orElseGet(() -> plan.parentsOf(self, site, lost));
+            }
+
+            @Override
+            public boolean isChild(NodeId peer) {
+                return seat.flatMap(own -> plan.seatOf(peer).filter(other -> plan.isParent(own, other)))
+                        .isPresent();
+            }
+
+            @Override
+            public List<NodeId> childrenToDial(Set<NodeId> lost) {
+                return plan.childrenOf(self, lost).stream()
+                        .map(StripePlan.Seat::node)
+                        .toList();
+            }
+
+            @Override
+            public List<NodeId> dialledChildren() {
+                return seat.flatMap(own -> plan.seats().get(own).dialledChildren()).orElse(List.of()).stream()
+                        .map(child -> plan.seats().get(child).node())
+                        .toList();
+            }
+
+            @Override
+            public boolean isDialledBy(NodeId peer) {
+                return seat.flatMap(own -> plan.seatOf(peer)
+                                .filter(other -> plan.seats().get(other).dials(own)))
+                        .isPresent();
+            }
+
+            @Override
+            public Optional<List<Peer>> pullPeers(TransferHeader header) {
+                return Optional.of(plan.pullPeers().of(self, site, header));
+            }
+
+            @Override
+            public Optional<Peer> peer(NodeId node) {
+                return plan.seatOf(node)
+                        .map(plan.seats()::get)
+                        .map(other -> new Peer(node, other.dataAddress(), other.site()));
+            }
+        };
+    }
+}

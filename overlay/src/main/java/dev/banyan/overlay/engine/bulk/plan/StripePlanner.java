@@ -1,0 +1,529 @@
+package dev.banyan.overlay.engine.bulk.plan;
+
+import dev.banyan.overlay.engine.bulk.transfer.AccessRate;
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import dev.banyan.tree.forest.DelayFunction;
+import dev.banyan.tree.forest.Forest;
+import dev.banyan.tree.forest.ForestRoster;
+import dev.banyan.tree.forest.ForestSettings;
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.Site;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Computes the {@link StripePlan} of one transfer. It runs at the root of the <em>group's tree</em>, the spanning tree
+ * that connects all members of the group. The plan has a separate tree for each <em>stripe</em>, which is every n-th
+ * chunk of the file. The input is the <em>roster</em>, the list of participating members.
+ *
+ * <p>The stripes' trees begin at the source and are interior-disjoint (a {@link Forest}): each member other than the
+ * source has children in at most one tree, and sends about as much as it receives. All uplinks thus carry the same
+ * load, and the source sends each chunk once. If each tree would have at most one interior member, {@link StripeRelays}
+ * is used instead: for each stripe, one member forwards the chunks to all others. Planning for thousands of members
+ * takes a good part of a second, so {@link PlanJob} runs it off the event loop.
+ *
+ * <p>The planner estimates the delay between two members as their hop count in the group's tree, because the members of
+ * that tree have already chosen nearby parents. Members repair the stripes' trees locally after departures and joins.
+ * The planner replans when so many edges are affected that these repairs would degrade the trees.
+ *
+ * <p>A transfer to several <em>sites</em> (locations, such as data centres) or to very many members is <em>planned by
+ * sites</em>, with {@link SitePlanner}. {@link Detours} replace the edges between members that cannot connect. A member
+ * is <em>dialable</em> if it accepts connections.
+ */
+public final class StripePlanner {
+    /** The fraction of all edges that departures and joins must affect to trigger a new plan. */
+    private static final double RENEW_SHARE = 0.1;
+    /** The largest group whose forest is optimised after construction. The optimisation takes quadratic time. */
+    private static final int IMPROVED_MEMBERS_MAX = 200;
+
+    private static final int IMPROVEMENT_ROUNDS = 5;
+    private static final double CHANGE_SHARE = 0.02;
+    /** The largest group that is planned as one {@link Forest}, which takes quadratic time. */
+    private static final int FOREST_MEMBERS_MAX = 2000;
+
+    /**
+     * A plan by sites has at least this many stripes, unless the file has fewer chunks, so that several members share
+     * each site's incoming traffic.
+     */
+    private static final int SITE_STRIPES_MIN = 4;
+
+    /**
+     * The maximum number of stripes that the planner chooses when it does not use the count from the transfer's header.
+     * More stripes would spread the chunks over too many concurrent links.
+     */
+    private static final int OWN_STRIPES_MAX = 16;
+    /**
+     * The first plan uses a stripe count other than the one in the transfer's header only if that saves more than this
+     * fraction of the transfer time.
+     */
+    private static final double DEAL_OTHERWISE_SHARE = 0.1;
+    /**
+     * A later plan changes the stripe count only if that saves more than this fraction of the transfer time. The
+     * threshold is higher than for the first plan, because the change gives every member new parents.
+     */
+    private static final double DEAL_ANEW_SHARE = 0.25;
+    /**
+     * The seconds that a change of the stripe count must also save during a transfer, because opening the new links
+     * takes time.
+     */
+    private static final double DEAL_ANEW_SECONDS = 10;
+
+    private static final int DOUBLINGS_MAX = 5;
+    /**
+     * The factor by which the limit on children per member may be raised to keep the existing forest. Planning from
+     * scratch gives every member new parents, and makes the source resend chunks that other members already have.
+     */
+    private static final int WIDER = 2;
+
+    private final TransferHeader header;
+    private final TreeMap<NodeId, Integer> indices = new TreeMap<>();
+    private int stripes;
+    private StripeRelays relays;
+    private final WeakMembers weakMembers;
+    private final OutboundSeats outbound;
+    /**
+     * The most recently planned forest, from which the next one is derived. Null before the first forest and after a
+     * change of the stripe count.
+     */
+    private @Nullable Forest forest;
+
+    /**
+     * The planner for a transfer that has several sites, or too many members for a forest. Null until the transfer is
+     * first planned by sites.
+     */
+    private @Nullable SitePlanner sitePlanner;
+
+    /** The last plan without its {@link Detours}. {@link #published} is the same plan with them. */
+    private @Nullable StripePlan latest;
+
+    private @Nullable StripePlan published;
+
+    private boolean isForest;
+    /** Whether a change in the members' reported rates is the only reason for a new plan. */
+    private boolean onlyForRates;
+
+    private int plansForRates;
+
+    private PairReachability reachability = new PairReachability(new TreeMap<>(), List.of(), new TreeSet<>());
+
+    /**
+     * The {@linkplain PairReachability#spokes spokes} (sites that cannot reach all others) of the latest plan by sites.
+     */
+    private Set<Site> plannedSpokes = new TreeSet<>();
+
+    public StripePlanner(TransferHeader header) {
+        this.header = header;
+        this.weakMembers = new WeakMembers(header.source());
+        this.outbound = new OutboundSeats(header.source());
+
+        this.stripes = header.stripes();
+        this.relays = new StripeRelays(header.source(), stripes);
+    }
+
+    /**
+     * Chooses the number of stripes for a file.
+     *
+     * @param receivers the number of recipients
+     * @param most the maximum number of stripes
+     * @return the largest count with which no member has more children than there are stripes, so that no member sends
+     *     more than one copy of the file; 1 if there is no such count
+     */
+    public static int stripesFor(int receivers, int most) {
+        for (int stripes = Math.min(most, receivers); stripes > 1; stripes--) {
+            if (childLimit(receivers, receivers / stripes) <= stripes) {
+                return stripes;
+            }
+        }
+        return 1;
+    }
+
+    /**
+     * Returns the number of children that each interior member of a stripe must accept, given that the source has one
+     * child in that stripe.
+     */
+    private static int childLimit(int receivers, int interiors) {
+        return Math.max(1, (receivers - 1 + interiors - 1) / interiors);
+    }
+
+    /** Sets which members can connect to which. Initially, all can connect to every member that accepts connections. */
+    public void reachability(PairReachability known) {
+        reachability = known;
+    }
+
+    /**
+     * Returns how long a new plan must wait after the last one, as a multiple of the minimum interval between plans.
+     * The result is 1 unless changed transfer rates are the only reason for the new plan. Such plans back off
+     * exponentially, because the rates of the first seconds are unreliable and every plan replaces links.
+     */
+    public int patience() {
+        // Plans by sites always use the longest back-off. If a new plan changes the member through which a stripe
+        // enters a site, the site receives the chunks in flight twice. Such a change pays off only in a long transfer.
+        int doublings = sitePlanner == null ? Math.min(plansForRates, DOUBLINGS_MAX) : DOUBLINGS_MAX;
+        return onlyForRates ? 1 << doublings : 1;
+    }
+
+    /** Whether enough has changed since the last plan to justify a new one. */
+    public boolean isDue(SortedMap<NodeId, RosterMember> roster) {
+        StripePlan planned = latest;
+        if (planned == null) {
+            return roster.size() > 1 && roster.containsKey(header.source());
+        }
+        if (!roster.containsKey(header.source())) {
+            return false;
+        }
+        boolean spoilt = isSpoilt(planned, roster)
+                || isCutOff(planned, roster)
+                || missesSite(planned, roster)
+                || (sitePlanner != null && !plannedSpokes.containsAll(reachability.spokes()))
+                || needsDetours(roster)
+                || hasLostCrossing(planned, roster);
+        onlyForRates = !spoilt;
+        return spoilt || weakMembers.areOthers(outbound.others(roster));
+    }
+
+    /**
+     * Whether connectivity problems require a new plan. There are two cases. In the first, a member that was at either
+     * end of a failed connection attempt is missing from the plan. In the second, some member cannot be connected to
+     * its planned parent, and the plan includes a member that is behind NAT or was at either end of a failed attempt.
+     * Members cannot handle these cases themselves, because {@link Substitutes} chooses their replacement parents
+     * without regard to failed attempts or NAT.
+     */
+    private boolean needsDetours(SortedMap<NodeId, RosterMember> roster) {
+        StripePlan plan = published;
+        return plan != null
+                && (roster.keySet().stream()
+                                .anyMatch(node -> reachability.hasFailed(node)
+                                        && plan.seatOf(node).isEmpty())
+                        || (isRestricted(plan.seats()) && Detours.areNeeded(plan, header.source(), reachability)));
+    }
+
+    private boolean isRestricted(List<StripePlan.Seat> seats) {
+        return seats.stream().anyMatch(seat -> reachability.restricts(seat.node()));
+    }
+
+    /**
+     * Whether a source that accepts no connections has lost one of its children. This needs a new plan for two reasons.
+     * The lost child's children cannot dial the source. Also, the source may not know that it should dial them, because
+     * it does not notice the loss of a child that already had the whole file.
+     */
+    private boolean isCutOff(StripePlan planned, SortedMap<NodeId, RosterMember> roster) {
+        return !header.source().isDialable()
+                && planned.childrenOf(header.source(), new TreeSet<>()).stream()
+                        .anyMatch(child -> !roster.containsKey(child.node()));
+    }
+
+    /**
+     * Whether the plan no longer matches the members' sites. That is the case if a planned member has changed its site.
+     * In a group with sites, it is also the case if a member outside the plan already has the file in its cache, or if
+     * the plan has no dialable member left in that member's site.
+     */
+    private static boolean missesSite(StripePlan planned, SortedMap<NodeId, RosterMember> roster) {
+        Set<Site> reached = new TreeSet<>();
+        planned.seats().stream()
+                .filter(seat -> seat.node().isDialable() && roster.containsKey(seat.node()))
+                .forEach(seat -> reached.add(seat.siteOrNone()));
+        boolean hasSites =
+                roster.values().stream().anyMatch(member -> !member.site().isNone());
+        return roster.values().stream()
+                .anyMatch(member -> planned.seatOf(member.id())
+                        .map(seat -> !planned.seats().get(seat).siteOrNone().equals(member.site()))
+                        .orElseGet(() -> hasSites && (member.holdsContent() || !reached.contains(member.site()))));
+    }
+
+    /**
+     * Whether the plan has an edge from a parent to a dialable child in another site, and either of the two has left
+     * the group. A whole site depends on such an edge, so the root replans instead of relying on the members' local
+     * repairs.
+     */
+    private static boolean hasLostCrossing(StripePlan planned, SortedMap<NodeId, RosterMember> roster) {
+        return planned.seats().stream()
+                .anyMatch(seat -> seat.parents().stream()
+                        .filter(parent -> parent != StripePlan.NO_PARENT)
+                        .map(planned.seats()::get)
+                        .anyMatch(parent -> !parent.site().equals(seat.site())
+                                && seat.node().isDialable()
+                                && !(roster.containsKey(parent.node()) && roster.containsKey(seat.node()))));
+    }
+
+    private static boolean isSpoilt(StripePlan planned, SortedMap<NodeId, RosterMember> roster) {
+        List<StripePlan.Seat> seats = planned.seats();
+        BitSet gone = new BitSet();
+        for (int seat = 0; seat < seats.size(); seat++) {
+            gone.set(seat, !roster.containsKey(seats.get(seat).node()));
+        }
+        int added = roster.size() - (seats.size() - gone.cardinality());
+        int spoilt = planned.stripeCount() * (gone.cardinality() + added);
+        for (StripePlan.Seat seat : seats) {
+            for (int parent : seat.parents()) {
+                spoilt += parent != StripePlan.NO_PARENT && gone.get(parent) ? 1 : 0;
+            }
+        }
+        // A plan with one stripe is replaced after any departure or join. Its tree is a chain, and a local repair that
+        // gives a member two children halves the rate.
+        double least = planned.stripeCount() == 1 ? 0 : RENEW_SHARE * planned.stripeCount() * (roster.size() - 1);
+        return spoilt > 0 && spoilt >= least;
+    }
+
+    /** Computes a plan for the roster; empty if the roster lacks the source or contains no other member. */
+    public Optional<StripePlan> plan(SortedMap<NodeId, RosterMember> roster, StripePlan.Version version) {
+        if (roster.size() < 2 || !roster.containsKey(header.source())) {
+            return Optional.empty();
+        }
+        SortedMap<NodeId, RosterMember> others = outbound.others(roster);
+        Set<NodeId> weak = weakMembers.choose(others);
+        StripePlan plan =
+                new StripePlan(version, isBySites(roster) ? bySites(roster, weak) : inOneSite(roster, others, weak));
+        plansForRates += latest != null && onlyForRates ? 1 : 0;
+        latest = plan;
+        published = isRestricted(plan.seats())
+                ? new StripePlan(version, new Detours(plan.seats(), header.source(), reachability, published).seats())
+                : plan;
+        return Optional.of(published);
+    }
+
+    /**
+     * Whether to use the {@link SitePlanner}. A transfer never switches back, because that would give every member new
+     * parents.
+     */
+    private boolean isBySites(SortedMap<NodeId, RosterMember> roster) {
+        return sitePlanner != null
+                || roster.size() > FOREST_MEMBERS_MAX
+                || roster.values().stream()
+                                .map(RosterMember::site)
+                                .distinct()
+                                .limit(2)
+                                .count()
+                        > 1;
+    }
+
+    private List<StripePlan.Seat> bySites(SortedMap<NodeId, RosterMember> roster, Set<NodeId> weak) {
+        if (sitePlanner == null) {
+            int count = Math.min(Math.max(SITE_STRIPES_MIN, header.stripes()), Math.max(1, header.chunkCount()));
+            sitePlanner = new SitePlanner(header.source(), count);
+        }
+        plannedSpokes = reachability.spokes();
+        return sitePlanner.seats(roster, weak, plannedSpokes);
+    }
+
+    private List<StripePlan.Seat> inOneSite(
+            SortedMap<NodeId, RosterMember> roster, SortedMap<NodeId, RosterMember> others, Set<NodeId> weak) {
+
+        List<StripePlan.Seat> seats = others.size() == 1 ? relays.seats(others, List.of()) : inStripes(others, weak);
+        return outbound.addTo(seats, roster, weak);
+    }
+
+    private List<StripePlan.Seat> inStripes(SortedMap<NodeId, RosterMember> roster, Set<NodeId> weak) {
+        List<NodeId> willing = roster.values().stream()
+                .filter(m -> m.member().slots() > 0 && !m.id().equals(header.source()) && !weak.contains(m.id()))
+                .map(RosterMember::id)
+                .toList();
+        deal(willing.size(), roster);
+        int interiors = willing.size() / stripes;
+        boolean wasForest = isForest;
+        isForest = interiors > 1;
+        if (wasForest && !isForest && latest != null) {
+            relays.continueFrom(latest);
+        }
+        return isForest ? inForest(roster, weak, interiors) : relays.seats(roster, willing);
+    }
+
+    /** Switches to the stripe count with the shortest estimated transfer time, if the saving is large enough. */
+    private void deal(int willing, SortedMap<NodeId, RosterMember> roster) {
+        int receivers = roster.size() - 1;
+        int best = stripes;
+        for (int count = 2; count <= Math.min(willing, OWN_STRIPES_MAX); count++) {
+            boolean better = time(count, willing, receivers) < time(best, willing, receivers);
+            best = better ? count : best;
+        }
+        double now = time(stripes, willing, receivers);
+        double saved = now - time(best, willing, receivers);
+        boolean worthIt = latest == null
+                ? saved > DEAL_OTHERWISE_SHARE * now
+                : saved > DEAL_ANEW_SHARE * now && saved * copySeconds(roster) > DEAL_ANEW_SECONDS;
+        if (worthIt) {
+            stripes = best;
+            relays = new StripeRelays(header.source(), stripes);
+            forest = null;
+            indices.clear();
+        }
+    }
+
+    /** Returns the time to receive one copy at the median downlink rate; infinite if no member has reported a rate. */
+    private double copySeconds(SortedMap<NodeId, RosterMember> roster) {
+        return header.fileBytes()
+                * 8.0
+                / KnownRates.of(roster, AccessRate::down).quantile(0.5);
+    }
+
+    /**
+     * Estimates the transfer time with {@code count} stripes, as a multiple of the time to send one copy of the file.
+     * Considers only the uplinks. {@code willing} is the number of recipients that may forward chunks.
+     */
+    private static double time(int count, int willing, int receivers) {
+        if (willing == 0) {
+            return receivers;
+        }
+        int stripesEach = (count + willing - 1) / willing;
+        return Math.max(1, (double) childLimit(receivers, Math.max(1, willing / count)) * stripesEach / count);
+    }
+
+    private List<StripePlan.Seat> inForest(SortedMap<NodeId, RosterMember> roster, Set<NodeId> weak, int interiors) {
+        TreeMap<NodeId, RosterMember> strong = new TreeMap<>(roster);
+        strong.keySet().removeAll(weak);
+        Forest planned = forest(strong, interiors);
+        return seats(roster, weak, planned);
+    }
+
+    private Forest forest(SortedMap<NodeId, RosterMember> roster, int interiors) {
+        index(roster);
+        int limit = childLimit(roster.size() - 1, interiors);
+        boolean small = roster.size() <= IMPROVED_MEMBERS_MAX;
+        ForestSettings settings = new ForestSettings(stripes, small ? IMPROVEMENT_ROUNDS : 0, small ? CHANGE_SHARE : 0);
+        DelayFunction delays = new TreeDistance(roster, indices);
+        Optional<Forest> kept = Optional.empty();
+        for (int wider = limit; forest != null && kept.isEmpty() && wider <= WIDER * limit; wider++) {
+            kept = forest.keep(delays, limits(roster, wider), settings);
+        }
+        Forest planned = kept.orElseGet(() -> Forest.plan(delays, limits(roster, limit), settings));
+        forest = planned;
+        return planned;
+    }
+
+    /**
+     * Assigns each member the stable number that identifies it in the {@link Forest}. A freed number is not reused
+     * until the following plan, so a new member never inherits old edges.
+     */
+    private void index(SortedMap<NodeId, RosterMember> roster) {
+        TreeSet<Integer> taken = new TreeSet<>(indices.values());
+        indices.keySet().retainAll(roster.keySet());
+        int free = 0;
+        for (NodeId node : roster.keySet()) {
+            if (!indices.containsKey(node)) {
+                while (taken.contains(free)) {
+                    free++;
+                }
+                indices.put(node, free++);
+            }
+        }
+    }
+
+    /** Returns each member's child limit. The source has one child in each stripe. */
+    private ForestRoster limits(SortedMap<NodeId, RosterMember> roster, int limit) {
+        TreeMap<Integer, Integer> limits = new TreeMap<>();
+        roster.forEach((node, m) -> {
+            boolean source = node.equals(header.source());
+            limits.put(indexOf(node), source ? stripes : m.member().slots() > 0 ? limit : 0);
+        });
+        return new ForestRoster(indexOf(header.source()), limits);
+    }
+
+    private List<StripePlan.Seat> seats(SortedMap<NodeId, RosterMember> roster, Set<NodeId> weak, Forest planned) {
+        List<NodeId> nodes = List.copyOf(roster.keySet());
+        TreeMap<Integer, Integer> seatOfIndex = new TreeMap<>();
+        for (int seat = 0; seat < nodes.size(); seat++) {
+            if (!weak.contains(nodes.get(seat))) {
+                seatOfIndex.put(indexOf(nodes.get(seat)), seat);
+            }
+        }
+        List<List<Integer>> parents = new ArrayList<>();
+        nodes.forEach(node -> parents.add(new ArrayList<>()));
+        for (int stripe = 0; stripe < stripes; stripe++) {
+            TreeMap<Integer, Integer> children = new TreeMap<>();
+            for (Map.Entry<Integer, Integer> member : seatOfIndex.entrySet()) {
+                int parent = planned.parent(stripe, member.getKey());
+                int seat = parent == Forest.NONE
+                        ? StripePlan.NO_PARENT
+                        : seatOfIndex.getOrDefault(parent, StripePlan.NO_PARENT);
+                parents.get(member.getValue()).add(seat);
+                if (seat != StripePlan.NO_PARENT && !nodes.get(seat).equals(header.source())) {
+                    children.merge(seat, 1, Integer::sum);
+                }
+            }
+            for (int seat = 0; seat < nodes.size(); seat++) {
+                if (weak.contains(nodes.get(seat))) {
+                    parents.get(seat).add(leastLoaded(children));
+                }
+            }
+        }
+        List<StripePlan.Seat> seats = new ArrayList<>();
+        for (RosterMember m : roster.values()) {
+            seats.add(m.seat(parents.get(seats.size())));
+        }
+        return seats;
+    }
+
+    /** Returns the interior member with the fewest children, and increments its count. */
+    private static int leastLoaded(SortedMap<Integer, Integer> children) {
+        int least = Collections.min(children.entrySet(), Map.Entry.comparingByValue())
+                .getKey();
+        children.merge(least, 1, Integer::sum);
+        return least;
+    }
+
+    private int indexOf(NodeId node) {
+        Integer index = indices.get(node);
+        if (index == null) {
+            throw new IllegalStateException(node + " is not in the plan of " + header.id());
+        }
+        return index;
+    }
+
+    /** Estimates the delay between two members from their hop count in the group's tree. */
+    private static final class TreeDistance implements DelayFunction {
+        /** The nominal delay of one hop in the group's tree. */
+        private static final long LINK_NANOS = 1_000_000;
+        /** Bounds the walk up the tree, because the roster may briefly contain a cycle. */
+        private static final int DEPTH_MAX = 40;
+
+        private final int[] parents;
+        private final int[] depths;
+
+        TreeDistance(SortedMap<NodeId, RosterMember> roster, SortedMap<NodeId, Integer> indices) {
+            int bound =
+                    indices.values().stream().mapToInt(Integer::intValue).max().orElse(0) + 1;
+            parents = new int[bound];
+            depths = new int[bound];
+            Arrays.fill(parents, Forest.NONE);
+            for (RosterMember m : roster.values()) {
+                Integer index = indices.get(m.id());
+                Integer parent = m.parent().map(node -> indices.get(node)).orElse(null);
+                if (index != null && parent != null) {
+                    parents[index] = parent;
+                }
+            }
+            for (int i = 0; i < bound; i++) {
+                int depth = 0;
+                for (int up = parents[i]; up != Forest.NONE && depth < DEPTH_MAX; up = parents[up]) {
+                    depth++;
+                }
+                depths[i] = depth;
+            }
+        }
+
+        @Override
+        public long oneWayNanos(int from, int to) {
+            int a = from;
+            int b = to;
+            int links = 0;
+            while (a != b && links < 2 * DEPTH_MAX) {
+                if (a != Forest.NONE && (b == Forest.NONE || depths[a] >= depths[b])) {
+                    a = parents[a];
+                } else {
+                    b = parents[b];
+                }
+                links++;
+            }
+            return Math.max(1, links) * LINK_NANOS;
+        }
+    }
+}

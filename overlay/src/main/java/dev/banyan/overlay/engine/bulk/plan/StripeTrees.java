@@ -1,0 +1,407 @@
+package dev.banyan.overlay.engine.bulk.plan;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One tree for each stripe (every n-th chunk of a file) over the same vertices. {@link SitePlanner} divides the members
+ * into nested <em>units</em>, such as regions and data centres, and uses an instance of this class for each unit. The
+ * vertices are therefore either members or smaller units.
+ *
+ * <p>A stripe enters the unit at one vertex, its <em>entry</em>. It may leave through <em>exports</em>, which are extra
+ * leaves that represent targets outside the unit. A <em>relay</em> is a vertex that forwards chunks to other vertices.
+ * Each relay takes children mainly in one stripe, its <em>home</em>, so that it sends about as much as it receives.
+ *
+ * <p>An update keeps the entries and edges that are still valid, and takes time linear in the number of vertices. Not
+ * thread-safe.
+ *
+ * @param <T> identifies a vertex
+ */
+final class StripeTrees<T> {
+    /** The role of a vertex in the stripe trees. */
+    enum Role {
+        /** The origin of all stripes. It sends each stripe once, unless no other vertex can relay. */
+        SOURCE,
+        /**
+         * A relay that is preferred as the entry of all stripes. Either it already has the content, or it is the one
+         * member through which the other members behind the same NAT router are reached.
+         */
+        HOLDER,
+        RELAY,
+        /** A slow vertex, which relays only if there is no {@link #RELAY} or {@link #HOLDER}. */
+        WEAK,
+        LEAF,
+        /** A leaf that only dials out, that is, accepts no connections. */
+        OUTBOUND
+    }
+
+    /**
+     * The lower bound of a relay's child limit, which otherwise equals the stripe count. Narrower trees would be too
+     * deep.
+     */
+    private static final int CHILDREN_MIN = 4;
+
+    private static final int NO_HOME = -1;
+
+    private final class Vertex {
+        /** Null for an export. */
+        final @Nullable T key;
+
+        final List<@Nullable Vertex> parents = new ArrayList<>(Collections.nCopies(stripes, null));
+        Role role = Role.LEAF;
+        boolean present;
+        boolean relays;
+        int home = NO_HOME;
+
+        /** The number of children, summed over all stripes. */
+        int load;
+
+        /** The number of free child slots. This field and {@link #keptChildren} refer to the stripe being planned. */
+        int room;
+
+        final List<Vertex> keptChildren = new ArrayList<>(0);
+
+        Vertex(@Nullable T key) {
+            this.key = key;
+        }
+    }
+
+    private record Candidate<V>(V vertex, int load, int order) {}
+
+    private final int stripes;
+    private final int childrenMax;
+
+    /** The vertices, oldest first. Older vertices have received more of the content. */
+    private final Map<T, Vertex> vertices = new LinkedHashMap<>();
+
+    private final Map<String, Vertex> exports = new LinkedHashMap<>();
+    private final List<@Nullable Vertex> entries;
+
+    StripeTrees(int stripes) {
+        this.stripes = stripes;
+        this.childrenMax = Math.max(CHILDREN_MIN, stripes);
+        this.entries = new ArrayList<>(Collections.nCopies(stripes, null));
+    }
+
+    /**
+     * Updates the trees for the current vertices.
+     *
+     * @param roles the role of each vertex; at least one must be a source or able to relay
+     * @param exported for each stripe, the outside targets that take it from one of the vertices
+     */
+    void update(Map<T, Role> roles, List<List<String>> exported) {
+        admit(roles);
+        assignHomes();
+        chooseEntries();
+        Set<String> targets = new LinkedHashSet<>();
+        exported.forEach(targets::addAll);
+        exports.keySet().retainAll(targets);
+        List<List<Vertex>> attached = new ArrayList<>();
+        List<List<Vertex>> left = new ArrayList<>();
+        for (int stripe = 0; stripe < stripes; stripe++) {
+            List<Vertex> leaving = exported.get(stripe).stream()
+                    .map(target -> exports.computeIfAbsent(target, absent -> new Vertex(null)))
+                    .toList();
+            attached.add(new ArrayList<>());
+            left.add(grow(stripe, leaving, attached.get(stripe)));
+        }
+        for (int stripe = 0; stripe < stripes; stripe++) {
+            overflow(stripe, left.get(stripe), attached.get(stripe));
+        }
+        serveOutbound();
+    }
+
+    /** Returns the vertex's parent in a stripe; null for the stripe's entry. */
+    @Nullable
+    T parent(T vertex, int stripe) {
+        Vertex parent = Objects.requireNonNull(vertices.get(vertex)).parents.get(stripe);
+        return parent == null ? null : parent.key;
+    }
+
+    /** Returns the vertex that sends a stripe to an outside target that was passed to the last {@link #update}. */
+    T exporter(String target, int stripe) {
+        return keyOf(Objects.requireNonNull(exports.get(target)).parents.get(stripe));
+    }
+
+    /** Returns the vertices, oldest first. */
+    Set<T> keys() {
+        return vertices.keySet();
+    }
+
+    private T keyOf(@Nullable Vertex vertex) {
+        return Objects.requireNonNull(Objects.requireNonNull(vertex).key);
+    }
+
+    private void admit(Map<T, Role> roles) {
+        vertices.forEach((key, vertex) -> vertex.present = roles.containsKey(key));
+        vertices.values().removeIf(vertex -> !vertex.present);
+        boolean hasStrong = roles.containsValue(Role.RELAY) || roles.containsValue(Role.HOLDER);
+        roles.forEach((key, role) -> {
+            Vertex vertex = vertices.computeIfAbsent(key, Vertex::new);
+            vertex.present = true;
+            vertex.role = role;
+            vertex.relays = role == Role.RELAY || role == Role.HOLDER || (role == Role.WEAK && !hasStrong);
+            vertex.home = vertex.relays ? vertex.home : NO_HOME;
+            vertex.load = 0;
+        });
+    }
+
+    private void assignHomes() {
+        int[] counts = new int[stripes];
+        vertices.values().stream().filter(vertex -> vertex.home != NO_HOME).forEach(vertex -> counts[vertex.home]++);
+        for (Vertex vertex : vertices.values()) {
+            if (vertex.relays && vertex.home == NO_HOME) {
+                vertex.home = indexOfLeast(counts);
+                counts[vertex.home]++;
+            }
+        }
+        // Rebalance the homes by moving the newest relays, which have the fewest children to lose.
+        List<Vertex> youngestFirst = new ArrayList<>(vertices.values());
+        Collections.reverse(youngestFirst);
+        for (Vertex vertex : youngestFirst) {
+            int poorest = indexOfLeast(counts);
+            if (vertex.relays && counts[vertex.home] > counts[poorest] + 1) {
+                counts[vertex.home]--;
+                vertex.home = poorest;
+                counts[poorest]++;
+            }
+        }
+    }
+
+    private static int indexOfLeast(int[] counts) {
+        int least = 0;
+        for (int i = 1; i < counts.length; i++) {
+            least = counts[i] < counts[least] ? i : least;
+        }
+        return least;
+    }
+
+    /**
+     * Chooses the entry of each stripe. If the vertices include the source, it is the entry. Otherwise a {@link
+     * Role#HOLDER} is the entry. Without either, the previous entry is kept if it is still present and still relays. A
+     * new entry would have to fetch chunks from outside the unit again, although the previous entry has already
+     * received them.
+     */
+    private void chooseEntries() {
+        List<Vertex> relays =
+                vertices.values().stream().filter(vertex -> vertex.relays).toList();
+        Optional<Vertex> source = vertices.values().stream()
+                .filter(vertex -> vertex.role == Role.SOURCE)
+                .findFirst();
+        Optional<Vertex> holder =
+                relays.stream().filter(vertex -> vertex.role == Role.HOLDER).findFirst();
+        for (int stripe = 0; stripe < stripes; stripe++) {
+            int current = stripe;
+            entries.set(
+                    stripe,
+                    source.or(() -> holder)
+                            .or(() -> Optional.ofNullable(entries.get(current))
+                                    .filter(entry -> entry.present && entry.relays))
+                            .or(() -> relays.stream()
+                                    .filter(relay -> relay.home == current)
+                                    .findFirst())
+                            .orElseGet(() -> relays.get(current % relays.size())));
+        }
+    }
+
+    /**
+     * Builds a stripe's tree. Only the entry and the relays whose home is this stripe take children. If no relay has
+     * this home, one other relay may take a single child.
+     *
+     * @param leaving the exports of this stripe
+     * @param attached an output list, to which the attached vertices are added
+     * @return the vertices for which there was no free child slot
+     */
+    private List<Vertex> grow(int stripe, List<Vertex> leaving, List<Vertex> attached) {
+        Vertex entry = Objects.requireNonNull(entries.get(stripe));
+        entry.parents.set(stripe, null);
+        List<Vertex> others = new ArrayList<>();
+        List<Vertex> relays = new ArrayList<>();
+        for (Vertex vertex : vertices.values()) {
+            vertex.room = vertex.home == stripe ? childrenMax : 0;
+            vertex.keptChildren.clear();
+            if (!vertex.equals(entry) && vertex.role != Role.OUTBOUND) {
+                others.add(vertex);
+                if (vertex.relays) {
+                    relays.add(vertex);
+                }
+            }
+        }
+        entry.room = Math.max(1, entry.room);
+        if (entry.home != stripe && !relays.isEmpty() && relays.stream().noneMatch(relay -> relay.home == stripe)) {
+            // No relay has this stripe as its home. Give one relay a child slot, so that the entry's only child can
+            // forward the stripe.
+            relays.get(stripe % relays.size()).room = 1;
+        }
+        List<Vertex> withRoom = new ArrayList<>();
+        List<Vertex> leaves = new ArrayList<>();
+        for (Vertex vertex : others) {
+            (vertex.room > 0 ? withRoom : leaves).add(vertex);
+        }
+        // Attach lightly loaded relays first, so that they can later serve the vertices that find no free slot.
+        leaves.sort(Comparator.comparingInt(vertex -> vertex.relays ? vertex.load : Integer.MAX_VALUE));
+        if (entry.home != stripe && !withRoom.isEmpty()) {
+            leaving.stream()
+                    .filter(export -> entry.equals(export.parents.get(stripe)))
+                    .forEach(export -> export.parents.set(stripe, null));
+        }
+        attached.add(entry);
+        List<Vertex> left = new ArrayList<>();
+        // Place the vertices that can take children first. Otherwise a leaf that keeps its parent could occupy the slot
+        // that such a vertex needs. Interleave the exports with the relays, so that a stripe passes through the unit in
+        // few hops.
+        place(stripe, alternating(withRoom, leaving), attached, left);
+        place(stripe, leaves, attached, left);
+        return left;
+    }
+
+    /**
+     * Attaches the vertices in {@code order}. A vertex keeps its previous parent if that parent has a free slot, and
+     * otherwise becomes a child of the first attached vertex that has one. Vertices that find no slot are added to
+     * {@code left}.
+     */
+    private void place(int stripe, List<Vertex> order, List<Vertex> attached, List<Vertex> left) {
+        List<Vertex> loose = new ArrayList<>();
+        for (Vertex vertex : order) {
+            Vertex parent = vertex.parents.get(stripe);
+            if (parent != null && parent.present && parent.role != Role.OUTBOUND && parent.room > 0) {
+                parent.room--;
+                parent.load++;
+                parent.keptChildren.add(vertex);
+            } else {
+                loose.add(vertex);
+            }
+        }
+        attachKept(attached, 0);
+        int next = 0;
+        for (Vertex vertex : loose) {
+            while (next < attached.size() && attached.get(next).room == 0) {
+                next++;
+            }
+            if (next == attached.size()) {
+                left.add(vertex);
+            } else {
+                attached.get(next).room--;
+                link(vertex, attached.get(next), stripe);
+                attached.add(vertex);
+                attachKept(attached, attached.size() - 1);
+            }
+        }
+    }
+
+    /**
+     * Extends {@code attached} with subtrees that were kept from the previous update. It appends the kept descendants
+     * of every vertex in that list from index {@code first} on.
+     */
+    private void attachKept(List<Vertex> attached, int first) {
+        for (int i = first; i < attached.size(); i++) {
+            attached.addAll(attached.get(i).keptChildren);
+            attached.get(i).keptChildren.clear();
+        }
+    }
+
+    private void link(Vertex child, Vertex parent, int stripe) {
+        child.parents.set(stripe, parent);
+        parent.load++;
+    }
+
+    private static <E> List<E> alternating(List<E> first, List<E> second) {
+        List<E> all = new ArrayList<>();
+        for (int i = 0; i < Math.max(first.size(), second.size()); i++) {
+            if (i < first.size()) {
+                all.add(first.get(i));
+            }
+            if (i < second.size()) {
+                all.add(second.get(i));
+            }
+        }
+        return all;
+    }
+
+    /**
+     * Attaches the vertices that found no free slot to relays, regardless of the relays' home stripes. {@link
+     * #leastLoadedOr} chooses the relay. If no relay is attached, the stripe's entry becomes the parent.
+     */
+    private void overflow(int stripe, List<Vertex> left, List<Vertex> attached) {
+        if (left.isEmpty()) {
+            return;
+        }
+        Set<Vertex> able = new LinkedHashSet<>();
+        attached.stream().filter(vertex -> vertex.relays).forEach(able::add);
+        PriorityQueue<Candidate<Vertex>> candidates = byLoad(able);
+
+        for (Vertex vertex : left) {
+            Vertex parent = leastLoadedOr(vertex.parents.get(stripe), able, candidates, childrenMax)
+                    .orElse(attached.get(0));
+            link(vertex, parent, stripe);
+            if (vertex.relays) {
+                able.add(vertex);
+                candidates.add(new Candidate<>(vertex, vertex.load, able.size()));
+            }
+        }
+    }
+
+    /**
+     * Attaches the {@link Role#OUTBOUND} vertices. They are first divided evenly among the relays, and each takes all
+     * stripes from its relay over a single link. For the vertices that are left over by this division, a relay is
+     * chosen separately for each stripe.
+     */
+    private void serveOutbound() {
+        List<Vertex> outbound = vertices.values().stream()
+                .filter(vertex -> vertex.role == Role.OUTBOUND)
+                .toList();
+        if (outbound.isEmpty()) {
+            return;
+        }
+        Set<Vertex> able = new LinkedHashSet<>();
+        vertices.values().stream().filter(vertex -> vertex.relays).forEach(able::add);
+        PriorityQueue<Candidate<Vertex>> candidates = byLoad(able);
+        int whole = able.isEmpty() ? 0 : outbound.size() / able.size() * able.size();
+        int fairLoad = childrenMax + (able.isEmpty() ? 0 : stripes * outbound.size() / able.size());
+        for (int i = 0; i < outbound.size(); i++) {
+            Vertex vertex = outbound.get(i);
+            for (int stripe = 0; stripe < stripes; stripe++) {
+                Optional<Vertex> parent = i < whole && stripe > 0
+                        ? Optional.ofNullable(vertex.parents.get(0))
+                        : leastLoadedOr(vertex.parents.get(stripe), able, candidates, fairLoad);
+                link(vertex, parent.orElse(Objects.requireNonNull(entries.get(stripe))), stripe);
+            }
+        }
+    }
+
+    private PriorityQueue<Candidate<Vertex>> byLoad(Set<Vertex> able) {
+        PriorityQueue<Candidate<Vertex>> candidates = new PriorityQueue<>(
+                Comparator.<Candidate<Vertex>>comparingInt(Candidate::load).thenComparingInt(Candidate::order));
+        able.forEach(vertex -> candidates.add(new Candidate<>(vertex, vertex.load, candidates.size())));
+        return candidates;
+    }
+
+    /**
+     * Returns the former parent if it can still relay, and either its load is below {@code fairLoad} or no candidate
+     * has a lower load. Otherwise returns the least loaded candidate.
+     */
+    private Optional<Vertex> leastLoadedOr(
+            @Nullable Vertex former, Set<Vertex> able, PriorityQueue<Candidate<Vertex>> candidates, int fairLoad) {
+        while (!candidates.isEmpty()
+                && candidates.element().load() != candidates.element().vertex().load) {
+            Candidate<Vertex> outdated = candidates.remove();
+            candidates.add(new Candidate<>(outdated.vertex(), outdated.vertex().load, outdated.order()));
+        }
+        return Optional.ofNullable(candidates.peek())
+                .map(least -> former != null
+                                && able.contains(former)
+                                && (former.load < fairLoad || former.load <= least.load())
+                        ? former
+                        : least.vertex());
+    }
+}

@@ -1,0 +1,216 @@
+package dev.banyan.overlay.engine.bulk.plan;
+
+import dev.banyan.overlay.engine.bulk.plan.StripePlan.Seat;
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.Site;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+
+/**
+ * Finds an upstream (the peer from which a stripe is received) for a member that has lost its planned parent, or for a
+ * <em>newcomer</em>, which is not in the plan. A <em>stripe</em> is every n-th chunk of the file, and is distributed
+ * along its own tree. The replacement of a lost parent is the member's <em>backup</em>. Members are identified by their
+ * <em>seat</em>, which is their index in {@link StripePlan#seats}. A <em>relay</em> has children in some stripe of the
+ * plan, and a <em>leaf</em> has none.
+ *
+ * <p>The children of a lost member, its <em>orphans</em>, form a chain below their grandparent. The grandparent thus
+ * still sends the stripe once, and each orphan sends it once more. The chain is ordered by site (location), starting
+ * with the lost member's site, and then by seat. Leaves come last in their site, because they may be unwilling to
+ * forward chunks. If some orphans in a site are relays, the leaves in that site receive the stripe directly from these
+ * relays instead of extending the chain; see {@link #inFront}.
+ *
+ * <p>A backup always precedes its member in one total order of the stripe's members, so members that know of different
+ * losses cannot form a cycle.
+ */
+final class Substitutes {
+    private final List<Seat> seats;
+
+    /** Maps each parent's seat to its children in any stripe, in seat order. */
+    private final Map<Integer, List<Integer>> children = new LinkedHashMap<>();
+
+    /** The seats that have children. */
+    private final BitSet relaying = new BitSet();
+
+    /** The site of each seat. */
+    private final Site[] sites;
+
+    /** Caches, for each site, the members that serve its newcomers if no member is lost. */
+    private final Map<Site, List<NodeId>> serving = new LinkedHashMap<>();
+
+    Substitutes(List<Seat> seats) {
+        this.seats = seats;
+        for (int seat = 0; seat < seats.size(); seat++) {
+            for (int parent : seats.get(seat).parents()) {
+                List<Integer> known = parent == StripePlan.NO_PARENT
+                        ? null
+                        : children.computeIfAbsent(parent, absent -> new ArrayList<>());
+                if (known != null && (known.isEmpty() || known.get(known.size() - 1) != seat)) {
+                    known.add(seat);
+                }
+            }
+        }
+        this.sites = new Site[seats.size()];
+        for (int seat = 0; seat < seats.size(); seat++) {
+            sites[seat] = seats.get(seat).siteOrNone();
+            relaying.set(seat, children.containsKey(seat));
+        }
+    }
+
+    /** The children of a seat in any stripe. */
+    List<Integer> childrenOf(int seat) {
+        return children.getOrDefault(seat, List.of());
+    }
+
+    private boolean relays(int seat) {
+        return relaying.get(seat);
+    }
+
+    private Site site(int seat) {
+        return sites[seat];
+    }
+
+    private NodeId node(int seat) {
+        return seats.get(seat).node();
+    }
+
+    private int parent(int seat, int stripe) {
+        return seats.get(seat).parents().get(stripe);
+    }
+
+    /**
+     * Returns the seat's backup in a stripe, or its planned parent if that parent is not lost. The result is empty if
+     * no member before the seat can serve it and the source is lost too, or if the plan has a cycle.
+     */
+    Optional<NodeId> backup(int seat, int stripe, Predicate<NodeId> lost) {
+        int orphan = seat;
+        // The walk is bounded, because a plan received from the network may have a cycle.
+        for (int level = 0; level < seats.size(); level++) {
+            int parent = parent(orphan, stripe);
+            if (parent == StripePlan.NO_PARENT || parent == seat) {
+                return Optional.empty();
+            }
+            Optional<NodeId> found =
+                    lost.test(node(parent)) ? inFront(orphan, stripe, lost) : Optional.of(node(parent));
+            if (found.isPresent()) {
+                return found;
+            }
+            orphan = parent;
+        }
+        return Optional.empty();
+    }
+
+    /**
+     * Returns the sibling that serves as the seat's backup; empty if no usable sibling precedes the seat in the chain.
+     * A relay uses the nearest relay before it in the chain. Leaves are instead spread over the siblings in their site
+     * that are relays, if there are any.
+     */
+    private Optional<NodeId> inFront(int seat, int stripe, Predicate<NodeId> lost) {
+        int parent = parent(seat, stripe);
+        List<Integer> relays = new ArrayList<>();
+        List<Integer> leavesInFront = new ArrayList<>();
+        List<Integer> elsewhere = new ArrayList<>();
+        for (int other : childrenOf(parent)) {
+            if (other == seat || parent(other, stripe) != parent) {
+                continue;
+            }
+            if (!site(other).equals(site(seat))) {
+                elsewhere.add(other);
+            } else if (!relays(other) && other < seat) {
+                leavesInFront.add(other);
+            } else if (relays(other) && (other < seat || !relays(seat)) && !lost.test(node(other))) {
+                relays.add(other);
+            }
+        }
+        if (!relays.isEmpty()) {
+            return Optional.of(
+                    node(relays.get(relays(seat) ? relays.size() - 1 : leavesInFront.size() % relays.size())));
+        }
+        // If the stripe entered this site through the lost parent, use a sibling leaf in the same site as the backup.
+        // Otherwise each leaf would receive its own copy from another site.
+        boolean leafServes =
+                !relays(seat) && isEntry(parent, stripe) && site(parent).equals(site(seat));
+        Optional<NodeId> leaf = leafServes ? last(leavesInFront, Comparator.naturalOrder(), lost) : Optional.empty();
+        return leaf.isPresent() ? leaf : inEarlierSite(seat, parent, elsewhere, lost);
+    }
+
+    private boolean isEntry(int seat, int stripe) {
+        int parent = parent(seat, stripe);
+        return parent != StripePlan.NO_PARENT && !site(parent).equals(site(seat));
+    }
+
+    private Optional<NodeId> inEarlierSite(int seat, int parent, List<Integer> siblings, Predicate<NodeId> lost) {
+        if (siblings.isEmpty()) {
+            return Optional.empty();
+        }
+        Comparator<Integer> bySite = Comparator.<Integer>comparingInt(
+                        other -> site(parent).distanceTo(site(other)))
+                .thenComparing(this::site);
+        List<Integer> earlier = siblings.stream()
+                .filter(other -> relays(other) && bySite.compare(other, seat) < 0)
+                .toList();
+        return last(earlier, bySite.thenComparing(Comparator.naturalOrder()), lost);
+    }
+
+    private Optional<NodeId> last(List<Integer> candidates, Comparator<Integer> order, Predicate<NodeId> lost) {
+        return candidates.stream()
+                .filter(other -> node(other).isDialable() && !lost.test(node(other)))
+                .max(order)
+                .map(this::node);
+    }
+
+    /**
+     * Returns the upstream of a newcomer. Only members that accept connections are considered, and only those in the
+     * nearest site that has any. The candidates are that site's relays other than the source, and a hash of the
+     * newcomer's name selects one of them. If the plan has only one stripe, its tree is a single path, and the
+     * candidates are the site's leaves instead. Without candidates, any recipient of that site is used, and finally the
+     * source.
+     *
+     * @param lost members to skip in favour of the next candidate. A loss changes the result only for the newcomers
+     *     that used the lost member
+     */
+    Optional<NodeId> forNewcomer(NodeId newcomer, Site site, int stripe, Predicate<NodeId> lost) {
+        int first = newcomer.name().hashCode() + stripe;
+        Optional<NodeId> usual =
+                pick(serving.computeIfAbsent(site, absent -> serving(site, node -> false)), first, lost);
+        return usual.isPresent() || seats.get(0).site().isEmpty() ? usual : pick(serving(site, lost), first, lost);
+    }
+
+    private static Optional<NodeId> pick(List<NodeId> able, int first, Predicate<NodeId> lost) {
+        return IntStream.range(0, able.size())
+                .mapToObj(next -> able.get(Math.floorMod(first + next, able.size())))
+                .filter(lost.negate())
+                .findFirst();
+    }
+
+    private List<NodeId> serving(Site site, Predicate<NodeId> lost) {
+        int[] usable = IntStream.range(0, seats.size())
+                .filter(seat -> node(seat).isDialable() && !lost.test(node(seat)))
+                .toArray();
+        int nearest = Arrays.stream(usable)
+                .map(seat -> site.distanceTo(site(seat)))
+                .min()
+                .orElse(0);
+        boolean isChain = seats.get(0).parents().size() == 1;
+        List<NodeId> receivers = new ArrayList<>();
+        List<NodeId> relays = new ArrayList<>();
+        List<NodeId> sources = new ArrayList<>();
+        for (int seat : usable) {
+            if (site.distanceTo(site(seat)) == nearest) {
+                boolean source = seats.get(seat).parents().contains(StripePlan.NO_PARENT);
+                (source ? sources : receivers).add(node(seat));
+                if (!source && relays(seat) != isChain) {
+                    relays.add(node(seat));
+                }
+            }
+        }
+        return !relays.isEmpty() ? relays : receivers.isEmpty() ? sources : receivers;
+    }
+}

@@ -1,0 +1,128 @@
+package dev.banyan.overlay.engine.bulk.plan;
+
+import dev.banyan.overlay.engine.bulk.transfer.AccessRate;
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.Site;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Identifies the <em>weak</em> members, whose reported rates are far below those of the others. As relays, they would
+ * slow down all their descendants.
+ *
+ * <p>A transfer's <em>plan</em> specifies which member relays chunks to which. A <em>site</em> is a set of members that
+ * share a fast network, such as a data centre. The <em>roster</em> is the list of the group's members that the root of
+ * the tree keeps.
+ */
+final class WeakMembers {
+    /**
+     * A member is weak if its downlink rate, or the rate of its saturated uplink, is below this fraction of the typical
+     * rate in its site. The uplink rate is ignored if the member sent to only one peer and that peer's downlink may
+     * have been the bottleneck.
+     */
+    private static final double WEAK_SHARE = 0.5;
+
+    private static final double RECEIVED_QUANTILE = 0.5;
+    /**
+     * The quantile that defines the typical uplink rate. It is above the median, because most members have not had to
+     * send at their full capacity and therefore report too low a rate.
+     */
+    private static final double SENT_QUANTILE = 0.75;
+    /**
+     * Hysteresis: a weak member must exceed the threshold by this factor to recover, so that borderline rates do not
+     * change every plan.
+     */
+    private static final double STRONG_AGAIN = 1.5;
+
+    private final NodeId source;
+    private NavigableSet<NodeId> chosen = new TreeSet<>();
+
+    /**
+     * Creates an instance for one transfer.
+     *
+     * @param source never counts as weak, because it cannot be replaced
+     */
+    WeakMembers(NodeId source) {
+        this.source = source;
+    }
+
+    /** Determines and remembers the weak members for a new plan. */
+    Set<NodeId> choose(SortedMap<NodeId, RosterMember> roster) {
+        chosen = find(roster);
+        return Collections.unmodifiableSet(chosen);
+    }
+
+    /** Whether the weak members differ from those of the latest plan, ignoring members that have left. */
+    boolean areOthers(SortedMap<NodeId, RosterMember> roster) {
+        NavigableSet<NodeId> left = new TreeSet<>(chosen);
+        left.retainAll(roster.keySet());
+        return !find(roster).equals(left);
+    }
+
+    /**
+     * Returns the weak members, comparing members only within their site. Behind a slow link between sites, all members
+     * appear slow, but one of them must relay.
+     */
+    private NavigableSet<NodeId> find(SortedMap<NodeId, RosterMember> roster) {
+        if (roster.values().stream()
+                .noneMatch(
+                        member -> member.access().down() > 0 || member.access().upFull())) {
+            return new TreeSet<>();
+        }
+        Map<Site, SortedMap<NodeId, RosterMember>> sites = new LinkedHashMap<>();
+        roster.forEach((node, member) ->
+                sites.computeIfAbsent(member.site(), absent -> new TreeMap<>()).put(node, member));
+        NavigableSet<NodeId> weak = new TreeSet<>();
+        sites.values().forEach(members -> weak.addAll(findInSite(members)));
+        return weak;
+    }
+
+    private NavigableSet<NodeId> findInSite(SortedMap<NodeId, RosterMember> roster) {
+        NavigableSet<NodeId> weak = receivingLittle(roster);
+        Set<NodeId> receivingLittle = new TreeSet<>(weak);
+        double least = WEAK_SHARE * KnownRates.of(roster, AccessRate::up).quantile(SENT_QUANTILE);
+        roster.forEach((node, m) -> {
+            AccessRate access = m.access();
+            boolean sendsLittle = access.upFull() && access.up() < slack(node) * least;
+            boolean itself = access.onlyTo()
+                    .map(peer -> !receivingLittle.contains(peer) && canReceiveMore(roster.get(peer), access.up()))
+                    .orElse(true);
+            if (sendsLittle && itself && !node.equals(source)) {
+                weak.add(node);
+            }
+        });
+        return weak;
+    }
+
+    private NavigableSet<NodeId> receivingLittle(SortedMap<NodeId, RosterMember> roster) {
+        double least = WEAK_SHARE * KnownRates.of(roster, AccessRate::down).quantile(RECEIVED_QUANTILE);
+        NavigableSet<NodeId> little = new TreeSet<>();
+        roster.forEach((node, m) -> {
+            long rate = m.access().down();
+            if (rate > 0 && rate < slack(node) * least && !node.equals(source)) {
+                little.add(node);
+            }
+        });
+        return little;
+    }
+
+    private double slack(NodeId node) {
+        return chosen.contains(node) ? STRONG_AGAIN : 1;
+    }
+
+    /**
+     * Whether the member has reported a downlink rate above {@link #STRONG_AGAIN} times {@code rate}. If not, a peer
+     * that sent only to this member at {@code rate} may have been limited by the member's downlink rather than by its
+     * own uplink.
+     */
+    private static boolean canReceiveMore(@Nullable RosterMember member, long rate) {
+        return member != null && member.access().down() > STRONG_AGAIN * rate;
+    }
+}

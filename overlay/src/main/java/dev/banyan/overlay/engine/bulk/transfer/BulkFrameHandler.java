@@ -1,0 +1,241 @@
+package dev.banyan.overlay.engine.bulk.transfer;
+
+import java.util.BitSet;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Handles the control frames that peers send during one file transfer. A protocol violation closes the link with a
+ * reason, and changes nothing else.
+ *
+ * <p>A <em>have-map</em> lists the chunks that a member has. A <em>pull</em> is a low-priority request for a chunk. A
+ * peer may also <em>push</em> chunks, that is, send them unrequested. <em>Credit</em> is the number of bytes that the
+ * receiver of chunks permits the peer to send; pulled chunks consume none.
+ */
+final class BulkFrameHandler {
+    private final TransferState state;
+
+    BulkFrameHandler(TransferState state) {
+        this.state = state;
+    }
+
+    void read(BulkPeer link, BulkFrame frame) {
+        boolean mayComeFirst = frame instanceof BulkFrame.HaveMap
+                || frame instanceof BulkFrame.PureRelay
+                || frame instanceof BulkFrame.End;
+        Optional<String> fault = link.mapReceived || mayComeFirst
+                ? frame.accept(new Reading(link))
+                : Optional.of("the first frame must be a have-map");
+        fault.ifPresent(reason -> state.protocolError(link, reason));
+    }
+
+    /** Applies a frame. Each method returns the protocol violation, or empty if the frame is valid. */
+    private final class Reading implements BulkFrame.Visitor<Optional<String>> {
+        private final BulkPeer link;
+
+        Reading(BulkPeer link) {
+            this.link = link;
+        }
+
+        @Override
+        public Optional<String> haveMap(BulkFrame.HaveMap frame) {
+            if (!state.header.allowsBitmaps(frame.chunks(), frame.pages())) {
+                return Optional.of("a have-map of " + frame.chunks().size() + " chunks and "
+                        + frame.pages().size() + " pages for a file of " + state.header.chunkCount() + " and "
+                        + state.header.pageCount());
+            }
+            link.mapReceived = true;
+            link.takesStatus = frame.supportsPulls() && state.header.isPlanned();
+            link.sharesLoad = link.takesStatus && !link.remote;
+            link.peerHas.clear();
+            link.peerHas.or(existing(frame.chunks()));
+            if (link.pureRelay) {
+                link.downstream.addUnsentTo(link.peerHas);
+            } else {
+                // Chunks that were sent but are missing from the have-map are in flight or being verified.
+                link.downstream.addSentTo(link.peerHas);
+            }
+            link.peerPages.or(frame.pages().toBitSet());
+            link.complete = !link.pureRelay
+                    && state.header.matchesBitmaps(frame.chunks(), frame.pages())
+                    && state.end.isKnown()
+                    && frame.chunks().isFull()
+                    && frame.pages().isFull();
+            BitSet toSend = (BitSet) state.chunks.verified().clone();
+            toSend.andNot(link.peerHas);
+            link.downstream.replace(toSend);
+            state.fresh.mapReceived(link);
+            return Optional.empty();
+        }
+
+        /**
+         * Drops indexes beyond the end of the file. The have-map of a {@link PureRelay} (a member that cannot store the
+         * file) lists all chunks that the member does not want. If the source reads the file from a pipe, the length is
+         * unknown at first. Until the member learns the length, its have-map includes chunks that do not exist.
+         */
+        private BitSet existing(Bitmap chunks) {
+            BitSet some = chunks.toBitSet();
+            some.clear(state.header.chunkCount(), Math.max(state.header.chunkCount(), some.length()));
+            return some;
+        }
+
+        @Override
+        public Optional<String> have(BulkFrame.Have frame) {
+            if (frame.first() < 0 || frame.first() > frame.last() || !state.header.allowsChunk(frame.last())) {
+                return Optional.of("it announced the chunks " + frame.first() + ".." + frame.last() + " of "
+                        + state.header.chunkCount());
+            }
+            int end = Math.min(frame.last() + 1, state.header.chunkCount());
+            for (int index = frame.first(); index < end; index++) {
+                has(index);
+            }
+            return Optional.empty();
+        }
+
+        @Override
+        public Optional<String> haveList(BulkFrame.HaveList frame) {
+            for (int index : frame.indexes()) {
+                if (index < state.header.chunkCount()) {
+                    has(index);
+                }
+            }
+            return Optional.empty();
+        }
+
+        private void has(int index) {
+            link.peerHas.set(index);
+            link.downstream.remove(index);
+            if (!link.pureRelay) {
+                link.peerPages.set(state.header.pageOf(index));
+                state.fresh.heldBy(link, index);
+            }
+        }
+
+        @Override
+        public Optional<String> status(BulkFrame.Status frame) {
+            // A status frame reports the peer's load, which is used only within a site (a set of members on one fast
+            // network). The two ends may disagree on whether they share a site. Ignore the load if this node regards
+            // the peer as being in another site.
+            link.status = link.sharesLoad ? frame : BulkFrame.Status.quiet(frame.lossy());
+            link.hasSeenPulls |= link.isPulling();
+            link.hasServed |= link.status.serves();
+            return Optional.empty();
+        }
+
+        @Override
+        public Optional<String> pull(BulkFrame.Pull frame) {
+            int queuedMax = 2 * PullWindow.SIZE_MAX;
+            if (link.pullQueue.size() + frame.indexes().size() > queuedMax) {
+                return Optional.of("it has more than " + queuedMax + " pulls outstanding");
+            }
+            frame.indexes()
+                    .forEach(index -> link.pullQueue.putIfAbsent(index, state.nowNanos + SpareCapacity.QUEUE_NANOS));
+            return Optional.empty();
+        }
+
+        @Override
+        public Optional<String> decline(BulkFrame.Decline frame) {
+            for (int index : frame.indexes()) {
+                if (link.pulls.declined(index, state.nowNanos)) {
+                    state.puller.declined(index);
+                } else if (index < state.header.chunkCount() && state.header.chunkLength(index) <= link.creditBytes()) {
+                    // The chunk has already arrived: the peer had pushed it before the pull reached the peer. This node
+                    // counted it as a pulled chunk, which needs no credit, so charge it to the peer's credit now.
+                    link.receivedBytes += state.header.chunkLength(index);
+                } else {
+                    return Optional.of("it declined chunk " + index + ", which was not pulled");
+                }
+            }
+            return Optional.empty();
+        }
+
+        @Override
+        public Optional<String> upstream(BulkFrame.Upstream frame) {
+            link.downstream.push(frame.stripes());
+            link.sentNanos = state.nowNanos;
+            if (frame.stripes().isEmpty()) {
+                state.send(link, new BulkFrame.Stopped(link.downstream.sentBytes()));
+            }
+            return Optional.empty();
+        }
+
+        @Override
+        public Optional<String> stopped(BulkFrame.Stopped frame) {
+            if (link.stopsDue == 0) {
+                return Optional.of("it sent an unsolicited Stopped frame");
+            }
+            if (frame.sentBytes() < link.receivedBytes || frame.sentBytes() > link.grantedBytes) {
+                return Optional.of("it reported stopping at " + frame.sentBytes() + " bytes, but " + link.receivedBytes
+                        + " were received and its credit is " + link.grantedBytes);
+            }
+            link.stopsDue--;
+            link.grantedBytes = frame.sentBytes();
+            link.settledBytes = frame.sentBytes();
+            return Optional.empty();
+        }
+
+        @Override
+        public Optional<String> grant(BulkFrame.Grant frame) {
+            if (frame.bytes() < link.downstream.grantBytes()) {
+                return Optional.of(
+                        "it reduced the credit from " + link.downstream.grantBytes() + " to " + frame.bytes());
+            }
+            if (frame.bytes() - link.downstream.sentBytes() > TransferSettings.WINDOW_BYTES_MAX) {
+                return Optional.of("it granted an implausible credit of " + frame.bytes() + " bytes after "
+                        + link.downstream.sentBytes() + " were sent");
+            }
+            link.downstream.grant(frame.bytes());
+            return Optional.empty();
+        }
+
+        @Override
+        public Optional<String> request(BulkFrame.Request frame) {
+            List<Integer> indexes = frame.indexes();
+            if (indexes.isEmpty() || indexes.size() > TransferSettings.REQUEST_WINDOW_MAX) {
+                return Optional.of("it requested " + indexes.size() + " chunks at once; the valid range is 1.."
+                        + TransferSettings.REQUEST_WINDOW_MAX);
+            }
+            int last = -1;
+            for (int index : indexes) {
+                if (index <= last || !state.header.allowsChunk(index)) {
+                    return Optional.of(
+                            "it requested chunk " + index + " of " + state.header.chunkCount() + " after " + last);
+                }
+                last = index;
+            }
+            indexes.forEach(this::requested);
+            return Optional.empty();
+        }
+
+        private void requested(int index) {
+            link.peerHas.clear(index);
+            link.downstream.notReceived(index);
+            if (state.chunks.isVerified(index)) {
+                link.downstream.add(index);
+                link.downstream.ask(index);
+            }
+        }
+
+        @Override
+        public Optional<String> pagesWanted(BulkFrame.PagesWanted frame) {
+            if (frame.end() < 1 || frame.end() > state.header.pageCount()) {
+                return Optional.of("it requested " + frame.end() + " pages of " + state.header.pageCount());
+            }
+            link.pagesWanted = frame.end();
+            return Optional.empty();
+        }
+
+        @Override
+        public Optional<String> pureRelay(BulkFrame.PureRelay frame) {
+            link.pureRelay = true;
+            return Optional.empty();
+        }
+
+        @Override
+        public Optional<String> end(BulkFrame.End frame) {
+            return state.isSource && !state.end.isKnown()
+                    ? Optional.of("it announced the end of the stream before the source reached it")
+                    : state.end.heard(frame);
+        }
+    }
+}

@@ -1,0 +1,169 @@
+package dev.banyan.overlay.engine.bulk.transfer;
+
+import java.util.BitSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the source from sending chunks twice after a repair of the group's tree. It applies to <em>unplanned</em>
+ * transfers, in which all chunks follow that tree.
+ *
+ * <p>When a repair connects this node to the source, other members often have chunks that this node lacks. One example
+ * is this node's previous <em>upstream</em> (the neighbour that pushed chunks to it), whose process may only be paused.
+ * This node therefore leaves the new link unused for a <em>grace period</em>, in which it waits for links to such
+ * members. For a limited time after that, it prefers a neighbour that offers missing chunks over the source. The node
+ * is <em>catching up</em> from the start of the grace period until that time is over.
+ */
+final class CatchUp {
+    /**
+     * The index in the arrays that are kept per stripe (a subset of the chunks with its own tree). An unplanned
+     * transfer has only one stripe.
+     */
+    private static final int STRIPE = 0;
+
+    /** There is no grace period if fewer bytes are lacking, because sending them twice costs less than waiting. */
+    private static final long REMAINDER_BYTES_MIN = 1 << 20;
+
+    /**
+     * How long a neighbour is preferred over the source after the grace period, as a multiple of {@link #graceNanos}.
+     * The time is limited because the neighbour may be much slower than the source.
+     */
+    private static final int GRACE_PERIODS_MAX = 15;
+
+    private final TransferState state;
+    private final long graceNanos;
+    private final long pauseNanos;
+
+    private @Nullable BulkPeer sourceLink;
+    private @Nullable BulkPeer lastUpstream;
+    private boolean active;
+    private boolean expectsSource;
+    private long beganNanos = Long.MAX_VALUE;
+    private long receivedBytesAtGrace = -1;
+    private long graceEndsNanos = Long.MIN_VALUE;
+
+    /**
+     * Creates the state for one transfer.
+     *
+     * @param announcedBySource whether this node learnt of the transfer directly from the source, so that its first
+     *     link to the source does not indicate a repair
+     * @param graceNanos the minimum length of a grace period
+     * @param pauseNanos how long this node waits for a previous upstream that has gone silent, counted from the last
+     *     chunk
+     */
+    CatchUp(TransferState state, boolean announcedBySource, long graceNanos, long pauseNanos) {
+        this.state = state;
+        this.expectsSource = announcedBySource;
+        this.graceNanos = graceNanos;
+        this.pauseNanos = pauseNanos;
+    }
+
+    /**
+     * Starts a grace period if a repair has created a new link to the source. None starts if no data has arrived since
+     * the last one began, if this node lacks fewer than {@link #REMAINDER_BYTES_MIN} bytes, or if it only relays the
+     * file without storing it.
+     *
+     * @param current this node's current upstream; null if it has none
+     */
+    void update(@Nullable BulkPeer current) {
+        beganNanos = Math.min(beganNanos, state.nowNanos);
+        lastUpstream = current == null ? lastUpstream : current;
+        if (state.header.isPlanned() || (sourceLink != null && state.links.containsKey(sourceLink.number))) {
+            return;
+        }
+        sourceLink = state.links.values().stream()
+                .filter(link -> link.toSource)
+                .findFirst()
+                .orElse(null);
+        if (sourceLink == null) {
+            return;
+        }
+        boolean isOrphan = !expectsSource && (current == null || current.suspected);
+        boolean isRepair = isOrphan || state.counters.receivedBytes > 0;
+        expectsSource = false;
+        // Start another grace period only if data has arrived since the last one began. Otherwise a flapping link would
+        // renew the grace period indefinitely.
+        if (isRepair && state.counters.receivedBytes > receivedBytesAtGrace && isRemainderLarge()) {
+            receivedBytesAtGrace = state.counters.receivedBytes;
+            active = true;
+            graceEndsNanos = state.nowNanos + graceNanos;
+            if (hasSilentRelay()) {
+                // Before the first chunk, measure the wait for the silent upstream from now. Measured from the start of
+                // the transfer, it might already be over, because the first chunk can take many seconds to arrive on
+                // busy machines.
+                long fromNanos = state.counters.receivedBytes > 0 ? lastProgressNanos() : state.nowNanos;
+                graceEndsNanos = Math.max(graceEndsNanos, fromNanos + pauseNanos);
+            }
+        }
+    }
+
+    /**
+     * Whether the previous upstream has gone silent and is not the source. A crash would have closed its link, so it
+     * may only be paused, and may hold chunks that the source has already sent. If this node has never had an upstream,
+     * returns whether the idle timeout has passed without a chunk.
+     */
+    private boolean hasSilentRelay() {
+        long idleAtNanos = lastProgressNanos() + state.settings.upstreamIdle().toNanos();
+        boolean isIdle = state.nowNanos >= idleAtNanos;
+        return lastUpstream == null ? isIdle : !lastUpstream.toSource && (lastUpstream.suspected || isIdle);
+    }
+
+    private long lastProgressNanos() {
+        return Math.max(beganNanos, state.cameNanos[STRIPE]);
+    }
+
+    private boolean isRemainderLarge() {
+        return !state.pureRelay
+                && state.bytesOf(state.chunks.lackingCount(), state.chunks::lacks) >= REMAINDER_BYTES_MIN;
+    }
+
+    /** Returns the end of the latest grace period, or {@link Long#MIN_VALUE} if none has started. */
+    long graceEndsNanos() {
+        return graceEndsNanos;
+    }
+
+    /**
+     * Returns the upstream to use, which is normally {@code chosen}. If this node is catching up and {@code chosen} is
+     * the source, returns instead a neighbour that offers chunks that this node lacks, if one passes {@link
+     * #mayReplaceSource}. Unless that neighbour is already the upstream, it must offer more such chunks than this node
+     * may request at once. A neighbour that offers chunks but stops sending them is not preferred again. The node
+     * returns to the source when {@link #GRACE_PERIODS_MAX} times the minimum grace period has passed since the grace
+     * period ended.
+     *
+     * @param current this node's current upstream; null if it has none
+     * @param chosen the upstream that the caller would otherwise use
+     */
+    @Nullable
+    BulkPeer upstream(@Nullable BulkPeer current, @Nullable BulkPeer chosen) {
+        if (active && state.nowNanos >= graceEndsNanos + GRACE_PERIODS_MAX * graceNanos) {
+            active = false;
+            return sourceLink != null && sourceLink.isUsable() ? sourceLink : chosen;
+        }
+        if (!active || state.pureRelay || chosen == null || !chosen.toSource) {
+            return chosen;
+        }
+        BitSet missing = state.chunks.missing();
+        if (current != null && current != chosen && current.offersOf(missing) > 0) {
+            if (mayReplaceSource(current) && state.nowNanos < patienceEndsNanos()) {
+                return current;
+            }
+            current.stalled |= !current.suspected;
+        }
+        return state.links.values().stream()
+                .filter(this::mayReplaceSource)
+                .filter(link -> link.offersOf(missing) > state.settings.requestWindow())
+                .findFirst()
+                .orElse(chosen);
+    }
+
+    /**
+     * Returns when the current upstream counts as stalled. A busy neighbour may be silent for the length of a grace
+     * period.
+     */
+    private long patienceEndsNanos() {
+        return state.activeNanos[STRIPE] + graceNanos;
+    }
+
+    private boolean mayReplaceSource(BulkPeer link) {
+        return link.isUsable() && !link.stalled && !link.remote && !link.toSource && !state.atFault.contains(link.peer);
+    }
+}

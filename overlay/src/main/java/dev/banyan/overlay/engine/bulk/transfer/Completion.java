@@ -1,0 +1,38 @@
+package dev.banyan.overlay.engine.bulk.transfer;
+
+import dev.banyan.tree.protocol.LinkRole;
+
+/**
+ * Ends the links (connections) of a transfer that are no longer needed. Once this node has the whole file, it sends all
+ * neighbours the full list of its chunks ({@link BulkFrame.HaveMap}). They cannot infer completion from this node's
+ * earlier reports of new chunks, because a chunk is not reported to the peer that sent it.
+ *
+ * <p>When both ends of a link have the whole file, this node closes the link if the peer has the role {@code PARENT}.
+ * The peer has that role on every link that this node opened. On a link that the peer opened, it can have that role
+ * only if it is this node's parent in the group's tree. Other links are left for the peer to close: the peer opened
+ * them, and would reconnect if this node closed them.
+ */
+final class Completion {
+    private final TransferState state;
+    private boolean told;
+
+    Completion(TransferState state) {
+        this.state = state;
+    }
+
+    void update() {
+        if (!state.isComplete()) {
+            return;
+        }
+        if (!told) {
+            told = true;
+            state.links.values().forEach(state::sendMap);
+        }
+        for (BulkPeer link : state.links.values()) {
+            if (link.complete && link.role == LinkRole.PARENT && !link.done) {
+                link.done = true;
+                state.emit(new TransferEffect.LinkDone(link.number));
+            }
+        }
+    }
+}

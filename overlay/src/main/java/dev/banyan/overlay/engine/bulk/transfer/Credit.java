@@ -1,0 +1,216 @@
+package dev.banyan.overlay.engine.bulk.transfer;
+
+/**
+ * Implements flow control. The <em>window</em> bounds the bytes that are received but not yet stored, and this class
+ * divides it among the links as credit ({@link BulkFrame.Grant}).
+ *
+ * <p>A <em>stripe</em> is every n-th chunk of the file, and an <em>upstream</em> is a peer that pushes stripes to this
+ * node. The upstreams share up to three quarters of the window, in proportion to their stripes. The last quarter is
+ * reserved for chunks that this node requests or <em>pulls</em> (requests at low priority). It also serves a new
+ * upstream while the upstream that it replaces has not yet returned its credit. A <em>dealing</em> source, which pushes
+ * chunks regardless of stripes ({@link FreshChunks}), is granted up to a quarter of the window.
+ *
+ * <p>A <em>cross-site limit</em> caps the rate between this node's site, such as a data centre, and other sites. Under
+ * that limit, credit for a peer in another site is deducted from the <em>allowance</em> ({@link SiteAllowance}), this
+ * transfer's budget of bytes.
+ */
+final class Credit {
+    private static final int GRANT_STEPS = 16;
+
+    /**
+     * Under a cross-site limit, the upstreams in other sites together hold at most the credit that the limit permits in
+     * this time, except that each may hold {@link #REMOTE_CREDIT_CHUNKS_MIN} chunks. The time is long enough to cover
+     * the round trips, and short enough to bound the burst after a stall.
+     */
+    private static final long REMOTE_CREDIT_NANOS = 500_000_000;
+
+    private static final int REMOTE_CREDIT_CHUNKS_MIN = 2;
+
+    /** Only a source on a fast LAN chooses such chunks, or one whose file has more than a terabyte. */
+    private static final int LAN_CHUNK_BYTES_MIN = 2 << 20;
+
+    private static final int AHEAD_CHUNKS_MAX = 4;
+
+    private final TransferState state;
+    private final HoldBack holdBack;
+
+    /**
+     * The bytes of credit that could not be granted since the last {@link #update}, because the allowance was spent.
+     */
+    private long unpaidBytes;
+
+    Credit(TransferState state, HoldBack holdBack) {
+        this.state = state;
+        this.holdBack = holdBack;
+    }
+
+    /**
+     * Extends the credit of each upstream and of a dealing source, if the increase is large enough to justify a frame.
+     */
+    void update() {
+        for (BulkPeer link : state.links.values()) {
+            if (!state.inbound.appliesTo(link)) {
+                update(link);
+            }
+        }
+        state.inbound.linksInTurn().forEach(this::update);
+        state.inbound.need(unpaidBytes);
+        unpaidBytes = 0;
+    }
+
+    /**
+     * Reclaims the unused credit of peers in other sites, because it was granted under the previous cross-site limit.
+     */
+    void limitChanged() {
+        for (BulkPeer link : state.inbound.linksInTurn()) {
+            if (link.unusedBytes() > 0 && link.stopsDue == 0) {
+                state.stop(link);
+                link.toldStripes = StripeSet.NONE;
+            }
+        }
+    }
+
+    private void update(BulkPeer upstream) {
+        StripeSet stripes = state.stripesFrom(upstream);
+        if (upstream.stopsDue > 0) {
+            return;
+        }
+        if (stripes.isEmpty()) {
+            if (state.isDealer(upstream)) {
+                updateDealer(upstream);
+            }
+            return;
+        }
+        long share =
+                (state.windowBytes() / 4 * 3 - state.chunks.unstoredBytes()) / state.stripeCount() * stripes.size();
+        if (runsAhead(stripes)) {
+            share = state.chunks.unstoredBytes() > 0 ? 0 : Math.min(share, state.header.chunkBytes());
+        }
+        long credit = upstream.creditBytes();
+        long extension = Math.min(share - credit, state.freeBytes());
+        if (isWorthAFrame(extension, credit, stripes)) {
+            extension = Math.min(extension, holdBack.pushableBytes(stripes, share) - credit);
+        }
+        if (!isWorthAFrame(extension, credit, stripes)) {
+            return;
+        }
+        if (state.inbound.appliesTo(upstream)) {
+            extension = pay(upstream, stripes, extension);
+        }
+        if (extension > 0) {
+            if (credit < state.header.chunkBytes()) {
+                // The upstream had too little credit for a chunk until now, so its silence does not count as idle time.
+                state.active(upstream);
+            }
+            grant(upstream, extension);
+        }
+    }
+
+    /**
+     * Whether these stripes are far ahead of another one in a transfer on a fast LAN. If the recipients are the
+     * bottleneck, the relay of a leading stripe would soon have to serve its children from its disk instead of from
+     * memory. Such a stripe therefore gets credit for one chunk at a time, and only while this node has nothing else to store.
+     */
+    private boolean runsAhead(StripeSet stripes) {
+        if (state.header.chunkBytes() < LAN_CHUNK_BYTES_MIN) {
+            return false;
+        }
+        int own = 0;
+        int most = 0;
+        for (int stripe = 0; stripe < state.stripeCount(); stripe++) {
+            int lacking = state.chunks.lackingCountOf(stripe);
+            own = stripes.has(stripe) ? Math.max(own, lacking) : own;
+            most = Math.max(most, lacking);
+        }
+        return most - own > AHEAD_CHUNKS_MAX;
+    }
+
+    /**
+     * Returns the bytes of the window that pulls may use: the free bytes, less the credit that the upstreams and a
+     * dealing source are yet to be granted.
+     */
+    long pullableBytes() {
+        long bytes = state.freeBytes();
+        for (BulkPeer link : state.links.values()) {
+            int stripes = state.stripesFrom(link).size();
+            long share = stripes == 0 && state.isDealer(link)
+                    ? state.windowBytes() / 4
+                    : state.windowBytes() / 4 * 3 / state.stripeCount() * stripes;
+            bytes -= Math.max(0, share - link.creditBytes());
+        }
+        return bytes;
+    }
+
+    private void updateDealer(BulkPeer source) {
+        long share = state.windowBytes() / 4;
+        long extension = Math.min(share - source.creditBytes(), state.freeBytes());
+        if (extension >= Math.max(state.header.chunkBytes(), share / 4)) {
+            grant(source, extension);
+        }
+    }
+
+    /**
+     * Returns the part of a credit extension that the allowance covers. Credit is granted in whole chunks, but the
+     * allowance is charged for no more bytes than this node lacks.
+     */
+    private long pay(BulkPeer upstream, StripeSet stripes, long extension) {
+        long chunk = state.header.chunkBytes();
+        long credit = upstream.creditBytes();
+        long lacking = state.lackingBytes(stripes);
+        long most = Math.max(
+                REMOTE_CREDIT_CHUNKS_MIN * chunk,
+                state.inbound.bytesIn(REMOTE_CREDIT_NANOS) / state.stripeCount() * stripes.size());
+        long target = Math.min(Math.min(credit + extension, most), lacking + chunk - 1) / chunk * chunk;
+        long price = Math.min(target, lacking) - credit;
+        if (price <= 0 || state.inbound.spend(upstream, price)) {
+            return target - credit;
+        }
+        long part = state.inbound.balanceBytes() / chunk * chunk;
+        unpaidBytes += price - part;
+        return part > 0 && state.inbound.spend(upstream, part) ? part : 0;
+    }
+
+    private boolean isWorthAFrame(long extension, long credit, StripeSet stripes) {
+        int chunk = state.header.chunkBytes();
+        // The remaining credit and the extension may each be less than a chunk. Grant the extension if their sum is
+        // enough for a chunk.
+        boolean enables = credit < chunk && credit + extension >= chunk;
+        long step = state.windowBytes() / GRANT_STEPS / state.stripeCount() * stripes.size();
+        return enables || extension >= Math.max(chunk, step);
+    }
+
+    /**
+     * Ensures that the peer has {@code bytes} of unused credit. Returns false if the reserved quarter of the window has
+     * no room, or the allowance is spent.
+     */
+    boolean cover(BulkPeer link, long bytes) {
+        long extension = bytes - link.unusedBytes();
+        if (extension > Math.min(state.freeBytes(), state.windowBytes() / 4 - pullCreditBytes())) {
+            return false;
+        }
+        if (extension > 0) {
+            if (!state.inbound.spend(link, extension)) {
+                unpaidBytes = Math.max(unpaidBytes, extension);
+                return false;
+            }
+            grant(link, extension);
+        }
+        return true;
+    }
+
+    /**
+     * Returns the unused credit that was granted for requests: that of peers that push nothing and have not been
+     * instructed to return their credit.
+     */
+    private long pullCreditBytes() {
+        return state.links.values().stream()
+                .filter(link -> !state.isUpstream(link) && !state.isDealer(link) && link.stopsDue == 0)
+                .mapToLong(BulkPeer::creditBytes)
+                .sum();
+    }
+
+    private void grant(BulkPeer link, long extension) {
+        link.grantedBytes += extension;
+        state.send(link, new BulkFrame.Grant(link.grantedBytes));
+    }
+}

@@ -1,0 +1,70 @@
+package dev.banyan.overlay.engine.bulk.transfer;
+
+/**
+ * Obtains digest pages (the digests and checksums of consecutive chunks) far ahead of their chunks, so that this node
+ * or a peer can search a previous version of the file for those chunks. Each member forwards the request to its
+ * upstream, the neighbour that pushes chunks to it, until the request reaches the source.
+ */
+final class EarlyPages {
+    /**
+     * The stripe (a subset of the chunks with its own tree) whose upstream is asked for the pages. The tree of every
+     * stripe begins at the source, so any stripe would do.
+     */
+    private static final int STRIPE = 0;
+
+    /**
+     * The maximum number of pages that are requested and have not arrived. They take 170 KB, which every link can
+     * buffer.
+     */
+    private static final int TOGETHER = 64;
+    /** Pages are requested in steps: after this number of pages has arrived, the same number is requested again. */
+    private static final int STEP = 32;
+
+    private final TransferState state;
+    private int wantedHere;
+
+    EarlyPages(TransferState state) {
+        this.state = state;
+    }
+
+    /** Sets the number of pages that this node needs to search its previous version. */
+    void want(int count) {
+        wantedHere = count;
+    }
+
+    /** Returns the number of pages, from the start of the file, that this node or a peer currently wants early. */
+    int end() {
+        int end = 0;
+        if (wantedHere > 0) {
+            int held = state.pages.nextClearBit(0);
+            end = Math.min(wantedHere, held / STEP * STEP + TOGETHER);
+        }
+        for (BulkPeer link : state.links.values()) {
+            end = Math.max(end, link.pagesWanted);
+        }
+        return end;
+    }
+
+    /** Whether this node lacks a page that is wanted early. */
+    boolean isWaiting() {
+        return state.pages.nextClearBit(0) < end();
+    }
+
+    void update() {
+        int end = end();
+        if (end == 0) {
+            return;
+        }
+        BulkPeer upstream = state.upstreams[STRIPE];
+        boolean lacksPages = !state.isSource && state.pages.nextClearBit(0) < end;
+        if (lacksPages && upstream != null && end > upstream.pagesAsked) {
+            upstream.pagesAsked = end;
+            state.send(upstream, new BulkFrame.PagesWanted(end));
+        }
+        for (BulkPeer link : state.links.values()) {
+            if (link.pagesWanted > 0 && link.mapReceived) {
+                state.sendPages(link, 0, link.pagesWanted);
+            }
+        }
+    }
+}

@@ -1,0 +1,155 @@
+package dev.banyan.overlay.engine.bulk.transfer;
+
+import dev.banyan.tree.protocol.TreeProtocol;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.NavigableSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Keeps one slow neighbour from delaying the <em>end game</em>, the phase in which only the last few chunks of a file
+ * are lacking. A <em>stripe</em> is every n-th chunk of the file, and its <em>upstream</em> is the neighbour that
+ * pushes those chunks to this node. This class identifies the chunks that are late from their upstream, so that {@link
+ * Repairs} can request them from a second neighbour. The first copy to arrive is used, and the upstreams are notified
+ * at once so that they do not send another.
+ *
+ * <p>The deadline of a chunk is derived from the average interval between chunks over the whole transfer. Recent
+ * intervals would not work: an upstream that has been slow for a while would never appear late.
+ */
+final class EndGame {
+    /** The end game covers at most 1/32 of the chunks, so little is wasted even if all of them arrive twice. */
+    private static final int FILE_PARTS = 32;
+    /**
+     * A chunk is late after this multiple of the time that the remaining chunks of its stripe take at the average rate,
+     * but never sooner than {@link TransferSettings#upstreamIdle}.
+     */
+    private static final int LATE_TIMES = 3;
+
+    /** The link of the upstream that should push a chunk, and the time at which the chunk becomes late. */
+    private record Turn(int link, long lateNanos) {}
+
+    private final TransferState state;
+    private final TreeMap<Integer, Turn> turns = new TreeMap<>();
+    /** The chunks that are being verified and were expected from two neighbours. */
+    private final BitSet cameFirst = new BitSet();
+
+    private long receivedCount;
+    /**
+     * The start of the period over which the average interval between chunks is measured. It lies just before the
+     * arrival of the first chunk, and is moved forward by any time that this node spends without an upstream. The
+     * period ends at {@link #cameNanos}, the arrival of the latest chunk.
+     */
+    private long beganNanos;
+
+    private long cameNanos;
+    private long lookedNanos;
+    private boolean alone;
+
+    EndGame(TransferState state) {
+        this.state = state;
+    }
+
+    /** Updates the upstream and the deadline of each remaining chunk. */
+    void update() {
+        measure();
+        if (!isOn()) {
+            turns.clear();
+            return;
+        }
+        BitSet lacking = state.chunks.lacking();
+        turns.keySet().removeIf(index -> !lacking.get(index));
+        lacking.stream().forEach(this::update);
+    }
+
+    private void measure() {
+        long count = state.counters.receivedBytes / state.header.chunkBytes();
+        if (count > receivedCount) {
+            receivedCount = count;
+            cameNanos = state.nowNanos;
+        }
+        if (alone || count == 0) {
+            beganNanos += state.nowNanos - lookedNanos;
+            cameNanos = Math.max(cameNanos, beganNanos);
+        }
+        lookedNanos = state.nowNanos;
+        alone = !state.hasUpstream();
+    }
+
+    /**
+     * Whether the end game has begun. At least as many chunks must have arrived as are lacking, so that the rate is
+     * known. A node that only relays the file because it cannot store it ({@link PureRelay}) has no end game. Such a
+     * node counts as lacking only the chunks that its peers currently need, so that count can be small long before the
+     * end of the transfer.
+     */
+    private boolean isOn() {
+        int count = state.chunks.lackingCount();
+        int most = Math.min(state.settings.endGameChunks(), state.header.chunkCount() / FILE_PARTS);
+        return count > 0 && count <= most && count <= receivedCount && !state.pureRelay;
+    }
+
+    private void update(int index) {
+        BulkPeer upstream = state.upstreams[state.stripeOf(index)];
+        Turn turn = turns.get(index);
+        if (upstream == null || upstream.wrong.get(index)) {
+            turns.remove(index);
+        } else if (turn == null || turn.link() != upstream.number) {
+            turns.put(index, new Turn(upstream.number, state.nowNanos + patienceNanos(state.stripeOf(index))));
+        }
+    }
+
+    /** Returns the timeout for the remaining chunks of the stripe. */
+    private long patienceNanos(int stripe) {
+        long gapNanos = (cameNanos - beganNanos) / receivedCount * state.stripeCount();
+        return Math.max(
+                state.settings.upstreamIdle().toNanos(), LATE_TIMES * gapNanos * state.chunks.lackingCountOf(stripe));
+    }
+
+    /**
+     * Returns the late chunks that have not been requested. They are in descending order: the upstreams push in
+     * ascending order, so the highest chunk is the least likely to arrive twice.
+     */
+    NavigableSet<Integer> late() {
+        TreeSet<Integer> late = new TreeSet<>(Comparator.reverseOrder());
+        turns.forEach((index, turn) -> {
+            boolean asked = state.chunks.asked().containsKey(index) || state.refetch.containsKey(index);
+            if (!asked && isLate(index, turn.link())) {
+                late.add(index);
+            }
+        });
+        return late;
+    }
+
+    /**
+     * Whether the link is the chunk's upstream and has missed its deadline. That upstream still pushes the chunk
+     * without a request.
+     */
+    boolean isLate(int index, int link) {
+        Turn turn = turns.get(index);
+        return turn != null && turn.link() == link && turn.lateNanos() <= state.nowNanos;
+    }
+
+    /** Records the arrival of a lacking chunk, before its verification. */
+    void came(int index) {
+        cameFirst.set(index, turns.containsKey(index) && state.chunks.asked().containsKey(index));
+    }
+
+    /** Notifies the upstreams at once if a valid chunk was expected from two neighbours, to prevent a duplicate. */
+    void verified(int index) {
+        if (cameFirst.get(index)) {
+            cameFirst.clear(index);
+            ProgressNotifier.flushToUpstreams(state);
+        }
+    }
+
+    /** When the next chunk becomes late, or {@link TreeProtocol#NEVER}. */
+    long nextWakeNanos() {
+        long next = TreeProtocol.NEVER;
+        for (Turn turn : turns.values()) {
+            if (turn.lateNanos() > state.nowNanos) {
+                next = Math.min(next, turn.lateNanos());
+            }
+        }
+        return next;
+    }
+}

@@ -1,0 +1,180 @@
+package dev.banyan.overlay.engine.bulk.transfer;
+
+import java.util.BitSet;
+
+/**
+ * Tracks <em>fresh</em> chunks: those that this node has, but that no other relay in its site has yet. A <em>relay</em>
+ * is a member that forwards chunks, and a <em>site</em> is a set of members that share a fast network. At the source
+ * (the member that sends the file), the fresh chunks are those that it has not sent to a relay. At a neighbour of the
+ * source, they are the chunks from the source that the neighbour has not forwarded to a relay.
+ *
+ * <p>The source normally follows the <em>plan</em> made by the root of the tree, which assigns each stripe (every n-th
+ * chunk) to one relay. If a relay falls behind, the source stops following the plan and <em>deals</em> instead: it
+ * sends each fresh chunk to whichever relay can take it (Mutualcast: Li, Chou and Zhang 2005). The source serves the
+ * {@linkplain BulkFrame.Pull pulls} (low-priority chunk requests) of relays only when no fresh chunk is left.
+ */
+final class FreshChunks {
+    private static final int PUSHED_SOON_CHUNKS = 16;
+
+    private final TransferState state;
+    private final BitSet fresh = new BitSet();
+    private boolean dealing;
+    private boolean hasCompleteCopy;
+
+    /** At the source: the bytes that members have pulled. */
+    private long pulledBytes;
+
+    /**
+     * At the source: the bytes dealt to relays that cannot forward them fast enough. The other members will probably
+     * pull these chunks from the source again.
+     */
+    private long surplusBytes;
+
+    FreshChunks(TransferState state) {
+        this.state = state;
+    }
+
+    void add(int index) {
+        for (BulkPeer link : state.links.values()) {
+            if (isRelay(link) && link.offers(index)) {
+                return;
+            }
+        }
+        fresh.set(index);
+    }
+
+    /** Records that the peer has the chunk, or is being sent it. */
+    void heldBy(BulkPeer link, int index) {
+        if (isRelay(link)) {
+            fresh.clear(index);
+        }
+    }
+
+    /**
+     * Handles a {@link BulkFrame.HaveMap}, in which the peer lists the chunks that it has. If the peer is a relay,
+     * those chunks are no longer fresh, unless it keeps them only temporarily in memory ({@link PureRelay}).
+     */
+    void mapReceived(BulkPeer link) {
+        if (isRelay(link) && !link.pureRelay) {
+            fresh.andNot(link.peerHas);
+            hasCompleteCopy |= link.complete;
+        }
+    }
+
+    /**
+     * Handles a closed link. A dealing source marks that peer's chunks as fresh again if no other relay has them. It
+     * does not do so if any relay has reported that it has the whole file.
+     */
+    void lost(BulkPeer link) {
+        if (dealing && !hasCompleteCopy) {
+            link.offered(state.chunks.verified()).stream().forEach(this::add);
+        }
+    }
+
+    private boolean isRelay(BulkPeer link) {
+        return !link.remote && !link.toSource && (link.status.serves() || !link.isPulling());
+    }
+
+    boolean has(int index) {
+        return fresh.get(index);
+    }
+
+    boolean isEmpty() {
+        return fresh.isEmpty();
+    }
+
+    int count() {
+        return fresh.cardinality();
+    }
+
+    /** Whether this node is a source that deals chunks instead of following the plan. */
+    boolean isDealing() {
+        return dealing;
+    }
+
+    /**
+     * Makes the source begin to deal if a relay has fallen behind. It does not begin if a neighbour in this site cannot
+     * pull, as in a transfer without a plan.
+     */
+    void update() {
+        if (!state.isSource || dealing) {
+            return;
+        }
+        boolean behind = false;
+        for (BulkPeer link : state.links.values()) {
+            if (link.mapReceived && !link.remote && !link.sharesLoad) {
+                return;
+            }
+            behind |= state.load.lags(link) || (link.status.backlogged() && link.status.saturated());
+        }
+        dealing = behind;
+    }
+
+    /** Whether the source deals to this peer. */
+    boolean dealsTo(BulkPeer link) {
+        return dealing
+                && link.isPulling()
+                && link.serves()
+                && (!link.status.backlogged()
+                        || isWithinCap(surplusBytes * (state.links.size() - 1))
+                        || isOnlyRelay(link));
+    }
+
+    private boolean isOnlyRelay(BulkPeer link) {
+        return state.links.values().stream().noneMatch(other -> other.serves() && !other.peer.equals(link.peer));
+    }
+
+    /** Returns the lowest fresh chunk that can be dealt to the peer, or -1. */
+    int next(BulkPeer link) {
+        for (int index = fresh.nextSetBit(0); index >= 0; index = fresh.nextSetBit(index + 1)) {
+            if (link.status.pulled().has(index) && !link.peerHas.get(index) && !isPushed(index)) {
+                return link.downstream.maySend(state.header.chunkLength(index)) ? index : -1;
+            }
+        }
+        return -1;
+    }
+
+    /** Whether a relay that still follows the plan is about to be sent the chunk. */
+    private boolean isPushed(int index) {
+        for (BulkPeer link : state.links.values()) {
+            Downstream pushed = link.downstream;
+            if (pushed.pushes(index)
+                    && isRelay(link)
+                    && link.isUsable()
+                    && pushed.maySend(state.header.chunkLength(index))
+                    && index - pushed.firstToPush()
+                            < PUSHED_SOON_CHUNKS * pushed.stripes().count()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    void dealt(BulkPeer link, int bytes) {
+        surplusBytes += link.status.backlogged() ? bytes : 0;
+    }
+
+    void pulled(int bytes) {
+        pulledBytes += bytes;
+    }
+
+    /**
+     * Whether the source serves the peer's pulls. A relay must wait until the source has sent every chunk once. A
+     * member that does not relay is dealt no chunks, so it need not wait. No pull is served once the pulled bytes, plus
+     * one copy of the file, reach the number of copies in the setting {@code max-source-copies}, unless that is 0.
+     */
+    boolean allowsPulls(BulkPeer link) {
+        boolean awaitsPage = state.header.kind().isCompleteAtStart() && state.pages.length() < state.header.pageCount();
+        return ((fresh.isEmpty() && !awaitsPage) || !isRelay(link)) && isWithinCap(pulledBytes);
+    }
+
+    /** Whether a dealing source would decline pulls because it has reached {@code max-source-copies}. */
+    boolean isCapped() {
+        return dealing && !isWithinCap(pulledBytes);
+    }
+
+    private boolean isWithinCap(long extraBytes) {
+        double copies = state.settings.sourceCopiesMax();
+        return copies == 0 || extraBytes + state.header.chunkBytes() <= (copies - 1) * state.chunks.verifiedBytes();
+    }
+}

@@ -1,0 +1,89 @@
+package dev.banyan.overlay.engine.bulk.transfer;
+
+import dev.banyan.tree.protocol.TreeProtocol;
+import java.util.BitSet;
+
+/**
+ * Keeps neighbours from sending chunks that this node may have on disk, until the data on disk has been compared with
+ * the chunks' digests. Otherwise a fast network would deliver all of these chunks before a busy disk has returned the
+ * first one.
+ *
+ * <p>An <em>upstream</em> is a neighbour that pushes a <em>stripe</em> (every n-th chunk of the file) to this node. It
+ * sends its chunks in ascending order, so this node grants flow-control {@link Credit} only for the chunks before the
+ * first one that may be on disk. If there is no {@linkplain #progressed progress} for the time {@code
+ * banyan.bulk.compare-patience}, the node accepts all chunks while the comparison continues.
+ */
+final class HoldBack {
+    private final TransferState state;
+    private final long patienceNanos;
+    private BitSet mayHave = new BitSet();
+    private long progressNanos;
+
+    HoldBack(TransferState state) {
+        this.state = state;
+        this.patienceNanos = state.settings.comparePatience().toNanos();
+    }
+
+    /** Replaces the set of chunks that may be on disk. */
+    void set(BitSet chunks) {
+        mayHave = (BitSet) chunks.clone();
+        progressed();
+    }
+
+    /**
+     * Restarts the timeout. Called when a batch of chunk digests or a chunk has arrived, or when data on disk has been
+     * compared with the digests.
+     */
+    void progressed() {
+        progressNanos = state.nowNanos;
+    }
+
+    /** Stops holding back chunks once the timeout has expired. */
+    void update() {
+        if (state.nowNanos - progressNanos >= patienceNanos) {
+            mayHave.clear();
+        }
+    }
+
+    /** Whether any unverified chunk may be on disk. */
+    boolean isActive() {
+        mayHave.andNot(state.chunks.verified());
+        return !mayHave.isEmpty();
+    }
+
+    /** Whether the chunk may be on disk, and therefore must not be requested yet. */
+    boolean holds(int index) {
+        return mayHave.get(index);
+    }
+
+    /**
+     * Returns the credit that an upstream may have for the given stripes. Of the chunks in these stripes that this node
+     * has not received, the credit covers those before the first one that may be on disk.
+     *
+     * @param mostBytes the credit if none of these chunks may be on disk
+     * @return bytes, at most {@code mostBytes}
+     */
+    long pushableBytes(StripeSet stripes, long mostBytes) {
+        if (mayHave.isEmpty()) {
+            return mostBytes;
+        }
+        BitSet inHand = state.chunks.inHand();
+        long bytes = 0;
+        for (int index = inHand.nextClearBit(0);
+                index < state.header.chunkCount() && bytes < mostBytes;
+                index = inHand.nextClearBit(index + 1)) {
+            if (stripes.has(index)) {
+                if (mayHave.get(index)) {
+                    return bytes;
+                }
+                bytes += state.header.chunkBytes();
+            }
+        }
+        return mostBytes;
+    }
+
+    /** When the timeout expires, or {@link TreeProtocol#NEVER} if nothing is held back. */
+    long nextWakeNanos() {
+        return mayHave.isEmpty() ? TreeProtocol.NEVER : progressNanos + patienceNanos;
+    }
+}

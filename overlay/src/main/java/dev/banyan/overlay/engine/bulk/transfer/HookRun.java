@@ -1,0 +1,59 @@
+package dev.banyan.overlay.engine.bulk.transfer;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The status of a member's hook: the program that its operator has configured to run for each received file.
+ *
+ * @param over whether the hook has ended, or will not run
+ * @param exitCode the program's exit code; -1 while it runs, or if it produced none; -2 if it was {@link #skipped}
+ * @param output the last lines of its output, followed by the reason if there is no exit code; at most {@value
+ *     #LINES_MAX} lines and about {@value #CHARS_MAX} characters in all
+ */
+public record HookRun(boolean over, int exitCode, List<String> output) {
+    /** Maximum number of lines in {@link #output}. */
+    public static final int LINES_MAX = 5;
+    /** Approximate maximum number of characters in {@link #output}. */
+    public static final int CHARS_MAX = 400;
+    /** The hook is running or queued. */
+    public static final HookRun UNDER_WAY = new HookRun(false, -1, List.of());
+
+    /** Negative, which older nodes report as a failure without an exit code. */
+    private static final int SKIPPED = -2;
+
+    public HookRun {
+        output = UntrustedText.lastLines(output, LINES_MAX, CHARS_MAX);
+    }
+
+    /** Returns the status of a program that has exited by itself. */
+    public static HookRun ended(int exitCode, List<String> output) {
+        return new HookRun(true, exitCode, output);
+    }
+
+    /**
+     * Returns the status of a hook that failed without an exit code.
+     *
+     * @param output the program's output, if it was started
+     */
+    public static HookRun failed(String why, List<String> output) {
+        List<String> lines = new ArrayList<>(output);
+        lines.add(why);
+        return new HookRun(true, -1, lines);
+    }
+
+    /** Returns the status of a hook that this source may not start. */
+    public static HookRun skipped(String source) {
+        return new HookRun(true, SKIPPED, List.of("not run: banyan.receive.hook-from does not name " + source));
+    }
+
+    /** Whether the hook was {@link #skipped}. */
+    public boolean wasSkipped() {
+        return exitCode == SKIPPED;
+    }
+
+    /** Whether the program has exited with code 0. */
+    public boolean worked() {
+        return over && exitCode == 0;
+    }
+}

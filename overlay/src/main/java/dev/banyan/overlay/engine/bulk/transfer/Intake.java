@@ -1,0 +1,166 @@
+package dev.banyan.overlay.engine.bulk.transfer;
+
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * Validates incoming chunks and digest pages (the SHA-256 digests of consecutive chunks). Each is accepted, or dropped
+ * with a reason. A protocol violation also closes the link.
+ */
+final class Intake {
+    /**
+     * Multiplied by {@code badChunkLimit}, this gives the number of failed verifications of one chunk at
+     * which the transfer fails on this node.
+     */
+    private static final int WRONG_LIMITS = 10;
+
+    private final TransferState state;
+    private final Repairs repairs;
+    private final AccessMeter meter;
+    /** The number of failed verifications of each chunk of which no valid copy has arrived yet. */
+    private final TreeMap<Integer, Integer> wrong = new TreeMap<>();
+
+    Intake(TransferState state, Repairs repairs, AccessMeter meter) {
+        this.state = state;
+        this.repairs = repairs;
+        this.meter = meter;
+    }
+
+    /**
+     * Handles a received digest page.
+     *
+     * @return whether the page is kept
+     */
+    boolean page(int number, int page, int bytes, long handle) {
+        BulkPeer link = state.links.get(number);
+        if (link == null) {
+            return drop(handle, TransferEffect.DropReason.LINK_CLOSED);
+        }
+        if (page < 0 || page >= state.header.pageCount() || bytes != state.header.pageBytes(page)) {
+            String what = "page " + page + " of " + state.header.pageCount() + " with " + bytes + " bytes";
+            state.protocolError(link, what);
+            return drop(handle, TransferEffect.DropReason.PROTOCOL_ERROR);
+        }
+        if (state.recovering) {
+            return drop(handle, TransferEffect.DropReason.NOT_WANTED);
+        }
+        link.peerPages.set(page);
+        state.active(link);
+        if (state.pages.get(page)) {
+            return drop(handle, TransferEffect.DropReason.DUPLICATE);
+        }
+        state.pages.set(page);
+        state.emit(new TransferEffect.KeepPage(page, handle));
+        return true;
+    }
+
+    /**
+     * Handles a received chunk.
+     *
+     * @return whether the chunk is passed on for verification
+     */
+    boolean chunk(int number, int index, int bytes, int wireBytes, long handle) {
+        BulkPeer link = state.links.get(number);
+        if (link == null) {
+            state.counters.strayBytes += bytes;
+            return drop(handle, TransferEffect.DropReason.LINK_CLOSED);
+        }
+        Optional<String> fault = fault(link, index, bytes);
+        if (fault.isPresent()) {
+            state.protocolError(link, fault.get());
+            return drop(handle, TransferEffect.DropReason.PROTOCOL_ERROR);
+        }
+        link.receivedBytes += link.pulls.delivered(index, state.nowNanos) ? 0 : bytes;
+        state.inbound.refund(link, bytes - wireBytes);
+        came(link, state.stripeOf(index));
+        link.peerHas.set(index);
+        link.news.clear(index);
+        link.downstream.remove(index);
+        state.counters.receivedBytes += bytes;
+        meter.received(wireBytes);
+        if (state.chunks.isInHand(index)) {
+            state.counters.duplicateBytes += bytes;
+            return drop(handle, TransferEffect.DropReason.DUPLICATE);
+        }
+        if (!state.chunks.lacks(index)) {
+            state.counters.strayBytes += bytes;
+            return drop(handle, TransferEffect.DropReason.NOT_WANTED);
+        }
+        state.refetch.remove(index);
+        repairs.came(index, number);
+        state.puller.received(index);
+        state.chunks.received(index, number);
+        state.emit(new TransferEffect.Verify(index, handle, !state.pureRelay));
+        return true;
+    }
+
+    private void came(BulkPeer link, int stripe) {
+        if (state.upstreams[stripe] == link) {
+            state.came(stripe);
+            link.pushedNanos = state.nowNanos;
+        }
+    }
+
+    private Optional<String> fault(BulkPeer link, int index, int bytes) {
+        if (index < 0 || index >= state.header.chunkCount()) {
+            return Optional.of("it sent chunk " + index + " of " + state.header.chunkCount());
+        }
+        if (bytes != state.header.chunkLength(index)) {
+            return Optional.of("it sent chunk " + index + " with " + bytes + " bytes instead of "
+                    + state.header.chunkLength(index));
+        }
+        if (bytes > link.creditBytes() && !link.pulls.outstanding.containsKey(index)) {
+            return Optional.of("it exceeded its credit of " + link.grantedBytes + " bytes");
+        }
+        if (!state.pages.get(state.header.pageOf(index))) {
+            return Optional.of("it sent chunk " + index + " before its digest page");
+        }
+        return Optional.empty();
+    }
+
+    /**
+     * Handles a chunk with a wrong digest. The chunk is requested again, from another peer if possible. A link on which
+     * {@code badChunkLimit} such chunks have arrived is closed.
+     *
+     * @return the reason to fail the transfer if the chunk has failed so often that the expected digest itself may be
+     *     wrong; otherwise empty
+     */
+    Optional<String> rejected(int index) {
+        int from = state.chunks.rejected(index);
+        state.counters.rejectedChunks++;
+        state.refetch.put(index, from);
+        BulkPeer link = state.links.get(from);
+        int times = wrong.merge(index, 1, Integer::sum);
+        if (times >= WRONG_LIMITS * state.settings.badChunkLimit()) {
+            wrong.remove(index);
+            return Optional.of("chunk " + index + " failed verification " + times + " times"
+                    + (link == null ? "" : ", most recently from " + link.peer) + "; send the file again");
+        }
+        if (link != null) {
+            blame(link, index);
+        }
+        return Optional.empty();
+    }
+
+    /** Resets the failure count of a chunk that has passed verification. */
+    void verified(int index) {
+        wrong.remove(index);
+    }
+
+    private void blame(BulkPeer link, int index) {
+        link.wrong.set(index);
+        link.badChunks++;
+        if (link.badChunks >= state.settings.badChunkLimit()) {
+            state.close(
+                    link,
+                    TransferEffect.CloseCause.BAD_CHUNKS,
+                    link.peer + " sent " + link.badChunks + " chunks with a wrong digest");
+        }
+    }
+
+    private boolean drop(long handle, TransferEffect.DropReason reason) {
+        TransferEffect.DropReason why = state.over ? TransferEffect.DropReason.TRANSFER_OVER : reason;
+        state.emit(new TransferEffect.Drop(handle, why));
+        return false;
+    }
+}

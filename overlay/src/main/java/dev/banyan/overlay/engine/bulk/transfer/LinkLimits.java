@@ -1,0 +1,59 @@
+package dev.banyan.overlay.engine.bulk.transfer;
+
+import dev.banyan.tree.protocol.LinkRole;
+import java.util.Optional;
+
+/**
+ * Bounds the number of links (connections to peers) of one transfer. Each class of peers has its own limit, so that the
+ * recipients that this node serves cannot displace the links over which it receives the file. There are three classes:
+ *
+ * <ul>
+ *   <li>recipients that accept no connections;
+ *   <li>peers that are not in the first class and have dialled this node from another <em>site</em> (a location, such
+ *       as a data centre);
+ *   <li>all remaining peers.
+ * </ul>
+ */
+final class LinkLimits {
+    /**
+     * The factor by which the limit is higher for links that peers in other sites have dialled. A central site may
+     * serve many branch sites. Each link to a branch is much slower than this node's own network connection, so this
+     * node can serve more such links.
+     */
+    private static final int OTHER_SITES_FACTOR = 4;
+
+    private enum PeerClass {
+        ORDINARY,
+        OUTBOUND_RECIPIENT,
+        FROM_OTHER_SITE
+    }
+
+    private LinkLimits() {}
+
+    /**
+     * Whether there is room for another link. The group's root assigns this node the parents from which it receives the
+     * file, and the first link to such a parent is always admitted.
+     */
+    static boolean admit(TransferState state, BulkPeer link) {
+        PeerClass own = classOf(link);
+        long count = state.links.values().stream()
+                .filter(other -> classOf(other) == own)
+                .count();
+        return count < limitFor(state, link)
+                || (state.plannedParents.contains(Optional.of(link.peer))
+                        && state.links.values().stream().noneMatch(other -> other.peer.equals(link.peer)));
+    }
+
+    /** Returns the maximum number of links in the class of the given link. */
+    static int limitFor(TransferState state, BulkPeer link) {
+        int factor = classOf(link) == PeerClass.FROM_OTHER_SITE ? OTHER_SITES_FACTOR : 1;
+        return factor * state.settings.linkLimit() + (state.isSource ? state.header.sourcePeerCount() : 0);
+    }
+
+    private static PeerClass classOf(BulkPeer link) {
+        if (!link.peer.isDialable() && !link.toSource) {
+            return PeerClass.OUTBOUND_RECIPIENT;
+        }
+        return link.remote && link.role == LinkRole.CHILD ? PeerClass.FROM_OTHER_SITE : PeerClass.ORDINARY;
+    }
+}

@@ -1,0 +1,105 @@
+package dev.banyan.overlay.engine.bulk.transfer;
+
+/**
+ * Measures how quickly one link sends the chunks that this node hands to it. Only recent behaviour counts, and a new
+ * link to the same peer starts without history. A <em>period</em> is {@link SendLoad#PERIOD_NANOS}.
+ */
+final class LinkLoad {
+
+    /**
+     * A link that takes this many times longer for a chunk than another link is limited by its own path, not by the
+     * uplink that both share.
+     */
+    private static final int MUCH_SLOWER = 3;
+
+    private static final int BURST_COUNT_MAX = 8;
+
+    /** Caps the estimated duration of a burst in {@link #yieldsTo}, unless a single chunk takes longer. */
+    private static final long BURST_NANOS_MAX = 125_000_000;
+
+    /** The moving average of the number of chunks sent per period. */
+    double chunksPerPeriod;
+
+    /** The number of chunks sent in the current period. */
+    int sentCount;
+
+    /**
+     * One bit for each of the latest periods, set if the link had chunks that were waiting for the network when it was
+     * checked in that period. Bit 0 is the current period.
+     */
+    int limitedHistory;
+
+    /**
+     * One bit for each of the latest periods, set if the peer reported that it receives chunks faster than it can
+     * forward them ({@link BulkFrame.Status#backlogged}). Bit 0 is the period that ended last.
+     */
+    int backloggedHistory;
+
+    /**
+     * The number of consecutive periods in which the link had a backlog of chunks to push, that is, to send without a
+     * request from the peer.
+     */
+    int backlogPeriods;
+
+    /** The number of chunks that the peer had at the end of the last period. */
+    int peerChunkCount;
+
+    /**
+     * Whether the peer had far fewer chunks than the other peers at the end of the last period; see {@link Stragglers}.
+     */
+    boolean peerTrails;
+
+    /** When the link began to send its current chunk, or finished its last one. */
+    long sinceNanos;
+
+    private long chunkNanos;
+
+    /**
+     * The length of the current burst: the number of chunks sent since the link last paused. The socket's send buffer
+     * accepts the first chunks of a burst at once, but they still count, because they occupy the uplink for as long as
+     * the others do.
+     */
+    private int burstCount;
+
+    /** Records that an idle link begins to send a chunk. */
+    void resumed(long nowNanos) {
+        burstCount = nowNanos - sinceNanos > chunkNanos ? 0 : burstCount;
+        sinceNanos = nowNanos;
+    }
+
+    void sent(long nowNanos) {
+        burstCount = Math.min(BURST_COUNT_MAX, burstCount + 1);
+        sentCount++;
+        chunkNanos = (chunkNanos + nowNanos - sinceNanos) / 2;
+        sinceNanos = nowNanos;
+    }
+
+    void endPeriod() {
+        chunksPerPeriod = (chunksPerPeriod + sentCount) / 2;
+        sentCount = 0;
+        limitedHistory <<= 1;
+    }
+
+    /** Returns the approximate number of chunks that the link sends in one period. */
+    int recentCount() {
+        return Math.max(sentCount, (int) chunksPerPeriod);
+    }
+
+    /** Whether chunks waited for the network in at least {@code checks} of the latest {@code checks + 1} periods. */
+    boolean wasPathLimited(int checks) {
+        return Integer.bitCount(limitedHistory & ((2 << checks) - 1)) >= checks;
+    }
+
+    /**
+     * Whether this link should pause to leave the uplink to another link, which is busy. The pause is {@code weight}
+     * times the duration of this link's last burst, and {@link #BURST_NANOS_MAX} caps that duration. This link does not
+     * pause if the busy link takes more than {@link #MUCH_SLOWER} times as long for a chunk.
+     *
+     * @param weight how many times more of the uplink the busy link should get than this link; 0 for no pause
+     */
+    boolean yieldsTo(LinkLoad busy, int weight, long nowNanos) {
+        return nowNanos - sinceNanos
+                        < Math.min(weight * chunkNanos * burstCount, weight * Math.max(BURST_NANOS_MAX, chunkNanos))
+                && Math.max(busy.chunkNanos, nowNanos - busy.sinceNanos) <= MUCH_SLOWER * chunkNanos;
+    }
+}

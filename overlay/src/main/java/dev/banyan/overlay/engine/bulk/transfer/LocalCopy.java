@@ -1,0 +1,236 @@
+package dev.banyan.overlay.engine.bulk.transfer;
+
+import java.util.BitSet;
+
+/**
+ * The state of this node's copy of the file in one transfer. The copy begins with <em>recovery</em>, the check for a
+ * partial copy from before a restart. It ends when it is <em>committed</em> (given its final name), abandoned or
+ * cancelled.
+ *
+ * <p>The <em>source</em> is the member that sends the file, and a <em>link</em> is a connection to a peer. A <em>digest
+ * page</em> holds the SHA-256 digests of consecutive chunks. A <em>have-map</em> lists the chunks that a member has. A
+ * <em>pure relay</em> is a member that cannot store the file and only forwards chunks from memory.
+ */
+final class LocalCopy {
+    private static final int NO_LINK = -1;
+
+    private final TransferState state;
+    private final Intake intake;
+    private final Pusher pusher;
+    private final EndGame endGame;
+    private final HoldBack holdBack;
+    private final PureRelay relay;
+    private final PageMaker pageMaker;
+    private final ProgressNotifier news;
+    private MemberState memberState;
+    private boolean finishing;
+
+    LocalCopy(
+            TransferState state,
+            Intake intake,
+            Pusher pusher,
+            EndGame endGame,
+            HoldBack holdBack,
+            PureRelay relay,
+            PageMaker pageMaker,
+            ProgressNotifier news) {
+        this.state = state;
+        this.intake = intake;
+        this.pusher = pusher;
+        this.endGame = endGame;
+        this.holdBack = holdBack;
+        this.relay = relay;
+        this.pageMaker = pageMaker;
+        this.news = news;
+        this.memberState = state.isSource ? new MemberState.Verified() : new MemberState.Receiving(0);
+    }
+
+    /** Returns this node's progress or result. */
+    MemberState memberState() {
+        return memberState instanceof MemberState.Receiving
+                ? new MemberState.Receiving(state.chunks.verifiedBytes())
+                : memberState;
+    }
+
+    // ---- existing data
+
+    /** Ends recovery with the chunks and digest pages that an earlier run of the node left on disk. */
+    void recovered(Bitmap storedChunks, Bitmap pages) {
+        if (state.over || !state.recovering) {
+            return;
+        }
+        resume(storedChunks, pages);
+        holdBack.progressed();
+        state.chunks.verified().stream().forEach(index -> pusher.verified(index, NO_LINK));
+        endRecovery();
+    }
+
+    private void resume(Bitmap storedChunks, Bitmap pages) {
+        TransferHeader header = state.header;
+        if (!header.allowsBitmaps(storedChunks, pages)) {
+            throw new IllegalArgumentException("resume of " + header.id() + " with bitmaps of the wrong size");
+        }
+        BitSet stored = storedChunks.toBitSet();
+        if (stored.stream().anyMatch(index -> !pages.get(header.pageOf(index)))) {
+            throw new IllegalArgumentException("resume of " + header.id() + " with chunks whose pages are missing");
+        }
+        state.chunks.addStored(stored);
+        state.pages.or(pages.toBitSet());
+    }
+
+    /** Ends recovery, and sends the have-map on the links that opened during it. */
+    private void endRecovery() {
+        state.recovering = false;
+        state.links.values().forEach(state::sendMap);
+    }
+
+    /**
+     * Keeps peers from sending these chunks, which may already be on disk, until the local data has been compared with
+     * the digests; see {@link HoldBack}.
+     */
+    void mayHave(Bitmap chunks) {
+        if (!state.over && !state.pureRelay) {
+            holdBack.set(chunks.toBitSet());
+        }
+    }
+
+    /** Adds chunks that were found locally, verified and stored. */
+    void found(Bitmap chunks) {
+        if (state.over || state.pureRelay) {
+            return;
+        }
+        holdBack.progressed();
+        BitSet found = chunks.toBitSet();
+        found.and(state.chunks.lacking());
+        if (found.stream().anyMatch(index -> !state.pages.get(state.header.pageOf(index)))) {
+            throw new IllegalStateException("chunks of " + state.header.id() + " found without their pages");
+        }
+        state.chunks.addStored(found);
+        found.stream().forEach(index -> {
+            intake.verified(index);
+            state.chunks.unask(index);
+            pusher.verified(index, NO_LINK);
+        });
+        state.puller.reconsider();
+        ProgressNotifier.flushToUpstreams(state);
+    }
+
+    // ---- incoming chunks
+
+    void verified(int index) {
+        if (!state.over) {
+            intake.verified(index);
+            int from = state.chunks.verified(index);
+            pusher.verified(index, from);
+            endGame.verified(index);
+        }
+    }
+
+    void rejected(int index) {
+        if (!state.over) {
+            intake.rejected(index).ifPresent(this::lose);
+        }
+    }
+
+    void stored(int index) {
+        // A write that was in progress when the file was abandoned may still complete.
+        if (state.over || state.pureRelay) {
+            return;
+        }
+        if (!state.chunks.isUnstored(index)) {
+            throw new IllegalStateException("chunk " + index + " was stored unexpectedly");
+        }
+        state.chunks.stored(index);
+    }
+
+    /** Source only: records a computed digest page, and makes its chunks available to the peers. */
+    void pageMade(int page) {
+        if (state.over) {
+            return;
+        }
+        if (!pageMaker.made(page)) {
+            throw new IllegalStateException("page " + page + " of " + state.header.id() + " was not requested");
+        }
+        state.pages.set(page);
+        int first = state.header.firstChunk(page);
+        BitSet chunks = new BitSet();
+        chunks.set(first, first + state.header.pageChunks(page));
+        state.chunks.addStored(chunks);
+        chunks.stream().forEach(index -> pusher.verified(index, NO_LINK));
+    }
+
+    // ---- completion and failure
+
+    void finishIfComplete() {
+        if (!state.isSource && !finishing && state.header.kind().sendsChunks() && state.isComplete()) {
+            finishing = true;
+            state.emit(new TransferEffect.Finish());
+        }
+    }
+
+    /** Records the result of the commit, unless this node's result is already final. */
+    void ended(MemberState last) {
+        if (!memberState.isFinal()) {
+            becomes(last);
+        }
+    }
+
+    private void becomes(MemberState next) {
+        memberState = next;
+        news.progressEnded();
+        state.emit(new TransferEffect.Progressed(next));
+    }
+
+    /**
+     * Handles a file that cannot be read or written. A recipient becomes a {@link PureRelay}, and a source ends the
+     * transfer.
+     */
+    void unusable(String reason) {
+        if (state.isSource) {
+            failSource(reason);
+        } else {
+            lose(reason);
+        }
+    }
+
+    /**
+     * Abandons the local copy, and makes this node a pure relay. On the source, which has nothing to relay without the
+     * file, the transfer fails instead.
+     */
+    void lose(String reason) {
+        if (state.isSource) {
+            failSource(reason);
+        }
+        if (state.over || state.pureRelay) {
+            return;
+        }
+        boolean hadFile = memberState.isFinal();
+        holdBack.set(new BitSet());
+        relay.begin();
+        if (state.recovering) {
+            endRecovery();
+        }
+        if (!hadFile) {
+            becomes(new MemberState.Failed(reason));
+        }
+    }
+
+    void failSource(String reason) {
+        if (!state.over) {
+            becomes(new MemberState.Failed(reason));
+            cancel("the source failed: " + reason);
+        }
+    }
+
+    /** Closes all links and ends the transfer on this node. */
+    void cancel(String reason) {
+        if (state.over) {
+            return;
+        }
+        for (BulkPeer link : state.links.values()) {
+            state.close(link, TransferEffect.CloseCause.TRANSFER_OVER, reason);
+        }
+        state.over = true;
+        holdBack.set(new BitSet());
+    }
+}

@@ -1,0 +1,127 @@
+package dev.banyan.overlay.engine.bulk.transfer;
+
+import java.util.Optional;
+
+/** A member's progress or result in a transfer. */
+public sealed interface MemberState {
+    /** Calls the visitor's method for this state. */
+    <R> R accept(Visitor<R> visitor);
+
+    /** The member has not reported on the transfer yet. */
+    record Waiting() implements MemberState {
+        @Override
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.waiting(this);
+        }
+    }
+
+    /**
+     * The member is receiving the file, or is its source.
+     *
+     * @param verifiedBytes the bytes that the member has verified; 0 at the source
+     * @param cutOff true if the member cannot connect to a member that would send it some of the chunks; otherwise
+     *     empty. Only a transfer to selected members, rather than to the whole group, reports this
+     */
+    record Receiving(long verifiedBytes, Optional<Boolean> cutOff) implements MemberState {
+        /** Creates the state of a member that is not cut off. */
+        public Receiving(long verifiedBytes) {
+            this(verifiedBytes, Optional.empty());
+        }
+
+        @Override
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.receiving(this);
+        }
+    }
+
+    /**
+     * A final state: the member has verified the whole file and stored it under its final name. In a <em>dry run</em>,
+     * which sends no chunks, the member has only determined how much data it would need.
+     *
+     * @param hook the status of the member's <em>hook</em>, the program that it runs for each received file; empty if
+     *     it runs none for this file
+     * @param lackingBytes in a dry run, the bytes that the member would need; otherwise empty
+     * @param saved the bytes that the member did not have to receive, for example because it found them in a previous
+     *     version of the file
+     */
+    record Verified(Optional<HookRun> hook, Optional<Long> lackingBytes, Optional<SavedBytes> saved)
+            implements MemberState {
+        /** Creates the state of a member that runs no hook. */
+        public Verified() {
+            this(Optional.empty());
+        }
+
+        /** Creates the state with only the status of a hook. */
+        public Verified(Optional<HookRun> hook) {
+            this(hook, Optional.empty(), Optional.empty());
+        }
+
+        /** Returns this state with the member's savings. */
+        public Verified with(SavedBytes savings) {
+            return new Verified(hook, lackingBytes, Optional.of(savings));
+        }
+
+        @Override
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.verified(this);
+        }
+    }
+
+    /** Final: the member will not have the file. */
+    record Failed(String reason) implements MemberState {
+        public Failed {
+            reason = UntrustedText.reason(reason);
+        }
+
+        @Override
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.failed(this);
+        }
+    }
+
+    /**
+     * The member was evicted from the group's member list before it had the file. This state is final unless the member
+     * returns.
+     */
+    record Gone() implements MemberState {
+        @Override
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.gone(this);
+        }
+    }
+
+    /** The member left the group before it had the file. This state is final unless the member returns. */
+    record Left() implements MemberState {
+        @Override
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.left(this);
+        }
+    }
+
+    /** Whether the member has a result, successful or not. */
+    default boolean isFinal() {
+        return !(this instanceof Waiting || this instanceof Receiving);
+    }
+
+    /** Whether no further report is expected: the state is final, and no hook is still running. */
+    default boolean isSettled() {
+        return isFinal()
+                && !(this instanceof Verified verified
+                        && verified.hook().filter(run -> !run.over()).isPresent());
+    }
+
+    /** One method per kind. */
+    interface Visitor<R> {
+        R waiting(Waiting state);
+
+        R receiving(Receiving state);
+
+        R verified(Verified state);
+
+        R failed(Failed state);
+
+        R gone(Gone state);
+
+        R left(Left state);
+    }
+}

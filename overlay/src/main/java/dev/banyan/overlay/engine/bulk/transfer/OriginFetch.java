@@ -1,0 +1,41 @@
+package dev.banyan.overlay.engine.bulk.transfer;
+
+import java.nio.charset.StandardCharsets;
+
+/**
+ * One download from an origin, such as a web server or a registry. The root of the group's tree grants one member a
+ * lease to download the content, and that member becomes the source of the transfer.
+ *
+ * @param key the cache key: equal keys mean equal content, whichever member downloads it; 1 to 1024 bytes of UTF-8
+ * @param grant the epoch of the lease, which starts at 1 and increases when the download is reassigned to another
+ *     member
+ * @param preloaded whether the recipients that the transfer's header names receive the content without requesting it
+ */
+public record OriginFetch(String key, long grant, boolean preloaded) {
+    private static final int KEY_BYTES_MAX = 1024;
+
+    public OriginFetch {
+        requireKey(key);
+        if (grant < 1) {
+            throw new IllegalArgumentException("the lease epoch must be positive, was " + grant);
+        }
+    }
+
+    /** Creates an on-demand download, which only members that request the content receive. */
+    public OriginFetch(String key, long grant) {
+        this(key, grant, false);
+    }
+
+    /**
+     * Validates a cache key and returns it.
+     *
+     * @throws IllegalArgumentException if it is empty or too long
+     */
+    public static String requireKey(String key) {
+        int bytes = key.getBytes(StandardCharsets.UTF_8).length;
+        if (bytes < 1 || bytes > KEY_BYTES_MAX) {
+            throw new IllegalArgumentException("a cache key must have 1.." + KEY_BYTES_MAX + " bytes, had " + bytes);
+        }
+        return key;
+    }
+}

@@ -1,0 +1,60 @@
+package dev.banyan.overlay.engine.bulk.transfer;
+
+/**
+ * Schedules the computation of digest pages (the SHA-256 digests of consecutive chunks) at the source, the node that
+ * sends the file. Pages are computed one at a time. The computation stays {@link TransferState#pagesAhead} pages ahead
+ * of the chunks that the source sends. It runs further ahead if a recipient asks for pages before their chunks ({@link
+ * EarlyPages}).
+ */
+final class PageMaker {
+    private final TransferState state;
+    private final EarlyPages early;
+    private int next;
+    private boolean making;
+
+    PageMaker(TransferState state, EarlyPages early) {
+        this.state = state;
+        this.early = early;
+    }
+
+    /**
+     * Records that a page has been computed. Returns false, without effect, unless it is the page that this class was
+     * waiting for.
+     */
+    boolean made(int page) {
+        boolean expected = making && page == next;
+        if (expected) {
+            making = false;
+            next++;
+        }
+        return expected;
+    }
+
+    /** Requests the computation of the next page if that page is needed and no other page is being computed. */
+    void update() {
+        if (state.isSource && !making && next < state.header.pageCount() && isDue()) {
+            making = true;
+            state.emit(new TransferEffect.MakePage(next));
+        }
+    }
+
+    private boolean isDue() {
+        return next < state.pagesAhead()
+                || next < early.end()
+                || (state.fresh.isDealing() && state.fresh.count() < state.pagesAhead() * state.header.chunksPerPage())
+                || state.links.values().stream().anyMatch(this::waits);
+    }
+
+    /**
+     * Whether the peer needs another page. The source can offer only the chunks whose page has been computed. The peer
+     * needs a page if the source sends it chunks, and those left to send fill fewer than {@link
+     * TransferState#pagesAhead} pages. It also needs one if it stores the file and already has every chunk that the
+     * source can offer. That applies even if the peer gets its chunks from other members, because it can switch to the
+     * source only if the source has more chunks to offer.
+     */
+    private boolean waits(BulkPeer link) {
+        boolean runsDry = link.downstream.isOn()
+                && link.downstream.toPushCount() < state.pagesAhead() * state.header.chunksPerPage();
+        return runsDry || (link.mapReceived && !link.pureRelay && link.downstream.isEmpty());
+    }
+}

@@ -1,0 +1,99 @@
+package dev.banyan.overlay.engine.bulk.transfer;
+
+import dev.banyan.tree.protocol.NodeId;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Spreads a stripe over several connections (<em>links</em>) if packet loss keeps a single connection from using the
+ * available bandwidth. A <em>stripe</em> is every n-th chunk of the file, and is distributed along its own tree. The
+ * <em>plan</em>, which the group's root computes, assigns each member a parent in each stripe.
+ *
+ * <p>The parent, which sends the stripe, detects the loss. The child opens the additional links and splits each of its
+ * stripes into {@link #COUNT} smaller ones. That needs no new plan, because the frame with which the child requests
+ * stripes ({@link BulkFrame.Upstream}) states the stripe count.
+ */
+public final class ParallelLinks {
+    /** The number of links to one peer, including the first. */
+    public static final int COUNT = 4;
+
+    /** The maximum number of peers with parallel links, in each direction. */
+    private static final int PEERS_MAX = 4;
+
+    /**
+     * Stripes are split only if the plan has at most this many. A larger plan already uses enough connections. Also,
+     * more stripes can need more memory, because the receive window holds at least two chunks per stripe.
+     */
+    private static final int STRIPES_MAX = 8;
+
+    private final TransferState state;
+    private final Set<NodeId> receivers = new TreeSet<>();
+    private final Set<NodeId> senders = new TreeSet<>();
+    private List<Optional<NodeId>> plan = List.of();
+
+    ParallelLinks(TransferState state) {
+        this.state = state;
+    }
+
+    /**
+     * Records that packet loss limits this node's send rate on the link, so that the loss is reported to the peer. No
+     * loss is reported if {@link #PEERS_MAX} other peers have been recorded already.
+     */
+    void lossLimited(BulkPeer link) {
+        if (receivers.size() < PEERS_MAX) {
+            receivers.add(link.peer);
+        }
+        link.lossy = receivers.contains(link.peer);
+    }
+
+    void planned(List<Optional<NodeId>> parents) {
+        plan = parents;
+    }
+
+    /** Returns the parent of each stripe. If the stripes are split, the list has an entry for each smaller stripe. */
+    List<Optional<NodeId>> parents() {
+        int copies = senders.isEmpty() || plan.size() > STRIPES_MAX ? 1 : COUNT;
+        return Collections.nCopies(copies, plan).stream().flatMap(List::stream).toList();
+    }
+
+    /**
+     * Requests parallel links to the parents that have newly reported packet loss, within the limits {@link #PEERS_MAX}
+     * and {@link #STRIPES_MAX}. A parent that cannot be dialled is skipped. Returns true if this call has selected the
+     * first parent for parallel links, because {@link #parents} then starts to split the stripes.
+     */
+    boolean update() {
+        boolean wasEmpty = senders.isEmpty();
+        for (BulkPeer link : state.links.values()) {
+            boolean isNew = link.status.lossy()
+                    && senders.size() < PEERS_MAX
+                    && plan.size() <= STRIPES_MAX
+                    && link.peer.isDialable()
+                    && plan.contains(Optional.of(link.peer))
+                    && senders.add(link.peer);
+            if (isNew && usableLinks(link.peer).size() == 1) {
+                state.emit(new TransferEffect.ParallelLinksWanted(link.peer));
+            }
+        }
+        return wasEmpty && !senders.isEmpty();
+    }
+
+    /**
+     * Returns the parallel link on which to request the stripe from the parent. Returns null if this node uses no
+     * parallel links to that parent, or if they are not all usable.
+     */
+    @Nullable
+    BulkPeer linkOf(int stripe, NodeId parent) {
+        List<BulkPeer> links = senders.contains(parent) ? usableLinks(parent) : List.of();
+        return links.size() < COUNT ? null : links.get(stripe / plan.size());
+    }
+
+    private List<BulkPeer> usableLinks(NodeId peer) {
+        return state.links.values().stream()
+                .filter(link -> link.isUsable() && link.peer.equals(peer))
+                .toList();
+    }
+}

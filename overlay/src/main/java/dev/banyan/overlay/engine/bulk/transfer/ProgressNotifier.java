@@ -1,0 +1,163 @@
+package dev.banyan.overlay.engine.bulk.transfer;
+
+import dev.banyan.tree.protocol.TreeProtocol;
+import java.util.BitSet;
+import java.util.List;
+
+/**
+ * Reports verified chunks to neighbours, and progress to the caller of {@link TransferCore}. Both kinds of report are
+ * collected, and sent at most once per {@code haveInterval}, unless another class calls {@link #flush} or {@link
+ * #flushToUpstreams}.
+ *
+ * <p>A peer can have this node push whole <em>stripes</em> (a stripe is every n-th chunk of the file), or can
+ * <em>pull</em> individual chunks from whichever neighbour has them. A peer gets no reports for the stripes that this
+ * node pushes to it, because it gets the chunks themselves. The exception is a link that <em>lags</em>: the chunks to
+ * push accumulate faster than the link carries them.
+ */
+final class ProgressNotifier {
+    /** Maximum number of ranges reported to one peer at a time. The rest wait for the next interval. */
+    private static final int RANGES_MAX = 64;
+
+    /** Pulled chunks are scattered, so up to this many are listed in one frame. */
+    private static final int LISTED_MAX = 1024;
+
+    /**
+     * A pulling peer that already has all the reported chunks uses the report only to estimate their rarity. Such
+     * reports are sent only once in this many intervals, unless the peer pushes stripes to this node.
+     */
+    private static final int LAZY_INTERVALS = 8;
+
+    private final TransferState state;
+    private long lastFlushNanos;
+    private int flushCount;
+    private long toldBytes;
+    private boolean begun;
+
+    ProgressNotifier(TransferState state) {
+        this.state = state;
+    }
+
+    /** Sends the reports that are due. */
+    void update() {
+        if (!begun) {
+            begun = true;
+            lastFlushNanos = state.nowNanos;
+        }
+        if (state.nowNanos < nextWakeNanos()) {
+            return;
+        }
+        lastFlushNanos = state.nowNanos;
+        flushCount++;
+        for (BulkPeer link : state.links.values()) {
+            if (isDue(link) && (flushCount % LAZY_INTERVALS == 0 || isUrgent(link))) {
+                flush(state, link);
+            }
+        }
+        if (progressIsDue()) {
+            toldBytes = state.chunks.verifiedBytes();
+            state.emit(new TransferEffect.Progressed(new MemberState.Receiving(toldBytes)));
+        }
+    }
+
+    /**
+     * Discards the progress that has not been reported yet. Called when this node reports its result of the transfer,
+     * because a later progress report would override that result.
+     */
+    void progressEnded() {
+        toldBytes = state.chunks.verifiedBytes();
+    }
+
+    long nextWakeNanos() {
+        return anythingIsDue() ? lastFlushNanos + state.settings.haveInterval().toNanos() : TreeProtocol.NEVER;
+    }
+
+    private boolean anythingIsDue() {
+        if (progressIsDue()) {
+            return true;
+        }
+        for (BulkPeer link : state.links.values()) {
+            if (isDue(link)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /**
+     * Reports at once to all peers that push stripes to this node, because they may be about to push chunks that this
+     * node already has.
+     */
+    static void flushToUpstreams(TransferState state) {
+        state.links.values().stream().filter(state::isUpstream).forEach(link -> flush(state, link));
+    }
+
+    /** Reports to one peer at once. Returns false if there were too many ranges to report all of them. */
+    static boolean flush(TransferState state, BulkPeer link) {
+        BitSet due = due(state, link);
+        if (link.sharesLoad
+                && (link.isPulling() || !state.puller.stripes().isEmpty())
+                && !state.pureRelay
+                && !due.isEmpty()
+                && due.cardinality() <= LISTED_MAX) {
+            List<Integer> indexes = due.stream().boxed().toList();
+            state.send(link, new BulkFrame.HaveList(indexes));
+            indexes.forEach(link.news::clear);
+            return true;
+        }
+        int first = due.nextSetBit(0);
+        for (int ranges = 0; first >= 0 && ranges < RANGES_MAX; ranges++) {
+            int end = endOfRange(state, link, first);
+            state.send(link, new BulkFrame.Have(first, end - 1));
+            link.news.clear(first, end);
+            first = due.nextSetBit(end);
+        }
+        return first < 0;
+    }
+
+    /**
+     * Returns the chunks to report to the peer. Callers must not modify the set. This method runs for every event that
+     * the {@link TransferCore} handles, and may have to exclude thousands of pushed chunks, so it uses only bulk set
+     * operations.
+     */
+    private static BitSet due(TransferState state, BulkPeer link) {
+        // If this node has told the peer that the link lags, also report the chunks of the pushed stripes. The peer is
+        // about to pull, and must know which chunks are available.
+        if (link.news.isEmpty() || !link.downstream.isOn() || link.toldStatus.lagging()) {
+            return link.news;
+        }
+        BitSet due = new BitSet();
+        if (!link.downstream.pushesAll()) {
+            due.or(link.news);
+            due.andNot(link.downstream.ofPushedStripes(state.header.chunkCount()));
+        }
+        return due;
+    }
+
+    /**
+     * Returns the exclusive end of the range of chunks to report that begins at {@code first}. If this node stores the
+     * file, instead of only forwarding chunks from memory, the range extends over verified chunks that were already
+     * reported. This merges the short ranges that interleaved stripes would otherwise produce.
+     */
+    private static int endOfRange(TransferState state, BulkPeer link, int first) {
+        return state.pureRelay
+                ? link.news.nextClearBit(first)
+                : state.chunks.verified().nextClearBit(first);
+    }
+
+    private boolean progressIsDue() {
+        return !state.isSource && !state.pureRelay && !state.over && state.chunks.verifiedBytes() != toldBytes;
+    }
+
+    private boolean isUrgent(BulkPeer link) {
+        if (!link.isPulling() || state.isUpstream(link)) {
+            return true;
+        }
+        BitSet useful = (BitSet) link.news.clone();
+        useful.andNot(link.peerHas);
+        return !useful.isEmpty();
+    }
+
+    private boolean isDue(BulkPeer link) {
+        return !link.news.isEmpty() && !due(state, link).isEmpty();
+    }
+}

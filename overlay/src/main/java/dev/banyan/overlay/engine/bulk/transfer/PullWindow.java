@@ -1,0 +1,86 @@
+package dev.banyan.overlay.engine.bulk.transfer;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * The pulls (low-priority chunk requests, {@link BulkFrame.Pull}) that this node has sent on one link and that are
+ * still outstanding. The <em>window</em> is the limit on their number. It grows while the peer delivers the chunks, and
+ * shrinks when the peer declines a pull.
+ */
+final class PullWindow {
+    /**
+     * The maximum number of outstanding pulls on a link. This node disconnects a peer that has more than twice as many
+     * pulls waiting to be served here.
+     */
+    static final int SIZE_MAX = 256;
+
+    private static final int SIZE_FIRST = 2;
+
+    /** The window does not grow for this long after a decline. */
+    private static final long HOLD_NANOS = 1_000_000_000;
+
+    /** Maps each outstanding chunk to the time at which it was pulled, oldest first. */
+    final Map<Integer, Long> outstanding = new LinkedHashMap<>();
+
+    /** The moving average of the time from sending a pull to receiving its chunk. */
+    long latencyNanos;
+
+    private int size = SIZE_FIRST;
+    private int pushedCount;
+    private long pushedUntilNanos = Long.MIN_VALUE;
+    private long growsNanos = Long.MIN_VALUE;
+
+    int room() {
+        return size - outstanding.size();
+    }
+
+    /** When the oldest outstanding chunk was pulled; {@link Long#MAX_VALUE} if there is none. */
+    long oldestNanos() {
+        return outstanding.isEmpty()
+                ? Long.MAX_VALUE
+                : outstanding.values().iterator().next();
+    }
+
+    /** Records the arrival of a chunk, and returns whether it was pulled. */
+    boolean delivered(int index, long nowNanos) {
+        Long sinceNanos = outstanding.isEmpty() ? null : outstanding.remove(index);
+        if (sinceNanos == null) {
+            pushed(nowNanos);
+            return false;
+        }
+        latencyNanos += (nowNanos - sinceNanos - latencyNanos) / (latencyNanos == 0 ? 1 : 4);
+        if (nowNanos >= growsNanos && 2 * (outstanding.size() + 1) > size) {
+            size = Math.min(SIZE_MAX, size + 1);
+        }
+        return true;
+    }
+
+    /**
+     * Records a chunk that the peer sent without a pull. While no pull is outstanding and none has been delivered yet,
+     * the window is set to the number of such chunks that arrive within a period of {@link SpareCapacity#QUEUE_NANOS}.
+     * Pulls then begin at the rate that the link has already reached, and need not ramp up on a path with a long round
+     * trip.
+     */
+    private void pushed(long nowNanos) {
+        if (latencyNanos == 0 && outstanding.isEmpty()) {
+            if (nowNanos >= pushedUntilNanos) {
+                size = Math.max(SIZE_FIRST, pushedCount);
+                pushedCount = 0;
+                pushedUntilNanos = nowNanos + SpareCapacity.QUEUE_NANOS;
+            }
+            pushedCount = Math.min(SIZE_MAX, pushedCount + 1);
+            size = Math.max(size, pushedCount);
+        }
+    }
+
+    /** Records a decline, and returns whether the chunk was outstanding. */
+    boolean declined(int index, long nowNanos) {
+        if (outstanding.remove(index) == null) {
+            return false;
+        }
+        size = Math.max(1, Math.min(size - 1, outstanding.size() + 1));
+        growsNanos = nowNanos + HOLD_NANOS;
+        return true;
+    }
+}

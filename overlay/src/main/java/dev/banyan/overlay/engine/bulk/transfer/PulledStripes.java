@@ -1,0 +1,164 @@
+package dev.banyan.overlay.engine.bulk.transfer;
+
+import dev.banyan.tree.backoff.Backoff;
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.TreeProtocol;
+import java.time.Duration;
+import java.util.BitSet;
+
+/**
+ * Decides which stripes this node {@linkplain BulkFrame.Pull pulls} chunk by chunk, instead of having one neighbour,
+ * the stripe's <em>upstream</em>, push them. A <em>stripe</em> is every n-th chunk of the file.
+ *
+ * <p>A stripe is pulled once its upstream reports that it has fallen behind in pushing, or that it pulls the stripe
+ * itself. It is also pulled once the source has begun to send chunks regardless of their stripes (see {@link
+ * FreshChunks}). Pulling requires a peer other than the source that supports pulls and is in this node's <em>site</em>
+ * (its local network). The source never pulls, nor does a node that only relays chunks for others. For further
+ * exceptions, see {@link #update} and {@link #needsParent}.
+ *
+ * <p>If the pulls stall, all stripes are pushed again for a while. {@link UpstreamChoice} then chooses their upstreams,
+ * and can also use peers that do not serve this node's pulls, such as those in other sites.
+ */
+final class PulledStripes {
+    /**
+     * The minimum time without a chunk after which the pulls count as stalled. The timeout is three times the longest
+     * recent interval between the chunks of a stripe if that is longer; see {@link TransferState#patienceNanos(long)}.
+     */
+    private static final long STALL_NANOS = 4_000_000_000L;
+
+    /**
+     * Replaces {@link #STALL_NANOS} while a peer that is not suspected of having failed has yet to answer a pull. The
+     * peer may be sending a large chunk on a slow link.
+     */
+    private static final long OUTSTANDING_STALL_NANOS = 30_000_000_000L;
+
+    /** The back-off after each stall, during which all stripes are pushed instead of pulled. */
+    private static final Backoff PAUSE = Backoff.of(Duration.ofSeconds(10), Duration.ofMinutes(5));
+
+    private final TransferState state;
+    private StripeSet stripes = StripeSet.NONE;
+    private long progressNanos;
+    private long resumesNanos = Long.MIN_VALUE;
+    private long pauseNanos;
+    private boolean hasPulled;
+
+    PulledStripes(TransferState state) {
+        this.state = state;
+    }
+
+    StripeSet get() {
+        return stripes;
+    }
+
+    /** When the last chunk of the pulled stripes arrived, or the set of these stripes changed. */
+    long progressNanos() {
+        return progressNanos;
+    }
+
+    void received(int index) {
+        if (stripes.has(index)) {
+            progressNanos = state.nowNanos;
+            pauseNanos = state.nowNanos - pauseNanos > resumesNanos ? 0 : pauseNanos;
+        }
+    }
+
+    /**
+     * Chooses the stripes to pull, and returns whether they have changed.
+     *
+     * @param needsPush whether this node is comparing local data with the chunk digests. It must not pull then, because
+     *     only an upstream sends digests ahead of their chunks
+     */
+    boolean update(boolean needsPush) {
+        if (state.nowNanos >= nextWakeNanos()) {
+            stalled();
+        }
+        boolean may = !state.isSource && !state.pureRelay && !needsPush && state.nowNanos >= resumesNanos;
+        long chosen = may && (!stripes.isEmpty() || hasStatus()) ? choose() : 0;
+        if (chosen == stripes.stripes() && (chosen == 0 || stripes.count() == state.stripeCount())) {
+            return false;
+        }
+        stripes = chosen == 0 ? StripeSet.NONE : new StripeSet(state.stripeCount(), chosen);
+        progressNanos = state.nowNanos;
+        if (!hasPulled) {
+            hasPulled = true;
+            state.emit(new TransferEffect.PeersWanted());
+        }
+        return true;
+    }
+
+    private void stalled() {
+        BitSet lacking = state.ofStripes(state.chunks.lacking(), stripes);
+        boolean exists = state.header.kind().isCompleteAtStart();
+        for (BulkPeer link : state.links.values()) {
+            exists |= link.offersOf(lacking) > 0;
+            if (link.pulls.oldestNanos() <= state.nowNanos - OUTSTANDING_STALL_NANOS) {
+                state.close(link, TransferEffect.CloseCause.STALLED, link.peer + " does not respond to pulls");
+            }
+        }
+        // Lengthen the pause only if the source or a peer has chunks that this node lacks. Otherwise the pulls are not
+        // at fault: the source is still waiting for the content, which it reads from a pipe or downloads.
+        pauseNanos = PAUSE.nextNanos(exists ? pauseNanos : 0);
+        resumesNanos = state.nowNanos + pauseNanos;
+    }
+
+    private boolean hasStatus() {
+        for (BulkPeer link : state.links.values()) {
+            if (link.status.lagging() || link.isPulling()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private long choose() {
+        long chosen = 0;
+        boolean sourceDeals = false;
+        boolean hasPeers = false;
+        for (BulkPeer link : state.links.values()) {
+            sourceDeals |= link.toSource && link.isPulling();
+            hasPeers |= !link.toSource && link.sharesLoad;
+        }
+        for (int stripe = 0; stripe < state.plannedParents.size(); stripe++) {
+            BulkPeer upstream = state.upstreams[stripe];
+            boolean wanted = stripes.has(stripe)
+                    || sourceDeals
+                    || (upstream != null
+                            && (upstream.status.lagging()
+                                    || upstream.status.pulled().has(stripe)));
+            if (wanted && hasPeers && !needsParent(stripe, sourceDeals)) {
+                chosen |= 1L << stripe;
+            }
+        }
+        return chosen;
+    }
+
+    /**
+     * Whether the stripe must stay pushed, because this node cannot pull it from the parent that the group's root has
+     * assigned for the stripe.
+     */
+    private boolean needsParent(int stripe, boolean sourceDeals) {
+        NodeId parent = state.plannedParents.get(stripe).orElse(null);
+        for (BulkPeer link : state.links.values()) {
+            boolean onlyPushes =
+                    !link.sharesLoad || link.pureRelay || (link.toSource && !(sourceDeals && state.relays));
+            if (onlyPushes && link.mapReceived && link.peer.equals(parent)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** When the pulls count as stalled, or {@link TreeProtocol#NEVER}. */
+    long nextWakeNanos() {
+        if (stripes.isEmpty() || state.lackingBytes(stripes) == 0) {
+            return TreeProtocol.NEVER;
+        }
+        long patienceNanos = state.patienceNanos(STALL_NANOS);
+        for (BulkPeer link : state.links.values()) {
+            if (link.isUsable() && !link.pulls.outstanding.isEmpty()) {
+                return progressNanos + Math.max(patienceNanos, OUTSTANDING_STALL_NANOS);
+            }
+        }
+        return progressNanos + patienceNanos;
+    }
+}

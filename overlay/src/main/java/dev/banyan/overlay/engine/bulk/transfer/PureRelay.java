@@ -1,0 +1,125 @@
+package dev.banyan.overlay.engine.bulk.transfer;
+
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+
+/**
+ * Lets a recipient that can no longer store the file continue to relay it from memory, so that its subtree still
+ * receives the file. Such a <em>pure relay</em> wants exactly the chunks that its downstream peers (those to which it
+ * pushes) lack. It keeps each chunk in memory until it has been sent to all of them, and therefore runs at the rate of
+ * the slowest one.
+ *
+ * <p>An <em>upstream</em> is a peer that pushes chunks to this node. Each upstream pushes certain <em>stripes</em>; a
+ * stripe is every n-th chunk of the file.
+ */
+final class PureRelay {
+    private final TransferState state;
+    private boolean wanted;
+
+    PureRelay(TransferState state) {
+        this.state = state;
+    }
+
+    /**
+     * Makes this node a pure relay: discards the stored chunks, and tells all peers that this node is now a pure relay.
+     */
+    void begin() {
+        BitSet lacking = state.chunks.lacking();
+        state.pureRelay = true;
+        state.chunks.fileLost();
+        state.refetch.clear();
+        state.emit(new TransferEffect.AbandonFile());
+        for (BulkPeer link : state.links.values()) {
+            link.news.clear();
+            link.wanted.clear();
+            link.wanted.or(lacking);
+            link.downstream.retain(state.chunks.verified());
+            state.send(link, new BulkFrame.PureRelay());
+        }
+        wantWhatIsNeeded();
+    }
+
+    /**
+     * Updates the wanted chunks from the needs of the downstream peers, and releases chunks that none of them needs.
+     */
+    void update() {
+        if (state.pureRelay) {
+            forgetRelayed();
+            wantWhatIsNeeded();
+            wantLinks();
+        }
+    }
+
+    private void wantWhatIsNeeded() {
+        state.chunks.want(state.neededByReceivers(null));
+        state.links.values().stream().filter(state::isUpstream).forEach(this::tell);
+    }
+
+    /**
+     * Tells an upstream how the set of chunks that this node wants from it has changed. Newly wanted chunks are
+     * requested now. Chunks that are no longer wanted are queued for a {@link BulkFrame.Have}, which stops the upstream
+     * from sending them. Sending the whole set ({@link BulkFrame.HaveMap}) would make the upstream resend the chunks
+     * that are in flight.
+     */
+    private void tell(BulkPeer upstream) {
+        BitSet wanted = state.wantedFrom(upstream);
+        BitSet less = (BitSet) upstream.wanted.clone();
+        less.andNot(state.chunks.inHand());
+        less.andNot(wanted);
+        BitSet more = (BitSet) wanted.clone();
+        more.andNot(upstream.wanted);
+        upstream.wanted.clear();
+        upstream.wanted.or(wanted);
+        upstream.news.andNot(more);
+        upstream.news.or(less);
+        ask(upstream, more);
+    }
+
+    /**
+     * Requests the given chunks from the upstream. Skips chunks that are not in the upstream's stripes, and chunks that
+     * are already requested or queued for a retry.
+     */
+    private void ask(BulkPeer upstream, BitSet chunks) {
+        List<Integer> asked = new ArrayList<>();
+        for (int index = chunks.nextSetBit(0); index >= 0; index = chunks.nextSetBit(index + 1)) {
+            boolean pulled = state.chunks.asked().containsKey(index) || state.refetch.containsKey(index);
+            if (!pulled && state.upstreams[state.stripeOf(index)] == upstream) {
+                asked.add(index);
+            }
+            if (asked.size() == TransferSettings.REQUEST_WINDOW_MAX) {
+                state.send(upstream, new BulkFrame.Request(asked));
+                asked.clear();
+            }
+        }
+        if (!asked.isEmpty()) {
+            state.send(upstream, new BulkFrame.Request(asked));
+        }
+    }
+
+    /**
+     * Emits a request to open links when this node begins to lack chunks for its downstream peers. This node may have
+     * closed its links to upstreams, or may never have needed any.
+     */
+    private void wantLinks() {
+        boolean wasWanted = wanted;
+        wanted = state.chunks.lacksAny();
+        if (wanted && !wasWanted) {
+            state.emit(new TransferEffect.LinksWanted());
+        }
+    }
+
+    private void forgetRelayed() {
+        BitSet held = state.chunks.verified();
+        List<Integer> relayed = new ArrayList<>();
+        for (int index = held.nextSetBit(0); index >= 0; index = held.nextSetBit(index + 1)) {
+            if (!state.isOwed(index)) {
+                relayed.add(index);
+            }
+        }
+        for (int index : relayed) {
+            state.chunks.forgotten(index);
+            state.emit(new TransferEffect.Forget(index));
+        }
+    }
+}

@@ -1,0 +1,33 @@
+package dev.banyan.overlay.engine.bulk.transfer;
+
+import dev.banyan.tree.protocol.TreeProtocol;
+
+/**
+ * Detects that chunks may be waiting unread in this node's sockets. The event loop polls the sockets once before each
+ * {@linkplain TransferCore#batch batch of inputs}. After a slow batch, for example on a machine that is short of CPU
+ * time, a peer therefore appears silent although its chunks have arrived.
+ */
+final class ReadBacklog {
+    /** The duration from which a batch is slow. Also the time that the loop then gets to poll the sockets again. */
+    private static final long SLOW_BATCH_NANOS = 50_000_000;
+
+    private long batchBeganNanos = TreeProtocol.NEVER;
+    private long endsNanos = Long.MIN_VALUE;
+
+    void batchInput(long nowNanos) {
+        batchBeganNanos = Math.min(batchBeganNanos, nowNanos);
+    }
+
+    /** Ends the current batch, if there is one. */
+    void batchEnded(long nowNanos) {
+        if (batchBeganNanos <= nowNanos - SLOW_BATCH_NANOS) {
+            endsNanos = nowNanos + SLOW_BATCH_NANOS;
+        }
+        batchBeganNanos = TreeProtocol.NEVER;
+    }
+
+    /** Returns the time until which silence is no evidence against a peer; {@link Long#MIN_VALUE} before any slow batch. */
+    long endsNanos() {
+        return endsNanos;
+    }
+}

@@ -1,0 +1,113 @@
+package dev.banyan.overlay.engine.bulk.transfer;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The members that a transfer is addressed to. Other members forward the transfer's control messages. They see its
+ * content only if they are chosen to relay that content ({@code ExtraRelays}), or if the content is small enough to
+ * travel in the <em>announcement</em>, the message that notifies all members of the transfer.
+ *
+ * <p>A set with too many names for an announcement is a <em>selection</em>. Only its size and its <em>selector</em>,
+ * the expression with which the user selected the members, are announced. The source sends the names to the group's
+ * root, which notifies each recipient. The size and the selector are encoded as one extra name that no member can have.
+ * An older release that does not support selections therefore finds no recipient in the announced set.
+ *
+ * @param names distinct and sorted, including the extra name of a selection; empty for all members
+ */
+public record RecipientSet(List<String> names) {
+    /** Every member, including those that join later. */
+    public static final RecipientSet ALL = new RecipientSet(List.of());
+
+    private static final String SELECTION = "selected=";
+    private static final Pattern SELECTION_SIZE = Pattern.compile(SELECTION + "(\\d{1,9}):.*", Pattern.DOTALL);
+    private static final int SELECTOR_CHARS_MAX = 200;
+
+    public RecipientSet {
+        names = names.stream().distinct().sorted().toList();
+    }
+
+    /**
+     * Returns a selection.
+     *
+     * @param members distinct names
+     * @param selector the expression with which the user selected the members
+     */
+    public static RecipientSet selection(List<String> members, String selector) {
+        String text = selector.codePoints()
+                .limit(SELECTOR_CHARS_MAX)
+                .filter(c -> !Character.isISOControl(c))
+                .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append)
+                .toString();
+        return new RecipientSet(members).plus(SELECTION + members.size() + ":" + text);
+    }
+
+    private Optional<String> selector() {
+        int index = Collections.binarySearch(names, SELECTION);
+        int next = index < 0 ? -index - 1 : index;
+        return next < names.size() && names.get(next).startsWith(SELECTION)
+                ? Optional.of(names.get(next))
+                : Optional.empty();
+    }
+
+    /** Whether this set is a selection, whose names only the source and the root know in full. */
+    public boolean isSelection() {
+        return selector().isPresent();
+    }
+
+    /**
+     * Returns the form of this set that is sent in the announcement: only the size and the selector for a selection,
+     * and otherwise the whole set.
+     */
+    public RecipientSet announced() {
+        return selector().map(selector -> new RecipientSet(List.of(selector))).orElse(this);
+    }
+
+    /** Returns this set with one more name. */
+    public RecipientSet plus(String name) {
+        return new RecipientSet(Stream.concat(names.stream(), Stream.of(name)).toList());
+    }
+
+    /**
+     * Returns the names of the recipients. The list is empty if every member is a recipient. For a selection, it has
+     * only the names that this node knows.
+     */
+    public List<String> members() {
+        return isSelection()
+                ? names.stream().filter(name -> !name.startsWith(SELECTION)).toList()
+                : names;
+    }
+
+    /** Returns the number of recipients, or 0 if every member is a recipient. */
+    public int size() {
+        return selector()
+                .map(SELECTION_SIZE::matcher)
+                .filter(Matcher::matches)
+                .map(size -> Integer.parseInt(size.group(1)))
+                .orElse(names.size());
+    }
+
+    /** Whether every member is a recipient. */
+    public boolean areAll() {
+        return names.isEmpty();
+    }
+
+    /** Whether the member of that name is a recipient. For a selection, only the names that this node knows count. */
+    public boolean include(String name) {
+        return areAll() || Collections.binarySearch(names, name) >= 0;
+    }
+
+    /** Whether every name in the other set is also in this set. */
+    public boolean includeAll(RecipientSet other) {
+        return areAll() || (!other.areAll() && other.names.stream().allMatch(this::include));
+    }
+
+    /** Whether either set stands for all members, or both have a name in common. */
+    public boolean overlap(RecipientSet other) {
+        return areAll() || other.areAll() || names.stream().anyMatch(other::include);
+    }
+}

@@ -1,0 +1,292 @@
+package dev.banyan.overlay.engine.bulk.transfer;
+
+import dev.banyan.tree.backoff.Backoff;
+import dev.banyan.tree.protocol.TreeProtocol;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Requests the chunks that will not be pushed (sent without a request) to this node in time. A <em>stripe</em> is every
+ * n-th chunk of the file, and its <em>upstream</em> is the neighbour that pushes those chunks; see {@link
+ * UpstreamChoice}. The <em>source</em> is the member from which the file originates. There are three cases:
+ *
+ * <ul>
+ *   <li>A chunk was corrupt, or its request failed. It is requested again at once, from another peer if possible.
+ *   <li>An upstream has been silent beyond its timeout ({@link UpstreamChoice#isIdle}), and offers none of the chunks
+ *       of its stripe that this node is missing. These chunks are requested from other neighbours that have them.
+ *   <li>One of the last few chunks of the file is late; see {@link EndGame}.
+ * </ul>
+ *
+ * <p>{@link TransferSettings#requestWindow} limits the number of outstanding requests. Each request has a timeout,
+ * which doubles, up to four times, as long as no request is served in time.
+ */
+final class Repairs {
+    private static final int DOUBLINGS_MAX = 4;
+
+    private final TransferState state;
+    private final Credit credit;
+    private final UpstreamChoice upstreams;
+    private final EndGame endGame;
+    private final HoldBack holdBack;
+    /**
+     * The number of times that requests have expired since a request was last served, up to {@link #DOUBLINGS_MAX}. The
+     * timeout is doubled this many times, because otherwise every request on a slow link would expire.
+     */
+    private int lateInARow;
+
+    Repairs(TransferState state, Credit credit, UpstreamChoice upstreams, EndGame endGame, HoldBack holdBack) {
+        this.state = state;
+        this.credit = credit;
+        this.upstreams = upstreams;
+        this.endGame = endGame;
+        this.holdBack = holdBack;
+    }
+
+    /** Cancels the requests that have timed out, and queues their chunks for a retry. */
+    void expire() {
+        List<Integer> late = new ArrayList<>();
+        state.chunks.asked().forEach((index, asked) -> {
+            if (asked.deadlineNanos() <= state.nowNanos) {
+                late.add(index);
+            }
+        });
+        lateInARow = late.isEmpty() ? lateInARow : Math.min(lateInARow + 1, DOUBLINGS_MAX);
+        for (int index : late) {
+            ChunkTable.Asked asked = state.chunks.asked().get(index);
+            if (asked != null) {
+                state.chunks.unask(index);
+                state.refetch.put(index, asked.link());
+                state.counters.expiredRequests++;
+                state.settle(state.links.get(asked.link()));
+            }
+        }
+    }
+
+    /**
+     * Records the arrival of a chunk. If the chunk was requested on that link, the timeout returns to its initial
+     * value.
+     */
+    void came(int index, int link) {
+        ChunkTable.Asked asked = state.chunks.asked().get(index);
+        if (asked != null && asked.link() == link) {
+            lateInARow = 0;
+        }
+        endGame.came(index);
+    }
+
+    /** Sends the requests that are due. */
+    void update() {
+        settleIdle();
+        NavigableMap<Integer, List<Integer>> requests = new TreeMap<>();
+        if (!state.refetch.isEmpty()) {
+            askAgain(requests);
+        }
+        for (int stripe = 0; stripe < state.upstreams.length; stripe++) {
+            BulkPeer current = state.upstreams[stripe];
+            if (current != null && state.links.size() > 1 && upstreams.isIdle(stripe, current)) {
+                askForHoles(stripe, current, requests);
+            }
+        }
+        endGame.update();
+        for (int index : endGame.late()) {
+            if (!holdBack.holds(index)) {
+                askTwice(index, requests);
+            }
+        }
+        requests.forEach((number, indexes) -> {
+            BulkPeer link = state.links.get(number);
+            if (link != null) {
+                state.send(link, new BulkFrame.Request(indexes.stream().sorted().toList()));
+            }
+        });
+    }
+
+    private void askAgain(NavigableMap<Integer, List<Integer>> requests) {
+        state.refetch.keySet().removeIf(index -> !state.chunks.lacks(index));
+        for (Map.Entry<Integer, Integer> entry : new TreeMap<>(state.refetch).entrySet()) {
+            BulkPeer link = linkFor(entry.getKey(), entry.getValue());
+            if (link != null && ask(entry.getKey(), link, requests)) {
+                state.refetch.remove(entry.getKey());
+            }
+        }
+    }
+
+    /**
+     * Reclaims the unused flow-control credit of peers that push nothing and have no outstanding request, for example
+     * because another peer delivered the requested chunks.
+     */
+    private void settleIdle() {
+        for (BulkPeer link : state.links.values()) {
+            if (link.unusedBytes() > 0 && !state.chunks.isAsked(link.number)) {
+                state.settle(link);
+            }
+        }
+    }
+
+    long nextWakeNanos() {
+        long next = TreeProtocol.NEVER;
+        for (ChunkTable.Asked asked : state.chunks.asked().values()) {
+            next = Math.min(next, asked.deadlineNanos());
+        }
+        return next;
+    }
+
+    private void askForHoles(int stripe, BulkPeer current, NavigableMap<Integer, List<Integer>> requests) {
+        BitSet missing = state.ofStripe(state.chunks.missing(), stripe);
+        if (current.offersOf(missing) > 0) {
+            return;
+        }
+        for (BulkPeer link : worstLast()) {
+            boolean tooSoon = link.toSource && !upstreams.mayUseSource(stripe);
+            if (link == current || tooSoon || !canAsk(link) || upstreams.isSparedLeaf(stripe, link)) {
+                continue;
+            }
+            BitSet offered = link.offered(missing);
+            if (!offered.isEmpty() && !state.border.allows(stripe, link)) {
+                continue;
+            }
+            for (int index = offered.nextSetBit(0); index >= 0; index = offered.nextSetBit(index + 1)) {
+                if (holdBack.holds(index)) {
+                    continue;
+                }
+                if (!ask(index, link, requests)) {
+                    return;
+                }
+                missing.clear(index);
+            }
+        }
+    }
+
+    /**
+     * Requests a late chunk from a neighbour other than its upstream. A neighbour that has an outstanding request from
+     * this node is skipped, because it may be slow itself and serves other members too. The source is not asked while
+     * such a busy neighbour has the chunk.
+     */
+    private void askTwice(int index, NavigableMap<Integer, List<Integer>> requests) {
+        boolean othersWill = false;
+        for (BulkPeer link : worstLast()) {
+            if (othersWill && link.toSource) {
+                return;
+            }
+            boolean tried = endGame.isLate(index, link.number) || link.wrong.get(index);
+            if (tried
+                    || !link.isUsable()
+                    || link.isLeaf()
+                    || !link.offers(index)
+                    || !state.border.allows(state.stripeOf(index), link)) {
+                continue;
+            }
+            if (link.stopsDue > 0 || state.chunks.isAsked(link.number)) {
+                othersWill = true;
+            } else if (ask(index, link, requests)) {
+                return;
+            }
+        }
+    }
+
+    private boolean ask(int index, BulkPeer link, NavigableMap<Integer, List<Integer>> requests) {
+        if (state.chunks.asked().size() >= state.settings.requestWindow()) {
+            return false;
+        }
+        long bytes = state.header.chunkLength(index);
+        for (Map.Entry<Integer, ChunkTable.Asked> open : state.chunks.asked().entrySet()) {
+            if (open.getValue().link() == link.number) {
+                bytes += state.header.chunkLength(open.getKey());
+            }
+        }
+        // A peer needs flow-control credit to send a chunk. An upstream already receives credit for its stripes, so
+        // only other peers must be granted credit for a request.
+        if (!state.isUpstream(link) && !credit.cover(link, bytes)) {
+            return false;
+        }
+        state.chunks.ask(
+                index,
+                link.number,
+                state.nowNanos
+                        + Backoff.doubled(
+                                state.patienceNanos(
+                                        state.settings.requestTimeout().toNanos()),
+                                lateInARow));
+        state.counters.requestedChunks++;
+        requests.computeIfAbsent(link.number, number -> new ArrayList<>()).add(index);
+        return true;
+    }
+
+    /**
+     * Chooses the peer for a retry, or returns null to wait. The peer that was tried last and peers that sent a corrupt
+     * copy are chosen only if no other eligible peer has the chunk. A <em>pure relay</em> (a peer that cannot store the
+     * file and only forwards chunks) qualifies only if it is the stripe's upstream. An upstream that is late with the
+     * chunk is skipped, because it pushes the chunk anyway.
+     */
+    private @Nullable BulkPeer linkFor(int index, int lastTried) {
+        BulkPeer again = null;
+        boolean othersWill = false;
+        for (BulkPeer link : worstLast()) {
+            boolean gives = link.offers(index) || mayBring(link, index);
+            if (!gives
+                    || !link.isUsable()
+                    || endGame.isLate(index, link.number)
+                    || isLeftToUpstream(index, link)
+                    || !state.border.allows(state.stripeOf(index), link)) {
+                continue;
+            }
+            if (link.number == lastTried || link.wrong.get(index)) {
+                again = again == null || again.wrong.get(index) ? link : again;
+            } else if (canAsk(link)) {
+                return link;
+            } else {
+                othersWill = true;
+            }
+        }
+        return othersWill || again == null || !canAsk(again) ? null : again;
+    }
+
+    /**
+     * Whether the link leads to the source and must not be asked yet, because the stripe's upstream will push the chunk
+     * anyway; see {@link UpstreamChoice#sparesSource}.
+     */
+    private boolean isLeftToUpstream(int index, BulkPeer link) {
+        int stripe = state.stripeOf(index);
+        BulkPeer upstream = state.upstreams[stripe];
+        return link.toSource && upstream != null && upstream != link && upstreams.sparesSource(stripe);
+    }
+
+    /**
+     * Whether the peer is a pure relay (it only forwards chunks, and does not advertise them) that may supply the
+     * chunk. The relay must be the stripe's upstream, and this node must not be pushing that stripe to the relay.
+     */
+    private boolean mayBring(BulkPeer relay, int index) {
+        int stripe = state.stripeOf(index);
+        return relay.pureRelay
+                && state.upstreams[stripe] == relay
+                && !relay.downstream.stripes().has(stripe);
+    }
+
+    /**
+     * Returns the links in order of preference. Ordinary peers come first. They are followed by the source (whose
+     * upload bandwidth all members depend on), peers in other sites (locations, such as data centres), peers that do
+     * not relay chunks, and peers that sent invalid data. Within each class, links with fewer outstanding requests come
+     * first.
+     */
+    private List<BulkPeer> worstLast() {
+        NavigableMap<Integer, Integer> open = new TreeMap<>();
+        state.chunks.asked().values().forEach(asked -> open.merge(asked.link(), 1, Integer::sum));
+        List<BulkPeer> order = new ArrayList<>(state.links.values());
+        order.sort(Comparator.comparing((BulkPeer link) -> state.atFault.contains(link.peer))
+                .thenComparing(BulkPeer::isLeaf)
+                .thenComparing(link -> link.remote)
+                .thenComparing(link -> link.toSource)
+                .thenComparing(link -> open.getOrDefault(link.number, 0)));
+        return order;
+    }
+
+    private static boolean canAsk(BulkPeer link) {
+        return link.isUsable() && link.stopsDue == 0;
+    }
+}

@@ -1,0 +1,241 @@
+package dev.banyan.overlay.engine.bulk.transfer;
+
+import dev.banyan.tree.protocol.TreeProtocol;
+
+/**
+ * Observes the back-pressure on this node's links in one file transfer, once per <em>period</em> ({@link
+ * #PERIOD_NANOS}), and reports it to the peers as a {@link BulkFrame.Status}.
+ *
+ * <p>Chunks are either pushed as part of a <em>stripe</em> (every n-th chunk of the file) or <em>pulled</em>, that is,
+ * requested one by one. The <em>source</em> is the node that sends the file, and a <em>relay</em> is a member that
+ * forwards chunks. A link <em>lags</em> if the chunks to push on it keep accumulating. This node is <em>saturated</em>
+ * if its uplink is full, and <em>backlogged</em> if it receives new chunks from the source faster than it can forward
+ * them.
+ */
+final class SendLoad {
+    static final long PERIOD_NANOS = 250_000_000;
+
+    /**
+     * A link has a backlog if the chunks that wait to be pushed on it take this many periods to send, and there are at
+     * least {@link #BACKLOG_CHUNKS_MIN} of them. The source uses another test; see {@link #hasBacklog}.
+     */
+    private static final int BACKLOG_PERIODS = 4;
+
+    private static final int BACKLOG_CHUNKS_MIN = 3;
+
+    /** A link that is limited by the network lags after this many consecutive periods with a backlog. */
+    private static final int LAG_PERIODS = 2;
+
+    /**
+     * Replaces {@link #LAG_PERIODS} at the source. The value is higher because one lagging link there changes how the
+     * source distributes chunks to all relays (see {@link FreshChunks}).
+     */
+    private static final int SOURCE_LAG_PERIODS = 4;
+
+    /**
+     * Replaces {@link #LAG_PERIODS} if a CPU or a disk limits the link. The value is higher because a lagging link
+     * makes the peer switch to pulls. Delays caused by a CPU or a disk are mostly transient, and pulls would only add
+     * to the load.
+     */
+    private static final int BUSY_LAG_PERIODS = 20;
+
+    /**
+     * The unit in which {@link #allowsAnotherLink} measures this node's send rate. For each unit that the node sends
+     * per period (about 1 Mbit/s), one more link may send at the same time. A chunk that is smaller than a unit counts
+     * as a whole unit.
+     */
+    private static final int UNIT_BYTES = 32 << 10;
+
+    /**
+     * A link that takes longer than this per {@link #UNIT_BYTES} may be stuck, and no longer counts as sending in
+     * {@link #allowsAnotherLink}.
+     */
+    private static final long TURN_NANOS = 1_000_000_000;
+
+    private static final int BUSY_LINKS_MIN = 2;
+
+    /**
+     * The source regards a peer as a slow relay once that peer's status has been "backlogged" in this many of the last
+     * eight periods.
+     */
+    private static final int SLOW_RELAY_PERIODS = 5;
+
+    /**
+     * The periodic checks stop after this many periods without sending. By then, the earlier periods no longer affect
+     * {@link #saturated}.
+     */
+    private static final int IDLE_PERIODS = 4;
+
+    private final TransferState state;
+    private final Stragglers stragglers;
+    private final SendRate rate = new SendRate();
+    private long periodEndsNanos = TreeProtocol.NEVER;
+    private int idlePeriods;
+    private double peakChunksPerPeriod;
+    private double unitsPerPeriod;
+    private int limitedHistory;
+    private boolean saturated;
+    private boolean backlogged;
+    private boolean hasSlowRelay;
+
+    SendLoad(TransferState state) {
+        this.state = state;
+        this.stragglers = new Stragglers(state);
+    }
+
+    /** Records that a chunk is about to be handed to the link. */
+    void sending(BulkPeer link) {
+        if (link.downstream.unsentCount() == 0) {
+            link.load.resumed(state.nowNanos);
+        }
+        idlePeriods = 0;
+        if (link.takesStatus && periodEndsNanos == TreeProtocol.NEVER) {
+            periodEndsNanos = state.nowNanos + PERIOD_NANOS;
+        }
+    }
+
+    /**
+     * Whether the link may be handed another chunk. If the two ends may pull from each other, the link gets none while
+     * its unsent chunks exceed half the number that it sends per period. Such a link thus gets one chunk at a time if
+     * it sends fewer than two per period.
+     */
+    boolean hasRoom(BulkPeer link) {
+        int unsent = link.downstream.unsentCount();
+        return unsent < state.settings.unsentChunksLimit()
+                && (!link.sharesLoad || unsent <= link.load.recentCount() / 2);
+    }
+
+    /**
+     * Whether one more link may start to send chunks outside the pushed stripes (see {@link SpareCapacity}). A slow
+     * uplink serves few links at a time. Otherwise each chunk would take seconds, and this node's own pull requests
+     * would be queued behind those chunks.
+     */
+    boolean allowsAnotherLink() {
+        int free = (stragglers.includesSelf() && !pushes() ? 1 : BUSY_LINKS_MIN) + (int) unitsPerPeriod;
+        for (BulkPeer link : state.links.values()) {
+            boolean hasTurn = link.downstream.unsentCount() > 0
+                    && state.nowNanos - link.load.sinceNanos < TURN_NANOS * unitsPerChunk();
+            free -= hasTurn && !link.lossy ? 1 : 0;
+        }
+        return free > 0;
+    }
+
+    private boolean pushes() {
+        return state.links.values().stream().anyMatch(link -> link.downstream.isOn());
+    }
+
+    /**
+     * Whether this node is saturated and sends at nearly its recent peak rate. If one link then paused, the other links
+     * would use the freed capacity.
+     */
+    boolean isContended() {
+        return saturated && rate.isNearPeak();
+    }
+
+    private int unitsPerChunk() {
+        return Math.max(1, state.header.chunkBytes() / UNIT_BYTES);
+    }
+
+    /** Whether the stripes that this node pushes on the link have fallen behind. */
+    boolean lags(BulkPeer link) {
+        int periods = state.isSource ? SOURCE_LAG_PERIODS : LAG_PERIODS;
+        return link.downstream.isOn()
+                && link.load.backlogPeriods >= (link.load.wasPathLimited(periods) ? periods : BUSY_LAG_PERIODS);
+    }
+
+    void update() {
+        if (state.nowNanos >= periodEndsNanos) {
+            endPeriod();
+        }
+        StripeSet pulled = state.fresh.isDealing() ? StripeSet.ALL : state.puller.stripes();
+        for (BulkPeer link : state.links.values()) {
+            if (link.takesStatus) {
+                report(link, pulled);
+            }
+        }
+    }
+
+    private void report(BulkPeer link, StripeSet pulled) {
+        boolean delaysPulls =
+                link.isPulling() && !link.downstream.isOn() && !saturated && link.load.wasPathLimited(LAG_PERIODS);
+        boolean lagging = !state.isSource && (lags(link) || delaysPulls);
+        boolean holdsUpSource = backlogged && link.toSource && !state.fresh.isEmpty();
+        boolean matters = lagging || (holdsUpSource && saturated) || link.isPulling() || !pulled.isEmpty();
+        BulkFrame.Status status = matters && link.sharesLoad
+                ? new BulkFrame.Status(
+                        pulled, state.serves(link), lagging, saturated, holdsUpSource || hasSlowRelay, link.lossy)
+                : BulkFrame.Status.quiet(link.lossy);
+        if (!status.equals(link.toldStatus)) {
+            link.toldStatus = status;
+            link.hasSeenPulls |= !status.pulled().isEmpty();
+            state.send(link, status);
+        }
+    }
+
+    private void endPeriod() {
+        double chunks = 0;
+        int limitedCount = 0;
+        int sentCount = 0;
+        boolean hasWaiting = false;
+        for (BulkPeer link : state.links.values()) {
+            limitedCount += link.load.limitedHistory & 1;
+            sentCount += link.load.sentCount;
+            hasWaiting |= !link.pullQueue.isEmpty() && link.downstream.unsentCount() == 0;
+            link.load.endPeriod();
+            link.load.backlogPeriods = hasBacklog(link) ? link.load.backlogPeriods + 1 : 0;
+            link.load.backloggedHistory = link.load.backloggedHistory << 1 | (link.status.backlogged() ? 1 : 0);
+            hasSlowRelay |=
+                    state.isSource && Integer.bitCount(link.load.backloggedHistory & 0xff) >= SLOW_RELAY_PERIODS;
+            link.load.peerChunkCount = link.peerHas.cardinality();
+            chunks += link.load.chunksPerPeriod;
+            if (link.downstream.unsentCount() > 0) {
+                idlePeriods = 0;
+                state.emit(new TransferEffect.CheckPath(link.number));
+            }
+        }
+        stragglers.endPeriod();
+        // Update the moving average of the send rate. It decays more slowly with large chunks, because fewer of them
+        // finish in each period.
+        unitsPerPeriod += (sentCount - unitsPerPeriod / unitsPerChunk()) / 2;
+        peakChunksPerPeriod = Math.max(peakChunksPerPeriod, chunks);
+        rate.endPeriod(sentCount, chunks);
+        boolean withholds = hasWaiting && !allowsAnotherLink();
+        // If only one link waits for the network, the bottleneck may be its peer. In that case, count the uplink as
+        // full only if this node sends at least half its peak rate, or if allowsAnotherLink() keeps pulls on other
+        // links waiting.
+        boolean limited = limitedCount > 1 || (limitedCount == 1 && (withholds || 2 * chunks >= peakChunksPerPeriod));
+        limitedHistory = limitedHistory << 1 | (limited ? 1 : 0);
+        saturated = Integer.bitCount(limitedHistory & 0b111) >= 2;
+        // state.fresh holds the chunks that no other relay has yet. Estimate how many of them this node will forward
+        // soon. Several peers pull each of them, so a full uplink forwards fewer distinct chunks than it sends.
+        double clearedSoon = saturated && !state.puller.stripes().isEmpty() ? chunks / 2 : 2 * chunks;
+        backlogged = !state.isSource && state.fresh.count() > 2 + clearedSoon;
+        periodEndsNanos = ++idlePeriods > IDLE_PERIODS ? TreeProtocol.NEVER : state.nowNanos + PERIOD_NANOS;
+    }
+
+    /**
+     * Whether chunks to push accumulate on the link. Always false unless the two ends may pull from each other. The
+     * source always has chunks waiting, so it checks instead whether the link's stripe trails the other stripes. A
+     * trailing stripe counts only if the source's total rate is well below its recent peak ({@link SendRate#isLow}), or
+     * another link is more than twice as fast. Otherwise the stripe is using the capacity that the others leave, and
+     * catches up unaided.
+     */
+    private boolean hasBacklog(BulkPeer link) {
+        int waiting = link.downstream.toPushCount();
+        if (!link.sharesLoad || waiting < BACKLOG_CHUNKS_MIN || link.downstream.sentBytes() == 0) {
+            return false;
+        }
+        return state.isSource
+                ? EvenStripes.trails(state, link) && (rate.isLow() || isOutpaced(link))
+                : waiting >= BACKLOG_PERIODS * link.load.chunksPerPeriod;
+    }
+
+    private boolean isOutpaced(BulkPeer link) {
+        return state.links.values().stream()
+                .anyMatch(other -> other.load.chunksPerPeriod > 2 * link.load.chunksPerPeriod);
+    }
+
+    long nextWakeNanos() {
+        return periodEndsNanos;
+    }
+}

@@ -1,0 +1,29 @@
+package dev.banyan.overlay.engine.bulk.transfer;
+
+/** Compares a node's current send rate with the highest rate that it has recently sustained. Rates are chunks per {@link SendLoad#PERIOD_NANOS}. */
+final class SendRate {
+    /** The factor by which a peak rate decays in each period. It halves the peak in about 17 s. */
+    static final double PEAK_DECAY = 0.99;
+
+    private static final int SUSTAINED_PERIODS = 4;
+    private static final double LOW_SHARE = 0.8;
+    private static final double NEAR_SHARE = 0.9;
+
+    private double current;
+    private double sustained;
+    private double peak;
+
+    void endPeriod(int sentCount, double currentRate) {
+        current = currentRate;
+        sustained += (sentCount - sustained) / SUSTAINED_PERIODS;
+        peak = Math.max(PEAK_DECAY * peak, sustained);
+    }
+
+    boolean isLow() {
+        return current < LOW_SHARE * peak;
+    }
+
+    boolean isNearPeak() {
+        return current >= NEAR_SHARE * peak;
+    }
+}

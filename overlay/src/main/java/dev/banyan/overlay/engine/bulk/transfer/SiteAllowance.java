@@ -1,0 +1,165 @@
+package dev.banyan.overlay.engine.bulk.transfer;
+
+import dev.banyan.tree.protocol.TreeProtocol;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * The budget of bytes that a transfer may exchange with other sites in one direction, under a cross-site rate limit. A
+ * <em>site</em> is a set of members that share a fast network, such as a data centre.
+ *
+ * <p>The group's root grants the bytes in <em>slots</em> ({@link SiteSlot}), each of which permits a number of bytes in
+ * a period. A slot's bytes become available in portions, its <em>instalments</em>, which are spread over that period.
+ * The outbound budget is spent on sending chunks, and the inbound budget on granting flow-control {@link Credit}.
+ * Control frames are never delayed, so a link that waits for a slot stays alive.
+ */
+final class SiteAllowance {
+    /**
+     * An instalment holds the bytes that the limit permits in this time, rounded up to whole chunks. A slot has at
+     * least one full instalment unless the transfer requests fewer bytes, so a busy site requests at most about 20
+     * slots per second.
+     */
+    private static final long INSTALMENT_NANOS = 50_000_000;
+
+    /** The next slot is requested this long before the current one ends, which hides the round trip to the root. */
+    private static final long LEAD_NANOS = 250_000_000;
+
+    /**
+     * No slot is requested while this many instalments are unspent. This transfer is then slower than the limit
+     * permits, and other transfers and members can use the rest of the site's bandwidth.
+     */
+    private static final int UNSPENT_INSTALMENTS_MAX = 2;
+
+    /** The maximum number of instalments in one slot. */
+    private static final int INSTALMENTS_MAX = 16;
+
+    private record Instalment(long dueNanos, long bytes) {}
+
+    private final TransferState state;
+    private final boolean inbound;
+    private final Deque<Instalment> instalments = new ArrayDeque<>();
+
+    /** The links to other sites, the least recently served first. */
+    private final Set<BulkPeer> turns = new LinkedHashSet<>();
+
+    private long limitBitsPerSecond;
+    private long balanceBytes;
+    private long requestNanos = Long.MIN_VALUE;
+    private boolean requested;
+
+    SiteAllowance(TransferState state, boolean inbound) {
+        this.state = state;
+        this.inbound = inbound;
+    }
+
+    /**
+     * Sets the rate limit, or removes it if the rate is 0. Discards the slots that were granted under the previous
+     * limit. A transfer that sends no chunks, such as a dry run, is never limited.
+     */
+    void limit(long bitsPerSecond) {
+        limitBitsPerSecond = state.header.kind().sendsChunks() ? bitsPerSecond : 0;
+        instalments.clear();
+        turns.clear();
+        balanceBytes = 0;
+        requestNanos = Long.MIN_VALUE;
+        requested = false;
+    }
+
+    boolean appliesTo(BulkPeer link) {
+        return link.remote && limitBitsPerSecond > 0;
+    }
+
+    /** The links to which the limit applies, in the order in which to serve them. */
+    List<BulkPeer> linksInTurn() {
+        if (limitBitsPerSecond == 0) {
+            return List.of();
+        }
+        turns.removeIf(link -> !state.links.containsKey(link.number));
+        state.links.values().stream().filter(this::appliesTo).forEach(turns::add);
+        return List.copyOf(turns);
+    }
+
+    /** The bytes that the limit permits in a period. */
+    long bytesIn(long nanos) {
+        return (long) (nanos * (double) limitBitsPerSecond / SiteSlot.NANOS_PER_BYTE_AT_1_BPS);
+    }
+
+    long balanceBytes() {
+        while (!instalments.isEmpty() && instalments.element().dueNanos() <= state.nowNanos) {
+            balanceBytes += instalments.remove().bytes();
+        }
+        return balanceBytes;
+    }
+
+    /** Returns whether the link may carry the bytes now, and deducts them if the limit applies to it. */
+    boolean spend(BulkPeer link, long bytes) {
+        if (!appliesTo(link)) {
+            return true;
+        }
+        if (bytes > balanceBytes()) {
+            return false;
+        }
+        balanceBytes -= bytes;
+        turns.remove(link);
+        turns.add(link);
+        return true;
+    }
+
+    /** Credits the allowance with the bytes that compression has saved on a chunk. */
+    void refund(BulkPeer link, long bytes) {
+        if (appliesTo(link)) {
+            balanceBytes += Math.max(0, bytes);
+        }
+    }
+
+    /**
+     * Requests a slot from the root if {@code bytes}, the amount that is waiting to be sent or received, exceeds the
+     * available and the scheduled bytes. Does nothing while a request is outstanding or not yet due, or while too many
+     * bytes are unspent ({@link #UNSPENT_INSTALMENTS_MAX}).
+     */
+    void need(long bytes) {
+        long balance = balanceBytes();
+        if (bytes <= balance || requested || state.nowNanos < requestNanos) {
+            return;
+        }
+        long unit = instalmentBytes();
+        long scheduled = instalments.stream().mapToLong(Instalment::bytes).sum();
+        long shortage = Math.min(bytes - balance - scheduled, Math.min(INSTALMENTS_MAX * unit, SiteSlot.BYTES_MAX));
+        if (shortage > 0 && balance < UNSPENT_INSTALMENTS_MAX * unit) {
+            requested = true;
+            state.emit(
+                    new TransferEffect.SlotWanted(new SiteSlot.Request(inbound, Math.min(unit, shortage), shortage)));
+        }
+    }
+
+    private long instalmentBytes() {
+        long chunk = state.header.chunkBytes();
+        return (bytesIn(INSTALMENT_NANOS) / chunk + 1) * chunk;
+    }
+
+    /** Schedules the instalments of the slot that was granted for the last request. */
+    void granted(SiteSlot slot) {
+        if (!requested) {
+            return;
+        }
+        requested = false;
+        long unit = instalmentBytes();
+        long beginNanos = state.nowNanos + slot.delayNanos();
+        for (long offset = 0; offset < Math.min(slot.bytes(), INSTALMENTS_MAX * unit); offset += unit) {
+            long dueNanos = beginNanos + (long) ((double) slot.durationNanos() * offset / slot.bytes());
+            instalments.add(new Instalment(dueNanos, Math.min(unit, slot.bytes() - offset)));
+        }
+        requestNanos = beginNanos + slot.durationNanos() - LEAD_NANOS;
+    }
+
+    /** When the next instalment or request is due, or {@link TreeProtocol#NEVER}. */
+    long nextWakeNanos() {
+        long next = requestNanos > state.nowNanos ? requestNanos : TreeProtocol.NEVER;
+        return instalments.isEmpty()
+                ? next
+                : Math.min(next, instalments.element().dueNanos());
+    }
+}

@@ -1,0 +1,136 @@
+package dev.banyan.overlay.engine.bulk.transfer;
+
+import dev.banyan.tree.protocol.TreeProtocol;
+import java.util.BitSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Limits when this node takes the chunks of a {@linkplain TransferHeader#isPlanned planned} transfer from another site.
+ * A <em>site</em> is a set of members that share a fast network, such as a data centre, and a peer in another site is
+ * <em>remote</em>. A <em>stripe</em> is every n-th chunk of the file. The <em>plan</em>, which the group's root
+ * computes, assigns each member a parent in each stripe. A stripe's <em>upstream</em> is the peer that currently pushes
+ * its chunks to this node.
+ *
+ * <p>A remote peer may be used at once if it is the planned parent or already the upstream. Any other remote peer may
+ * be used only after the stripe has made no progress for a timeout, although a remote peer offers more of its chunks.
+ * This ensures that no site starves. Even a remote planned parent is replaced by a peer in this site if {@link #holder}
+ * finds one that has the chunks.
+ */
+final class SiteBorder {
+    /**
+     * The minimum timeout before a remote peer other than the planned parent or the upstream may be used, in multiples
+     * of {@code banyan.bulk.plan-patience} (the time for which a node waits for the plan). The timeout is longer than
+     * the site needs to detect a failed member and to replace it.
+     */
+    private static final int PATIENCES = 10;
+
+    /** Replaces {@link #PATIENCES} before the first chunk, when the rate of the link into the site is unknown. */
+    private static final int FIRST_CHUNK_PATIENCES = 30;
+
+    private static final int STAGGER_STEPS = 17;
+
+    /**
+     * A peer in this site replaces a remote upstream only if it offers more than this many of the chunks that this node
+     * has neither received nor requested. A change of upstream costs a round trip.
+     */
+    private static final int FEW_CHUNKS = 4;
+
+    /**
+     * The running timeout of a stripe of which a remote peer offers more chunks. {@code lackingCount} is the number of
+     * the stripe's chunks that this node has not received. The timeout restarts when that number changes.
+     */
+    private record Wait(int lackingCount, long endsNanos) {}
+
+    private final TransferState state;
+    private final Map<Integer, Wait> waits = new TreeMap<>();
+
+    /**
+     * For each stripe, the time until which peers in this site are not preferred, because one of them offered chunks
+     * but did not send them.
+     */
+    private final Map<Integer, Long> distrustedUntil = new TreeMap<>();
+
+    SiteBorder(TransferState state) {
+        this.state = state;
+    }
+
+    /**
+     * Whether chunks of the stripe may be taken from the peer. Call this method only for a peer that offers such
+     * chunks, because the call may start the timeout.
+     */
+    boolean allows(int stripe, BulkPeer link) {
+        if (!link.remote || !state.header.isPlanned() || link == state.upstreams[stripe] || isPlanned(stripe, link)) {
+            return true;
+        }
+        int lacking = state.chunks.lackingCountOf(stripe);
+        Wait wait = waits.get(stripe);
+        if (wait == null || wait.lackingCount() != lacking) {
+            wait = new Wait(lacking, state.nowNanos + staggered(state.patienceNanos(stripe, timeoutNanos()), link));
+            waits.put(stripe, wait);
+        }
+        return state.nowNanos >= wait.endsNanos();
+    }
+
+    /**
+     * Lengthens the timeout by a factor between 1 and 2 that depends on the peer. The members of a site wait for
+     * different peers, so they time out one after another, and the first to receive the stripe from another site serves
+     * the others.
+     */
+    private static long staggered(long nanos, BulkPeer link) {
+        return nanos + nanos / STAGGER_STEPS * Math.floorMod(link.peer.digest(), STAGGER_STEPS);
+    }
+
+    private boolean isPlanned(int stripe, BulkPeer link) {
+        return stripe < state.plannedParents.size()
+                && state.plannedParents.get(stripe).equals(Optional.of(link.peer));
+    }
+
+    private long timeoutNanos() {
+        return (state.chunks.hasNone() ? FIRST_CHUNK_PATIENCES : PATIENCES)
+                * state.settings.planPatience().toNanos();
+    }
+
+    /**
+     * Returns a peer in this site from which to take the stripe instead of from its remote planned parent; null if no
+     * such peer is worth using. The result may be the current upstream.
+     *
+     * @param currentIsIdle whether the current upstream has sent nothing for too long; see {@link
+     *     UpstreamChoice#isIdle}
+     */
+    @Nullable
+    BulkPeer holder(int stripe, @Nullable BulkPeer current, boolean currentIsIdle) {
+        if (state.nowNanos < distrustedUntil.getOrDefault(stripe, Long.MIN_VALUE)) {
+            return null;
+        }
+        BitSet missing = state.ofStripe(state.chunks.missing(), stripe);
+        if (current != null && !current.remote && current.isUsable() && current.offersOf(missing) > 0) {
+            if (currentIsIdle) {
+                distrustedUntil.put(stripe, state.nowNanos + timeoutNanos());
+            }
+            return currentIsIdle ? null : current;
+        }
+        BulkPeer best = null;
+        int most = current != null && current.remote ? FEW_CHUNKS : 0;
+        for (BulkPeer link : state.links.values()) {
+            int offers =
+                    link.remote || !link.isUsable() || state.atFault.contains(link.peer) ? 0 : link.offersOf(missing);
+            if (offers > most) {
+                best = link;
+                most = offers;
+            }
+        }
+        return best;
+    }
+
+    /** When the next timeout ends, or {@link TreeProtocol#NEVER}. */
+    long nextWakeNanos() {
+        long next = TreeProtocol.NEVER;
+        for (Wait wait : waits.values()) {
+            next = wait.endsNanos() > state.nowNanos ? Math.min(next, wait.endsNanos()) : next;
+        }
+        return next;
+    }
+}

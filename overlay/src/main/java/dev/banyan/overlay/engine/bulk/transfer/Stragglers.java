@@ -1,0 +1,54 @@
+package dev.banyan.overlay.engine.bulk.transfer;
+
+/**
+ * Finds <em>stragglers</em>: members whose chunk count is far below the median. The median is taken over this node's
+ * peers, other than the file's source, that {@linkplain BulkFrame.Pull pull} chunks (request them one by one) from any
+ * member. Stragglers matter because the slowest member determines when the transfer ends.
+ */
+final class Stragglers {
+    /**
+     * A member is a straggler if its chunk count is below the median by more than {@link #MARGIN_CHUNKS} plus the
+     * amount by which the median grows in this many periods at its average rate. No member is a straggler until that
+     * rate has been measured for this many periods. A period is the time between two calls of {@link #endPeriod}.
+     */
+    private static final int PERIODS = 6;
+
+    private static final int MARGIN_CHUNKS = 3;
+
+    private final TransferState state;
+    private int medianCount;
+    private int periodCount;
+    private double chunksPerPeriod;
+    private boolean includesSelf;
+
+    Stragglers(TransferState state) {
+        this.state = state;
+    }
+
+    boolean includesSelf() {
+        return includesSelf;
+    }
+
+    /**
+     * Determines whether this node is a straggler, and records the same for each peer in {@link LinkLoad#peerTrails}.
+     * Call this method every {@link SendLoad#PERIOD_NANOS}.
+     */
+    void endPeriod() {
+        int[] counts = state.links.values().stream()
+                .filter(link -> link.isPulling() && !link.toSource)
+                .mapToInt(link -> link.load.peerChunkCount)
+                .sorted()
+                .toArray();
+        int median = counts.length == 0 ? 0 : counts[counts.length / 2];
+        if (medianCount > 0) {
+            periodCount = Math.min(PERIODS, periodCount + 1);
+            chunksPerPeriod += (Math.max(0, median - medianCount) - chunksPerPeriod) / periodCount;
+        }
+        medianCount = median;
+        double leastCount = periodCount < PERIODS ? 0 : median - MARGIN_CHUNKS - PERIODS * chunksPerPeriod;
+        includesSelf = !state.isSource && state.chunks.verified().cardinality() < leastCount;
+        for (BulkPeer link : state.links.values()) {
+            link.load.peerTrails = link.load.peerChunkCount < leastCount;
+        }
+    }
+}

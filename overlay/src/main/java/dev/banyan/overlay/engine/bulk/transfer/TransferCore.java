@@ -1,0 +1,638 @@
+package dev.banyan.overlay.engine.bulk.transfer;
+
+import dev.banyan.tree.protocol.LinkRole;
+import dev.banyan.tree.protocol.Member;
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.TreeProtocol;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * The pure state machine (the <em>core</em>) of one transfer on one node. A transfer sends a file in chunks from one
+ * node, the <em>source</em>, to its recipients. The chunks are divided round-robin into <em>stripes</em>. The core
+ * receives each stripe from one neighbour, the stripe's <em>upstream</em>, relays each chunk as soon as it is verified,
+ * and requests the chunks that no neighbour pushes. Chunks are verified against <em>digest pages</em>, which hold the
+ * digests of consecutive chunks and are sent ahead of them. <em>Piped input</em> is content that the source sends while
+ * it is still reading it from a pipe, so its length is unknown at first.
+ *
+ * <p>Neighbours exchange <em>have-maps</em>, the lists of their chunks, and these determine which chunks are sent. The
+ * group's tree and the <em>plan</em> (one tree per stripe, computed by the group's root) only determine the neighbours.
+ * A <em>link</em> is a connection to a neighbour. For flow control, the receiver grants each link <em>credit</em>, the
+ * number of bytes that the neighbour may send.
+ *
+ * <p>Each event that the core handles (an <em>input</em>) is a method. The method takes the monotonic time, which never
+ * decreases, and returns the effects that the <em>shell</em> (the caller, which performs all I/O) must execute in
+ * order. The first input should be {@link #tick}. The shell numbers the links, and never reuses a number within a
+ * transfer.
+ *
+ * <p>Single-threaded. Invalid input from a peer closes its link and is counted. Input that contradicts an earlier
+ * effect, such as the verification of a chunk that was never received, is a bug in the shell and throws an exception.
+ */
+public final class TransferCore {
+    /** An input to a core, which the shell can queue until the effects of the previous input have been executed. */
+    @FunctionalInterface
+    public interface Call {
+        /** Passes one input to the core and returns its effects. */
+        List<TransferEffect> on(TransferCore core, long nowNanos);
+    }
+
+    final TransferState state;
+    private final BulkFrameHandler frames;
+    private final UpstreamChoice upstreams;
+    private final Credit credit;
+    private final EndGame endGame;
+    private final Repairs repairs;
+    private final Intake intake;
+    private final Pusher pusher;
+    private final SpareCapacity spare;
+    private final AccessMeter meter;
+    private final EarlyPages earlyPages;
+    private final PageMaker pageMaker;
+    private final PureRelay relay;
+    private final ProgressNotifier news;
+    private final Completion completion;
+    private final HoldBack holdBack;
+    private final LocalCopy copy;
+    private boolean batching;
+
+    private TransferCore(
+            TransferHeader header, TransferSettings settings, boolean isSource, Optional<NodeId> learntFrom) {
+        state = new TransferState(header, settings, isSource);
+        frames = new BulkFrameHandler(state);
+        upstreams = new UpstreamChoice(state, learntFrom);
+        holdBack = new HoldBack(state);
+        credit = new Credit(state, holdBack);
+        endGame = new EndGame(state);
+        repairs = new Repairs(state, credit, upstreams, endGame, holdBack);
+        pusher = new Pusher(state);
+        spare = new SpareCapacity(state);
+        meter = new AccessMeter(state);
+        intake = new Intake(state, repairs, meter);
+        earlyPages = new EarlyPages(state);
+        pageMaker = new PageMaker(state, earlyPages);
+        relay = new PureRelay(state);
+        news = new ProgressNotifier(state);
+        completion = new Completion(state);
+        copy = new LocalCopy(state, intake, pusher, endGame, holdBack, relay, pageMaker, news);
+    }
+
+    /** Creates the core of the source. */
+    public static TransferCore source(TransferHeader header, TransferSettings settings) {
+        return new TransferCore(header, settings, true, Optional.empty());
+    }
+
+    /**
+     * Creates the core of a recipient that has not yet checked for a partial copy from before a restart. Links may
+     * open, but no have-map is sent and no data is accepted before {@link #recovered} or {@link #storeFailed}.
+     *
+     * @param learntFrom the neighbour that announced the transfer
+     */
+    public static TransferCore recovering(
+            TransferHeader header, TransferSettings settings, Optional<NodeId> learntFrom) {
+        return recovering(header, settings, learntFrom, 1);
+    }
+
+    /**
+     * As {@link #recovering(TransferHeader, TransferSettings, Optional)}, for one of many recipients.
+     *
+     * @param recipients the estimated number of recipients. The more there are, the longer a stripe must stall before
+     *     this node takes it directly from the source although the plan names another parent
+     */
+    public static TransferCore recovering(
+            TransferHeader header, TransferSettings settings, Optional<NodeId> learntFrom, int recipients) {
+        TransferCore core = new TransferCore(header, settings, false, learntFrom);
+        core.upstreams.recipients(recipients);
+        core.state.recovering = true;
+        return core;
+    }
+
+    /**
+     * Sets the initial rate limit on traffic between sites (see {@link #crossSiteLimited}), and returns this core. Call
+     * it before the first input.
+     */
+    public TransferCore withCrossSiteLimit(long bitsPerSecond) {
+        state.inbound.limit(bitsPerSecond);
+        state.outbound.limit(bitsPerSecond);
+        return this;
+    }
+
+    /** Sets the member that runs this core, before the first input, and returns this core. */
+    public TransferCore on(Member self) {
+        state.relays = self.slots() > 0 && self.id().isDialable();
+        state.salt = self.id().digest() * 0x9E3779B97F4A7C15L | 1;
+        return this;
+    }
+
+    // ---- queries
+
+    /**
+     * Returns the transfer's header. For piped input, the header states an upper bound of the length until the exact
+     * length is known.
+     */
+    public TransferHeader header() {
+        return state.header;
+    }
+
+    /** Returns this node's progress or result. */
+    public MemberState memberState() {
+        return copy.memberState();
+    }
+
+    /** Whether the core has stopped, because the transfer was cancelled or this node is the source and has failed. */
+    public boolean isOver() {
+        return state.over;
+    }
+
+    /** Whether this node waits for chunks that it has not received yet. */
+    public boolean lacksChunks() {
+        return state.chunks.lacksAny();
+    }
+
+    /** Whether this node waits for the chunk and has not received it yet. */
+    public boolean lacks(int index) {
+        return state.chunks.lacks(index);
+    }
+
+    /** Returns the length of the contiguous stored prefix of the file, in bytes. */
+    public long bytesFromBegin() {
+        int chunks = state.chunks.storedFromBegin();
+        return Math.min(state.header.fileBytes(), (long) chunks * state.header.chunkBytes());
+    }
+
+    /** Whether the content is piped input whose end is not known yet. */
+    public boolean isGrowing() {
+        return !state.end.isKnown();
+    }
+
+    /**
+     * Returns the size of the file. For piped input of unknown length, returns the end of the highest chunk that this
+     * node or a neighbour has.
+     */
+    public long knownBytes() {
+        if (state.end.isKnown()) {
+            return state.header.fileBytes();
+        }
+        int chunks = state.chunks.verified().length();
+        for (BulkPeer link : state.links.values()) {
+            chunks = link.pureRelay ? chunks : Math.max(chunks, link.peerHas.length());
+        }
+        return (long) chunks * state.header.chunkBytes();
+    }
+
+    /** Whether the chunk still has to be sent to a neighbour. */
+    public boolean isOwed(int index) {
+        return state.isOwed(index);
+    }
+
+    /**
+     * Returns the window: the limit on the bytes that are received but not yet stored. It is the configured window,
+     * enlarged if necessary to hold at least four chunks, and at least two chunks per stripe.
+     */
+    public long windowBytes() {
+        return state.windowBytes();
+    }
+
+    /**
+     * Whether this node is a source that serves no more {@linkplain BulkFrame.Pull pulls} (low-priority chunk
+     * requests), because it has sent as many copies of the file as the setting {@code max-source-copies} allows. The
+     * result is always false while the source follows the plan. The source stops following it when a neighbour cannot
+     * relay its chunks fast enough; see {@link FreshChunks}.
+     */
+    public boolean isAtCopiesCap() {
+        return state.fresh.isCapped();
+    }
+
+    /** Returns a snapshot of the counters. */
+    public TransferStats stats() {
+        return state.counters.snapshot();
+    }
+
+    /** Returns the deadline for the next {@link #tick}, or {@link TreeProtocol#NEVER}. */
+    public long nextWakeNanos() {
+        if (state.over) {
+            return TreeProtocol.NEVER;
+        }
+        long wake = Math.min(Math.min(news.nextWakeNanos(), repairs.nextWakeNanos()), pusher.nextWakeNanos());
+        wake = Math.min(wake, Math.min(upstreams.nextWakeNanos(), meter.nextWakeNanos()));
+        wake = Math.min(wake, Math.min(state.inbound.nextWakeNanos(), state.outbound.nextWakeNanos()));
+        wake = Math.min(wake, Math.min(state.load.nextWakeNanos(), state.puller.nextWakeNanos()));
+        wake = state.recovering ? wake : Math.min(wake, spare.nextWakeNanos());
+        return Math.min(wake, Math.min(holdBack.nextWakeNanos(), endGame.nextWakeNanos()));
+    }
+
+    /** Advances the time and performs the work that is due. It may be called before {@link #nextWakeNanos}. */
+    public List<TransferEffect> tick(long nowNanos) {
+        state.nowNanos = nowNanos;
+        return update();
+    }
+
+    /**
+     * Passes one input of a batch, and returns only its immediate effects. The shell ends the batch with {@link #tick}
+     * as soon as no further input is waiting. The core then decides once for the whole batch what to send, how much
+     * credit to grant and what to report.
+     */
+    public List<TransferEffect> batch(long nowNanos, Call call) {
+        batching = true;
+        upstreams.backlog.batchInput(nowNanos);
+        try {
+            return call.on(this, nowNanos);
+        } finally {
+            batching = false;
+        }
+    }
+
+    // ---- links
+
+    /**
+     * Reports that a link to a neighbour has opened.
+     *
+     * @param role the peer's role. It is {@link LinkRole#PARENT} if this node opened the link. If the peer opened it,
+     *     the role is the result of {@code GroupCore.roleOnBulkLink}
+     */
+    public List<TransferEffect> linkOpened(long nowNanos, int link, NodeId peer, LinkRole role) {
+        return linkOpened(nowNanos, link, peer, role, false);
+    }
+
+    /**
+     * As {@link #linkOpened(long, int, NodeId, LinkRole)}. A {@code remote} peer is in another site, such as another
+     * data centre. In a transfer with a plan, this node takes a stripe's chunks from such a peer only if the peer is
+     * the planned parent or already the upstream, or if the stripe has stalled for the timeout of {@link SiteBorder}.
+     */
+    public List<TransferEffect> linkOpened(long nowNanos, int link, NodeId peer, LinkRole role, boolean remote) {
+        state.nowNanos = nowNanos;
+        BulkPeer opened = new BulkPeer(link, peer, role);
+        opened.remote = remote;
+        opened.toSource = peer.equals(state.header.source());
+        if (state.over) {
+            state.emit(new TransferEffect.CloseLink(
+                    link, TransferEffect.CloseCause.TRANSFER_OVER, "the transfer has ended on this node"));
+        } else if (!LinkLimits.admit(state, opened)) {
+            state.emit(new TransferEffect.CloseLink(
+                    link,
+                    TransferEffect.CloseCause.TOO_MANY_LINKS,
+                    "this node has reached its limit of " + LinkLimits.limitFor(state, opened)
+                            + " links for the transfer (banyan.bulk.link-limit)"));
+        } else {
+            open(opened);
+        }
+        return update();
+    }
+
+    private void open(BulkPeer link) {
+        if (!state.links.add(link)) {
+            throw new IllegalStateException("link " + link.number + " of " + state.header.id() + " opened twice");
+        }
+        if (state.pureRelay) {
+            state.send(link, new BulkFrame.PureRelay());
+        }
+        if (!state.recovering) {
+            state.sendMap(link);
+        }
+    }
+
+    /** Reports that a link has closed and will deliver no more input. */
+    public List<TransferEffect> linkClosed(long nowNanos, int link) {
+        return onLink(nowNanos, link, state::remove);
+    }
+
+    /**
+     * Reports that a link's peer is suspected of having failed, because it has been silent for at least the setting
+     * {@code suspect-after}, or that the peer is no longer suspected.
+     */
+    public List<TransferEffect> linkSuspected(long nowNanos, int link, boolean suspected) {
+        return onLink(nowNanos, link, open -> {
+            open.suspected = suspected;
+            state.puller.reconsider();
+        });
+    }
+
+    /**
+     * Reports, in response to {@link TransferEffect.CheckPath}, that the link's unsent chunks are held up by the
+     * network or by a rate limit.
+     *
+     * @param byLoss whether packet loss limits the rate, so that additional connections would increase it
+     */
+    public List<TransferEffect> pathLimited(long nowNanos, int link, boolean byLoss) {
+        return onLink(nowNanos, link, open -> {
+            open.load.limitedHistory |= 1;
+            if (byLoss) {
+                state.parallel.lossLimited(open);
+            }
+        });
+    }
+
+    /** Reports a control frame from a peer. */
+    public List<TransferEffect> frameReceived(long nowNanos, int link, BulkFrame frame) {
+        return onLink(nowNanos, link, open -> frames.read(open, frame));
+    }
+
+    /**
+     * Reports that the chunk of a {@link TransferEffect.SendChunk} has left this process, or that its link has closed.
+     */
+    public List<TransferEffect> sendDone(long nowNanos, int link, int index) {
+        return onLink(nowNanos, link, open -> {
+            if (open.downstream.sent(index)) {
+                sent(open, state.header.chunkLength(index));
+            }
+        });
+    }
+
+    private void sent(BulkPeer link, int wireBytes) {
+        link.sentNanos = state.nowNanos;
+        link.load.sent(state.nowNanos);
+        meter.sent(wireBytes);
+    }
+
+    /**
+     * As {@link #sendDone}, for a compressed chunk. Measured rates count its bytes on the wire.
+     *
+     * @param linksSlow whether the links are slower than the compression. If false, chunks may have waited for the CPU,
+     *     so the measured rate is only a lower bound of the uplink's rate
+     */
+    public List<TransferEffect> compressedSendDone(
+            long nowNanos, int link, int index, int wireBytes, boolean linksSlow) {
+        return onLink(nowNanos, link, open -> {
+            if (open.downstream.sent(index)) {
+                sent(open, wireBytes);
+                state.outbound.refund(open, state.header.chunkLength(index) - wireBytes);
+                open.keptUp |= !linksSlow;
+            }
+        });
+    }
+
+    /**
+     * Reports that the chunk of a {@link TransferEffect.SendChunk} could not be read from the file. No part of it was
+     * sent.
+     */
+    public List<TransferEffect> sendFailed(long nowNanos, int link, int index, String reason) {
+        state.nowNanos = nowNanos;
+        BulkPeer open = state.links.get(link);
+        if (open != null && open.downstream.isSendingPulled(index)) {
+            state.send(open, new BulkFrame.Decline(List.of(index)));
+        }
+        if (open != null && open.downstream.notSent(index)) {
+            state.counters.sentBytes -= state.header.chunkLength(index);
+            open.peerHas.clear(index);
+            if (state.chunks.isVerified(index)) {
+                open.downstream.add(index);
+            }
+        }
+        copy.unusable(reason);
+        return update();
+    }
+
+    private List<TransferEffect> onLink(long nowNanos, int link, Consumer<BulkPeer> action) {
+        state.nowNanos = nowNanos;
+        BulkPeer open = state.links.get(link);
+        if (open != null) {
+            action.accept(open);
+        }
+        return update();
+    }
+
+    /**
+     * Sets the parents that the root's plan assigns to this node, and replaces any earlier plan. The core may still
+     * choose other upstreams.
+     *
+     * @param parents one for each stripe; empty where the plan names none
+     */
+    public List<TransferEffect> planned(long nowNanos, List<Optional<NodeId>> parents) {
+        state.nowNanos = nowNanos;
+        state.parallel.planned(parents);
+        upstreams.planned(state.parallel.parents());
+        return update();
+    }
+
+    /**
+     * Sets the rate limit on the traffic between this node's site and other sites. The initial value is 0, which means
+     * no limit.
+     */
+    public List<TransferEffect> crossSiteLimited(long nowNanos, long bitsPerSecond) {
+        state.nowNanos = nowNanos;
+        withCrossSiteLimit(bitsPerSecond);
+        credit.limitChanged();
+        return update();
+    }
+
+    /**
+     * Reports, in response to {@link TransferEffect.SlotWanted}, that this node has been granted a <em>slot</em>: a
+     * period in which it may use the limited bandwidth between its site and other sites.
+     */
+    public List<TransferEffect> slotGranted(long nowNanos, boolean inbound, SiteSlot slot) {
+        state.nowNanos = nowNanos;
+        (inbound ? state.inbound : state.outbound).granted(slot);
+        return update();
+    }
+
+    // ---- incoming pages and chunks
+
+    /**
+     * Reports a digest page from a peer. The core responds with {@link TransferEffect.KeepPage} or {@link
+     * TransferEffect.Drop}.
+     *
+     * @param handle identifies the page's bytes in the effects
+     */
+    public List<TransferEffect> pageReceived(long nowNanos, int link, int page, int bytes, long handle) {
+        state.nowNanos = nowNanos;
+        if (intake.page(link, page, bytes, handle)) {
+            holdBack.progressed();
+        }
+        return update();
+    }
+
+    /**
+     * Reports a chunk from a peer. The core responds with {@link TransferEffect.Verify} or {@link TransferEffect.Drop}.
+     *
+     * @param handle identifies the chunk's bytes in the effects
+     */
+    public List<TransferEffect> chunkReceived(long nowNanos, int link, int index, int bytes, long handle) {
+        return chunkReceived(nowNanos, link, index, bytes, bytes, handle);
+    }
+
+    /**
+     * Reports a chunk that may be compressed. Its uncompressed size, {@code bytes}, counts against the link's credit.
+     * Measured rates use {@code wireBytes}.
+     */
+    public List<TransferEffect> chunkReceived(
+            long nowNanos, int link, int index, int bytes, int wireBytes, long handle) {
+        state.nowNanos = nowNanos;
+        if (intake.chunk(link, index, bytes, wireBytes, handle)) {
+            holdBack.progressed();
+        }
+        return update();
+    }
+
+    /** Reports that the chunk of a {@link TransferEffect.Verify} matches the digest in its page. */
+    public List<TransferEffect> chunkVerified(long nowNanos, int index) {
+        state.nowNanos = nowNanos;
+        copy.verified(index);
+        return update();
+    }
+
+    /**
+     * Reports that the chunk of a {@link TransferEffect.Verify} does not match its digest. The shell has released its
+     * bytes.
+     */
+    public List<TransferEffect> chunkRejected(long nowNanos, int index) {
+        state.nowNanos = nowNanos;
+        copy.rejected(index);
+        return update();
+    }
+
+    /** Reports that a verified chunk has been written to the file. */
+    public List<TransferEffect> chunkStored(long nowNanos, int index) {
+        state.nowNanos = nowNanos;
+        copy.stored(index);
+        return update();
+    }
+
+    // ---- the file
+
+    /**
+     * Reports the contents of the partial file from before a restart. This is the first input about the file for a core
+     * created by {@link #recovering}.
+     *
+     * @param storedChunks the chunks that have just been verified against their digests
+     * @param pages the available digest pages, which include those of all stored chunks
+     */
+    public List<TransferEffect> recovered(long nowNanos, Bitmap storedChunks, Bitmap pages) {
+        state.nowNanos = nowNanos;
+        copy.recovered(storedChunks, pages);
+        return update();
+    }
+
+    /**
+     * Reports chunks that may be on disk, in a partial copy or in an existing file at the destination path. The shell
+     * compares them with their digests as the digest pages arrive. Until then, the core keeps neighbours from sending
+     * them, unless the comparison makes no progress for {@code compare-patience}.
+     *
+     * @param chunks replaces the previous set; may still contain chunks that were reported through {@link #chunksFound}
+     */
+    public List<TransferEffect> mayHave(long nowNanos, Bitmap chunks) {
+        state.nowNanos = nowNanos;
+        copy.mayHave(chunks);
+        return update();
+    }
+
+    /**
+     * Requests digest pages early, so that the shell can search a previous version of the file for chunks.
+     *
+     * @param count the number of pages, from the start of the file
+     */
+    public List<TransferEffect> pagesWanted(long nowNanos, int count) {
+        state.nowNanos = nowNanos;
+        earlyPages.want(count);
+        return update();
+    }
+
+    /**
+     * Reports chunks that were found locally, verified against this transfer's digest pages and stored. Chunks that
+     * have meanwhile been received from a peer are ignored.
+     */
+    public List<TransferEffect> chunksFound(long nowNanos, Bitmap chunks) {
+        state.nowNanos = nowNanos;
+        copy.found(chunks);
+        return update();
+    }
+
+    /**
+     * Reports that the file cannot be written, for example because the disk is full or access is denied. A recipient
+     * fails and becomes a {@link PureRelay}, which only forwards chunks from memory.
+     */
+    public List<TransferEffect> storeFailed(long nowNanos, String reason) {
+        state.nowNanos = nowNanos;
+        copy.lose(reason);
+        return update();
+    }
+
+    /**
+     * Reports that {@link TransferEffect.Finish} succeeded: the file's digest is valid, and the file has its final
+     * name.
+     */
+    public List<TransferEffect> finished(long nowNanos) {
+        state.nowNanos = nowNanos;
+        copy.ended(new MemberState.Verified());
+        return update();
+    }
+
+    /**
+     * Reports that {@link TransferEffect.Finish} failed: the file's digest is wrong, or the file could not be synced or
+     * renamed.
+     */
+    public List<TransferEffect> finishFailed(long nowNanos, String reason) {
+        state.nowNanos = nowNanos;
+        copy.ended(new MemberState.Failed(reason));
+        return update();
+    }
+
+    /** Source only: reports that the page of a {@link TransferEffect.MakePage} has been computed and can be sent. */
+    public List<TransferEffect> pageReady(long nowNanos, int page) {
+        state.nowNanos = nowNanos;
+        copy.pageMade(page);
+        return update();
+    }
+
+    /**
+     * Source only: reports the end of piped input. If the last chunk is short, call this before {@link #pageReady} for
+     * its page.
+     *
+     * @throws IllegalArgumentException if the end contradicts the header or earlier input
+     */
+    public List<TransferEffect> streamEnded(long nowNanos, BulkFrame.End end) {
+        state.nowNanos = nowNanos;
+        if (!state.over) {
+            state.end.heard(end).ifPresent(reason -> {
+                throw new IllegalArgumentException(state.header.id() + ": " + reason);
+            });
+        }
+        return update();
+    }
+
+    /** Source only: reports that the file cannot be read or has changed, which ends the transfer on this node. */
+    public List<TransferEffect> sourceFailed(long nowNanos, String reason) {
+        state.nowNanos = nowNanos;
+        copy.failSource(reason);
+        return update();
+    }
+
+    /** Ends the transfer on this node: closes all links and stops the core. */
+    public List<TransferEffect> cancelled(long nowNanos, String reason) {
+        state.nowNanos = nowNanos;
+        copy.cancel(reason);
+        return update();
+    }
+
+    // ---- decisions after each input
+
+    private List<TransferEffect> update() {
+        if (!batching) {
+            upstreams.backlog.batchEnded(state.nowNanos);
+        }
+        if (!state.over && !state.recovering && !batching) {
+            state.end.update();
+            repairs.expire();
+            relay.update();
+            if (state.parallel.update()) {
+                upstreams.planned(state.parallel.parents());
+            }
+            state.puller.chooseStripes(holdBack.isActive() || earlyPages.isWaiting());
+            upstreams.update();
+            holdBack.update();
+            repairs.update();
+            credit.update();
+            state.puller.update(credit);
+            earlyPages.update();
+            pusher.update();
+            state.fresh.update();
+            spare.update();
+            state.load.update();
+            meter.update();
+            pageMaker.update();
+            copy.finishIfComplete();
+            news.update();
+            completion.update();
+        }
+        return state.takeEffects();
+    }
+}

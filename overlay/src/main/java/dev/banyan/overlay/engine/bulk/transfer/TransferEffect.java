@@ -1,0 +1,299 @@
+package dev.banyan.overlay.engine.bulk.transfer;
+
+import dev.banyan.tree.protocol.NodeId;
+
+/**
+ * An action that the <em>core</em> ({@link TransferCore}, the state machine of one file transfer on one node) requires
+ * of its <em>shell</em>, the caller that performs all I/O. The shell executes effects in order.
+ *
+ * <p>A <em>page</em>, or digest page, holds the SHA-256 digests of consecutive chunks. A <em>pure relay</em> is a
+ * member that cannot store the file and only forwards chunks from memory. A <em>pull</em> is a request to a peer for
+ * individual chunks. A {@code link} is the number of a connection to a peer. A {@code handle} is the number by which
+ * the shell identifies the bytes of a received page or chunk.
+ */
+public sealed interface TransferEffect {
+    /** Calls the visitor's method for this kind of effect. */
+    void accept(Visitor visitor);
+
+    /** Sends a frame. */
+    record SendFrame(int link, BulkFrame frame) implements TransferEffect {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.sendFrame(this);
+        }
+    }
+
+    /** Sends a digest page that this node holds. On each link, a page precedes the first of its chunks. */
+    record SendPage(int link, int page) implements TransferEffect {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.sendPage(this);
+        }
+    }
+
+    /**
+     * Sends a chunk from memory if possible, and otherwise from the file. The shell responds with {@link
+     * TransferCore#sendDone} or {@link TransferCore#sendFailed}.
+     */
+    record SendChunk(int link, int index) implements TransferEffect {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.sendChunk(this);
+        }
+    }
+
+    /**
+     * Compares the chunk's digest with the digest in its page. The shell responds with {@link
+     * TransferCore#chunkVerified} or {@link TransferCore#chunkRejected}.
+     *
+     * @param store whether a valid chunk is then written to the file, to which the shell responds with {@link
+     *     TransferCore#chunkStored} or {@link TransferCore#storeFailed}. The bytes stay in memory until that response
+     *     or {@link Forget}, and while a {@link SendChunk} of the chunk is pending.
+     */
+    record Verify(int index, long handle, boolean store) implements TransferEffect {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.verify(this);
+        }
+    }
+
+    /** Releases a verified chunk that a {@link PureRelay} has kept in memory and no longer needs. */
+    record Forget(int index) implements TransferEffect {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.forget(this);
+        }
+    }
+
+    /** Holds the received page until the transfer ends. */
+    record KeepPage(int page, long handle) implements TransferEffect {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.keepPage(this);
+        }
+    }
+
+    /** Releases a received page or chunk without using it. */
+    record Drop(long handle, DropReason reason) implements TransferEffect {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.drop(this);
+        }
+    }
+
+    /**
+     * Source only: reads the chunks of the page and computes their digests. The shell responds with {@link
+     * TransferCore#pageReady} or {@link TransferCore#sourceFailed}.
+     */
+    record MakePage(int page) implements TransferEffect {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.makePage(this);
+        }
+    }
+
+    /**
+     * Commits the file once all chunks and pages are present: checks its digest, syncs it and renames it. The shell
+     * responds with {@link TransferCore#finished} or {@link TransferCore#finishFailed}.
+     */
+    record Finish() implements TransferEffect {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.finish(this);
+        }
+    }
+
+    /**
+     * Closes and deletes the temporary file, because this node can no longer store its copy. Chunks that were not
+     * written to the file stay in memory until {@link Forget}.
+     */
+    record AbandonFile() implements TransferEffect {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.abandonFile(this);
+        }
+    }
+
+    /**
+     * Reports that the length of the file is now known, in a transfer whose source reads the file from a pipe. The core
+     * has updated its {@link TransferHeader} accordingly.
+     */
+    record StreamEnds(BulkFrame.End end) implements TransferEffect {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.streamEnds(this);
+        }
+    }
+
+    /** Closes a link, which the core has already removed. The reason is sent to the peer and logged. */
+    record CloseLink(int link, CloseCause cause, String reason) implements TransferEffect {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.closeLink(this);
+        }
+    }
+
+    /** Reports that a link that this node dialled is no longer needed, because both ends have the whole file. */
+    record LinkDone(int link) implements TransferEffect {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.linkDone(this);
+        }
+    }
+
+    /**
+     * Requests links to peers that can supply chunks. This node is a pure relay, and lacks chunks for the peers to
+     * which it forwards. It may have closed its earlier links after {@link LinkDone}, or may never have opened any.
+     */
+    record LinksWanted() implements TransferEffect {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.linksWanted(this);
+        }
+    }
+
+    /**
+     * Reports this node's progress or result to the shell's listener. Progress is reported at most once per {@code
+     * haveInterval}, and a final state at once.
+     */
+    record Progressed(MemberState state) implements TransferEffect {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.progressed(this);
+        }
+    }
+
+    /**
+     * Reports this node's data rates over the last measurement window of at least one second. It is emitted only if
+     * data was sent or received.
+     */
+    record Measured(AccessRate rate) implements TransferEffect {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.measured(this);
+        }
+    }
+
+    /**
+     * Requests a share of the limited bandwidth between this node's site, such as a data centre, and other sites. The
+     * shell responds with {@link TransferCore#slotGranted}.
+     */
+    record SlotWanted(SiteSlot.Request request) implements TransferEffect {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.slotWanted(this);
+        }
+    }
+
+    /**
+     * Requests links to more members, because this node has begun to {@linkplain BulkFrame.Pull pull} chunks, that is,
+     * to request them one by one from any peer. It is emitted at most once.
+     */
+    record PeersWanted() implements TransferEffect {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.peersWanted(this);
+        }
+    }
+
+    /**
+     * Dials additional connections ({@link ParallelLinks}) to a peer to which one link is already open. It is emitted
+     * at most once for each peer.
+     */
+    record ParallelLinksWanted(NodeId peer) implements TransferEffect {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.parallelLinksWanted(this);
+        }
+    }
+
+    /**
+     * Asks the shell why a link has unsent chunks. If the chunks are waiting for the network or for a rate limit, and
+     * this node is not short of CPU time, the shell calls {@link TransferCore#pathLimited}.
+     */
+    record CheckPath(int link) implements TransferEffect {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.checkPath(this);
+        }
+    }
+
+    /** The reason for discarding a received page or chunk. */
+    enum DropReason {
+        /** The node already has the page or chunk, or is verifying another copy of the chunk. */
+        DUPLICATE,
+        /**
+         * Either this node is a pure relay whose peers no longer need the chunk, or this node is still checking the
+         * partial copy that it had before a restart.
+         */
+        NOT_WANTED,
+        /** The data arrived on a link that the core has closed or does not know. */
+        LINK_CLOSED,
+        /** The data violates the protocol. */
+        PROTOCOL_ERROR,
+        /** The transfer has ended on this node. */
+        TRANSFER_OVER
+    }
+
+    /** The reason for which the core closes a link. */
+    enum CloseCause {
+        /** The peer violated the protocol. */
+        PROTOCOL_ERROR,
+        /** The number of corrupt chunks from the peer has reached {@code badChunkLimit}. */
+        BAD_CHUNKS,
+        /** This node has as many links of the transfer as {@code link-limit} allows. */
+        TOO_MANY_LINKS,
+        /** The peer has left this node's pulls unanswered for too long. */
+        STALLED,
+        /** The transfer has ended on this node. */
+        TRANSFER_OVER;
+
+        /** Whether the link is closed because the peer sent invalid data. */
+        public boolean isPeersFault() {
+            return this == PROTOCOL_ERROR || this == BAD_CHUNKS;
+        }
+    }
+
+    /** One method per kind. */
+    interface Visitor {
+        void sendFrame(SendFrame effect);
+
+        void sendPage(SendPage effect);
+
+        void sendChunk(SendChunk effect);
+
+        void verify(Verify effect);
+
+        void forget(Forget effect);
+
+        void keepPage(KeepPage effect);
+
+        void drop(Drop effect);
+
+        void makePage(MakePage effect);
+
+        void finish(Finish effect);
+
+        void abandonFile(AbandonFile effect);
+
+        void streamEnds(StreamEnds effect);
+
+        void closeLink(CloseLink effect);
+
+        void linkDone(LinkDone effect);
+
+        void linksWanted(LinksWanted effect);
+
+        void progressed(Progressed effect);
+
+        void measured(Measured effect);
+
+        void slotWanted(SlotWanted effect);
+
+        void peersWanted(PeersWanted effect);
+
+        void parallelLinksWanted(ParallelLinksWanted effect);
+
+        void checkPath(CheckPath effect);
+    }
+}

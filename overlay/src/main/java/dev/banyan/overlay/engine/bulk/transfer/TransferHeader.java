@@ -1,0 +1,445 @@
+package dev.banyan.overlay.engine.bulk.transfer;
+
+import dev.banyan.tree.protocol.NodeId;
+import java.nio.charset.StandardCharsets;
+import java.util.BitSet;
+import java.util.Optional;
+
+/**
+ * Describes a transfer. Every member receives the header before any of the content. The content is split into chunks of
+ * equal size, of which the last may be shorter. The SHA-256 digests of {@link #chunksPerPage} chunks form one
+ * <em>page</em>. The digest of the file is the SHA-256 of all chunk digests in order, and follows them in the last
+ * page. An empty file has no chunks and no pages.
+ *
+ * <p><em>Piped input</em> is content that the source sends while it is still reading it from a pipe, so the length is
+ * not known in advance. The header then states an upper bound, and the last page omits the digest of the file. {@link
+ * BulkFrame.End} later delivers the length and that digest; {@link #endingAt} then returns the exact header.
+ *
+ * <p>Headers come from the wire, so the constructor validates them and throws {@link IllegalArgumentException}.
+ *
+ * @param id the transfer
+ * @param source the sending node; must match the name and incarnation (the number that identifies one run of the node)
+ *     in the ID
+ * @param fileName plain name without a path; 1..255 bytes of UTF-8, no '/', '\' or control characters, not "." or ".."
+ * @param fileBytes size of the content, or its upper bound; 0..2^53
+ * @param metadata mode and modification time of a single file
+ * @param chunkBytes size of a chunk; a power of two in 16 KiB..4 MiB
+ * @param stripes 1..{@value StripeSet#COUNT_MAX}. Chunks are assigned round-robin to this many stripes, and each stripe
+ *     is distributed along its own tree
+ * @param recipients the members that the source addresses
+ * @param kind the kind of the transfer, with its specific data
+ */
+public record TransferHeader(
+        TransferId id,
+        NodeId source,
+        String fileName,
+        long fileBytes,
+        FileMetadata metadata,
+        int chunkBytes,
+        int stripes,
+        RecipientSet recipients,
+        TransferKind kind) {
+    /** Content of up to this size does not wait for larger content. */
+    public static final long SMALL_BYTES_MAX = 32 << 20;
+
+    /** Maximum number of chunk digests in one page. */
+    public static final int CHUNKS_PER_PAGE_MAX = 64;
+
+    /** Bytes of one digest (SHA-256). */
+    public static final int DIGEST_BYTES = 32;
+
+    /**
+     * The size of the checksums of one chunk. In a <em>delta transfer</em>, a recipient uses them to search its
+     * previous version of the file for the chunk.
+     */
+    public static final int SUM_BYTES = 8;
+
+    public static final int CHUNK_BYTES_MIN = 16 * 1024;
+
+    /**
+     * The minimum size of content for which recipients reuse a previous version, by searching it for chunks (a delta
+     * transfer) or by applying a patch. Smaller content is transferred faster than a previous version can be reused.
+     */
+    public static final long REUSE_BYTES_MIN = 1 << 20;
+
+    public static final int CHUNK_BYTES_MAX = 4 * 1024 * 1024;
+
+    /** Maximum size of a file. A double cannot represent larger byte counts exactly. */
+    public static final long FILE_BYTES_MAX = 1L << 53;
+
+    /**
+     * Maximum number of chunks in a file. It limits the bitmaps in which a member reports its chunks and its pages to
+     * 128 KiB each.
+     */
+    public static final int CHUNKS_MAX = 1 << 20;
+
+    private static final int NAME_BYTES_MAX = 255;
+    private static final int SOURCE_PEERS_MIN = 16;
+    private static final int SOURCE_PEERS_MAX = 128;
+    private static final long BYTES_PER_SOURCE_PEER = 1 << 20;
+
+    public TransferHeader {
+        if (!id.source().equals(source.name()) || id.incarnation() != source.incarnation()) {
+            throw new IllegalArgumentException("transfer " + id + " claims the source " + source);
+        }
+        requireFileName(fileName);
+
+        if (fileBytes < 0 || fileBytes > FILE_BYTES_MAX) {
+            throw new IllegalArgumentException("file size must be 0..2^53 bytes, was " + fileBytes);
+        }
+        if (chunkBytes < CHUNK_BYTES_MIN || chunkBytes > CHUNK_BYTES_MAX || Integer.bitCount(chunkBytes) != 1) {
+            throw new IllegalArgumentException(
+                    "chunk size must be a power of two in 16384..4194304 bytes, was " + chunkBytes);
+        }
+        if (chunks(fileBytes, chunkBytes) > CHUNKS_MAX) {
+            throw new IllegalArgumentException("a file of " + fileBytes + " bytes in chunks of " + chunkBytes + " has "
+                    + chunks(fileBytes, chunkBytes) + " chunks, but the maximum is " + CHUNKS_MAX
+                    + "; use larger chunks or split the file");
+        }
+
+        if (stripes < 1 || stripes > StripeSet.COUNT_MAX) {
+            throw new IllegalArgumentException("stripes must be 1.." + StripeSet.COUNT_MAX + ", was " + stripes);
+        }
+        kind.validate(fileName, fileBytes);
+    }
+
+    /**
+     * The smallest chunk size of at least {@code preferredChunkBytes} that keeps a file within {@link #CHUNKS_MAX} chunks.
+     *
+     * @throws IllegalArgumentException if the file is too large even for the largest chunks
+     */
+    public static int chunkBytesFor(long fileBytes, int preferredChunkBytes) {
+        int chunkBytes = preferredChunkBytes;
+        while (chunkBytes < CHUNK_BYTES_MAX && chunks(fileBytes, chunkBytes) > CHUNKS_MAX) {
+            chunkBytes *= 2;
+        }
+        if (chunks(fileBytes, chunkBytes) > CHUNKS_MAX) {
+            throw new IllegalArgumentException("a file of " + fileBytes + " bytes exceeds the maximum of "
+                    + (long) CHUNKS_MAX * CHUNK_BYTES_MAX + " bytes; split the file");
+        }
+        return chunkBytes;
+    }
+
+    /**
+     * Returns this header with the length that piped input turned out to have.
+     *
+     * @throws IllegalArgumentException if the content is not piped input, or if {@code bytes} exceeds the upper bound
+     */
+    public TransferHeader endingAt(long bytes) {
+        if (kind.announcesLength() || bytes > fileBytes) {
+            throw new IllegalArgumentException(id + " cannot end at " + bytes + " bytes; its header has " + fileBytes);
+        }
+        return new TransferHeader(id, source, fileName, bytes, metadata, chunkBytes, stripes, recipients, kind);
+    }
+
+    /** This header with another chunk size. */
+    public TransferHeader withChunkBytes(int bytes) {
+        return new TransferHeader(id, source, fileName, fileBytes, metadata, bytes, stripes, recipients, kind);
+    }
+
+    /**
+     * Returns this header as if another member were the source. The result has another transfer ID, so use it only to
+     * compute the trees of the stripes.
+     */
+    public TransferHeader plannedFrom(NodeId member) {
+        TransferId other = new TransferId(member.name(), member.incarnation(), id.number());
+        return new TransferHeader(other, member, fileName, fileBytes, metadata, chunkBytes, stripes, recipients, kind);
+    }
+
+    /** This header with other recipients. */
+    public TransferHeader to(RecipientSet others) {
+        return new TransferHeader(id, source, fileName, fileBytes, metadata, chunkBytes, stripes, others, kind);
+    }
+
+    /**
+     * Returns this header in the form that is sent to all members to announce the transfer. A list of recipients that
+     * is too long for the announcement is replaced by its size and the expression that selected the recipients; see
+     * {@link RecipientSet#announced}.
+     */
+    public TransferHeader announced() {
+        return recipients.isSelection() ? to(recipients.announced()) : this;
+    }
+
+    /** This header with another file name and kind. */
+    public TransferHeader as(String name, TransferKind other) {
+        return new TransferHeader(id, source, name, fileBytes, metadata, chunkBytes, stripes, recipients, other);
+    }
+
+    /** The size that the content is known to have at least: 0 for piped input, otherwise {@link #fileBytes}. */
+    public long bytesMin() {
+        return kind.announcesLength() ? fileBytes : 0;
+    }
+
+    /** Whether a chunk can have this length. Any chunk of piped input may turn out to be the last, and therefore shorter. */
+    public boolean allowsChunkLength(int index, int bytes) {
+        return kind.announcesLength() ? bytes == chunkLength(index) : bytes <= chunkLength(index);
+    }
+
+    /**
+     * Whether a peer can have a chunk with this non-negative index. Always true for piped input, because peers learn
+     * its length at different times.
+     */
+    boolean allowsChunk(int index) {
+        return index < chunkCount() || !kind.announcesLength();
+    }
+
+    /**
+     * Whether bitmaps of the chunks and pages have valid sizes. Any size is valid for piped input; see {@link #bitmap}.
+     */
+    boolean allowsBitmaps(Bitmap chunks, Bitmap pages) {
+        return !kind.announcesLength() || matchesBitmaps(chunks, pages);
+    }
+
+    /** Whether the bitmaps have one bit for each chunk and each page. */
+    boolean matchesBitmaps(Bitmap chunks, Bitmap pages) {
+        return chunks.size() == chunkCount() && pages.size() == pageCount();
+    }
+
+    /**
+     * Returns a bitmap of {@code count} chunks or pages. For piped input, {@code count} may be a large upper bound, so
+     * the bitmap ends with its last set bit instead.
+     */
+    Bitmap bitmap(int count, BitSet bits) {
+        return Bitmap.of(kind.announcesLength() ? count : bits.length(), bits);
+    }
+
+    /** Number of chunks; 0 for an empty file. */
+    public int chunkCount() {
+        return (int) chunks(fileBytes, chunkBytes);
+    }
+
+    /**
+     * Returns the number of chunk digests in each page but the last. The source must read all chunks of a page before
+     * it can send the first of them. Content that is still arriving at the source therefore has one chunk per page.
+     */
+    public int chunksPerPage() {
+        return kind.isCompleteAtStart() ? CHUNKS_PER_PAGE_MAX : 1;
+    }
+
+    /** Whether pages carry the checksums with which a recipient finds chunks in its previous version. */
+    public boolean supportsDelta() {
+        return chunksPerPage() > 1;
+    }
+
+    /** Number of pages; 0 for an empty file. */
+    public int pageCount() {
+        return (chunkCount() + chunksPerPage() - 1) / chunksPerPage();
+    }
+
+    /** Bytes of the chunk; only the last may be shorter than {@link #chunkBytes}. */
+    public int chunkLength(int index) {
+        return (int) Math.min(chunkBytes, fileBytes - chunkOffset(index));
+    }
+
+    /** Returns the byte offset of the chunk in the file. */
+    public long chunkOffset(int index) {
+        if (index < 0 || index >= chunkCount()) {
+            throw new IndexOutOfBoundsException("chunk " + index + " of " + chunkCount());
+        }
+        return (long) index * chunkBytes;
+    }
+
+    /**
+     * Returns the key under which a recipient stores a partly received copy, so that it can resume later. The key stays
+     * the same when the file is sent again, also after a restart of its source, and even if the content or the chunk
+     * size has changed. It changes with the file size (except for piped input) and with the version of a directory.
+     */
+    public String fileKey() {
+        return kind.resumeKey(id.source() + "/" + fileName, fileBytes);
+    }
+
+    /** Whether both describe the same transfer, as it is announced. */
+    public boolean agreesWith(TransferHeader other) {
+        return announced().equals(other.announced());
+    }
+
+    /**
+     * Whether both headers have the same cache key or, if neither has one, the same file name and source name. A cache
+     * key identifies content that the source downloads from a server, regardless of which member is the source.
+     */
+    public boolean isOfSameFile(TransferHeader other) {
+        Optional<String> key = kind.cacheKey();
+        return key.equals(other.kind.cacheKey())
+                && (key.isPresent() || (id.source().equals(other.id.source()) && fileName.equals(other.fileName)));
+    }
+
+    /**
+     * Whether this is a later transfer of the {@linkplain #isOfSameFile same file} that can have a recipient in common
+     * with the other. Send times are ignored here. Transfers are ordered first by {@link TransferKind#leaseEpoch},
+     * which increases when a download from a server is reassigned to another member, and then by ID.
+     */
+    public boolean supersedes(TransferHeader other) {
+        if (!isOfSameFile(other)) {
+            return false;
+        }
+        int byEpoch = Long.compare(kind.leaseEpoch(), other.kind.leaseEpoch());
+        boolean isLater = byEpoch == 0 ? id.compareTo(other.id) > 0 : byEpoch > 0;
+        return isLater && (isOpen() || recipients.overlap(other.recipients));
+    }
+
+    /**
+     * Returns this transfer's position among all transfers with the same file name, which are ordered by the time at
+     * which they were sent.
+     */
+    public ReleaseStamp stamp() {
+        return new ReleaseStamp(kind.sentMillis(), id.toString());
+    }
+
+    /** Whether both transfers write the same name in the receive directory of some member. */
+    public boolean competesWith(TransferHeader other) {
+        return !isOpen() && !other.isOpen() && fileName.equals(other.fileName) && recipients.overlap(other.recipients);
+    }
+
+    /**
+     * Whether both transfers have the same file name, both are files or both are directories, and their {@linkplain
+     * #stamp send times} show that this one is the later. False if a send time is unknown.
+     */
+    public boolean follows(TransferHeader other) {
+        return fileName.equals(other.fileName)
+                && kind.isDirectory() == other.kind.isDirectory()
+                && stamp().isAfter(other.stamp());
+    }
+
+    /** Whether this {@link #follows} the other and addresses all its recipients. */
+    public boolean obsoletes(TransferHeader other) {
+        return follows(other) && recipients.includeAll(other.recipients);
+    }
+
+    /**
+     * Whether the other transfer has recipients that this one lacks. It compares the {@linkplain #announced announced}
+     * forms of the recipient lists, which all members know, so that all members get the same result.
+     */
+    public boolean omitsRecipientsOf(TransferHeader other) {
+        return !recipients.announced().includeAll(other.recipients.announced());
+    }
+
+    /**
+     * Whether both transfers are single files, and the other was sent later although this one {@link #supersedes} it.
+     * This can happen because piped input is assigned its ID only when its first chunk has been read.
+     */
+    public boolean isOvertakenBy(TransferHeader other) {
+        return !kind.isDirectory()
+                && !other.kind.isDirectory()
+                && supersedes(other)
+                && other.stamp().isAfter(stamp());
+    }
+
+    /** Whether the content is large enough for a delta transfer or a patch. */
+    public boolean isWorthReusing() {
+        return fileBytes >= REUSE_BYTES_MIN;
+    }
+
+    /**
+     * Whether the transfer is <em>open</em>: any member can become a recipient by requesting the content. See {@link
+     * Distribution#isOpen}.
+     */
+    public boolean isOpen() {
+        return kind.distribution().isOpen();
+    }
+
+    /**
+     * Returns the transfer's share of a rate limit, relative to others: 16 for small content, 4 for a download that
+     * clients have requested, and 1 for all others, including every preload. A transfer above 1 is <em>urgent</em>.
+     */
+    public int weight() {
+        if (kind.distribution() == Distribution.PRELOAD) {
+            return 1;
+        }
+        return fileBytes <= SMALL_BYTES_MAX ? 16 : isOpen() ? 4 : 1;
+    }
+
+    /** Whether every member is a recipient. */
+    public boolean isForAll() {
+        return kind.distribution().namesRecipients() && recipients.areAll();
+    }
+
+    /** Whether a member is the source, or receives the content without requesting it. */
+    public boolean involves(NodeId member) {
+        boolean isNamed = kind.distribution().namesRecipients() && recipients.include(member.name());
+        // In an open transfer (see isOpen), a member is the source only if its incarnation matches too. A source that
+        // has restarted is no longer part of this transfer; it serves the content from its cache instead.
+        return isNamed || (isOpen() ? member.equals(source) : member.name().equals(source.name()));
+    }
+
+    /**
+     * Whether the member can take part only by relaying chunks for others: it is not a recipient, and cannot become
+     * one.
+     */
+    public boolean isRelayedOnlyBy(NodeId member) {
+        return !isOpen() && !involves(member);
+    }
+
+    /**
+     * Whether chunks follow a plan instead of the group's tree. The group's root computes the plan, which has one tree
+     * for each stripe and bypasses members that are not recipients.
+     */
+    public boolean isPlanned() {
+        return stripes > 1 || !isForAll() || isOpen();
+    }
+
+    /**
+     * Returns the number of members that may dial the source to request individual chunks from it; 0 unless the
+     * transfer {@link #isPlanned}. Each link has a fixed cost, so the number is lower for small content.
+     */
+    public int sourcePeerCount() {
+        return isPlanned()
+                ? (int) Math.max(SOURCE_PEERS_MIN, Math.min(SOURCE_PEERS_MAX, fileBytes / BYTES_PER_SOURCE_PEER))
+                : 0;
+    }
+
+    /** The page that holds the chunk's digest. */
+    public int pageOf(int index) {
+        return index / chunksPerPage();
+    }
+
+    /** The first chunk whose digest is in the page. */
+    public int firstChunk(int page) {
+        return page * chunksPerPage();
+    }
+
+    /** Number of chunk digests in the page. */
+    public int pageChunks(int page) {
+        if (page < 0 || page >= pageCount()) {
+            throw new IndexOutOfBoundsException("page " + page + " of " + pageCount());
+        }
+        return Math.min(chunksPerPage(), chunkCount() - firstChunk(page));
+    }
+
+    /**
+     * Returns the size of the page's digests. Except for piped input, the last page also includes the digest of the
+     * file.
+     */
+    public int pageBytes(int page) {
+        int digests = pageChunks(page) + (page == pageCount() - 1 && kind.announcesLength() ? 1 : 0);
+        return digests * DIGEST_BYTES;
+    }
+
+    /** Bytes of the checksums that follow the digests of a page; see {@link #supportsDelta}. */
+    public int pageSumBytes(int page) {
+        return supportsDelta() ? pageChunks(page) * SUM_BYTES : 0;
+    }
+
+    private static long chunks(long fileBytes, int chunkBytes) {
+        return fileBytes / chunkBytes + (fileBytes % chunkBytes == 0 ? 0 : 1);
+    }
+
+    /**
+     * Validates a file name and returns it.
+     *
+     * @throws IllegalArgumentException if it is not a plain name
+     */
+    public static String requireFileName(String name) {
+        boolean plain = !name.isBlank()
+                && !name.equals(".")
+                && !name.equals("..")
+                && name.indexOf('/') < 0
+                && name.indexOf('\\') < 0
+                && name.chars().noneMatch(Character::isISOControl)
+                && name.getBytes(StandardCharsets.UTF_8).length <= NAME_BYTES_MAX;
+        if (!plain) {
+            throw new IllegalArgumentException("file name must be a plain name of 1.." + NAME_BYTES_MAX
+                    + " bytes, without a path, '..' or control characters, was " + UntrustedText.quoted(name));
+        }
+        return name;
+    }
+}

@@ -1,0 +1,531 @@
+package dev.banyan.overlay.engine.bulk.transfer;
+
+import dev.banyan.tree.protocol.Effects;
+import dev.banyan.tree.protocol.NodeId;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state that the components of one {@link TransferCore} share: chunks, links, and pending effects. The core is the
+ * state machine of one file transfer on one node. An <em>effect</em> is an action, such as sending a frame, that the
+ * core returns for its caller to execute.
+ *
+ * <p>A <em>stripe</em> is every n-th chunk of the file, and is distributed along its own tree. A stripe's
+ * <em>upstream</em> is the neighbour that pushes its chunks to this node, and a <em>downstream peer</em> is a neighbour
+ * to which this node pushes chunks. The <em>plan</em>, which the group's root computes, assigns each member a parent in
+ * each stripe. A <em>page</em> holds the digests of consecutive chunks. A <em>have-map</em> lists the chunks that a
+ * member has. A <em>pull</em> is a low-priority request for a chunk. <em>Piped input</em> is content that the source
+ * sends while it is still being produced.
+ *
+ * <p>The <em>window</em> bounds the bytes that are received but not yet stored. This node divides it among its peers as
+ * {@linkplain Credit credit}, the number of bytes that a peer may send.
+ */
+final class TransferState {
+    /** The timeout for silence on a stripe is at least this multiple of the stripe's recent interval between chunks. */
+    private static final int GAPS = 3;
+
+    private static final int GAP_DECAY = 8;
+    /**
+     * The upper limit of a measured interval between chunks. A longer interval indicates a stalled peer rather than a
+     * slow link. The limit exceeds the time that the largest chunk takes at 2 Mbit/s.
+     */
+    private static final long GAP_NANOS_MAX = 20_000_000_000L;
+
+    /** For piped input, the header holds an upper bound of the length until the end is known. */
+    TransferHeader header;
+
+    final StreamEnd end = new StreamEnd(this);
+    final SiteBorder border = new SiteBorder(this);
+    final SiteAllowance inbound = new SiteAllowance(this, true);
+    final SiteAllowance outbound = new SiteAllowance(this, false);
+    final SendLoad load = new SendLoad(this);
+    final FreshChunks fresh = new FreshChunks(this);
+    final Puller puller = new Puller(this);
+    final ParallelLinks parallel = new ParallelLinks(this);
+    final TransferSettings settings;
+    final boolean isSource;
+    final ChunkTable chunks;
+    final BitSet pages = new BitSet();
+    final BulkPeers links = new BulkPeers();
+    /**
+     * The peers that were disconnected for corrupt chunks or protocol violations. They are used only as a last resort.
+     */
+    final TreeSet<NodeId> atFault = new TreeSet<>();
+    /** The chunks to request again after a corrupt copy or a failed request, each with the link that failed. */
+    final TreeMap<Integer, Integer> refetch = new TreeMap<>();
+
+    final Counters counters = new Counters();
+    private final Effects<TransferEffect> effects = new Effects<>();
+
+    /** The one link that pushes the chunks of each stripe; null where there is none. */
+    @Nullable
+    BulkPeer[] upstreams;
+
+    private @Nullable BitSet[] stripeChunks;
+    /** When the upstream of each stripe was last active; see {@link #came} and {@link #active}. */
+    long[] activeNanos;
+    /** When the upstream of each stripe last delivered a chunk; {@link Long#MIN_VALUE} before the first. */
+    long[] cameNanos;
+    /** The recent interval between the chunks of each stripe: a maximum that decays with each shorter interval. */
+    private long[] gapNanos;
+    /**
+     * The highest stripe count so far. The window is derived from it, so the window does not shrink when a new plan has
+     * fewer stripes.
+     */
+    private int stripesMost;
+    /** The planned parent of each stripe; empty until a plan arrives. */
+    List<Optional<NodeId>> plannedParents = List.of();
+
+    /**
+     * Whether this node is a <em>pure relay</em>: it cannot store the file, and only forwards chunks from memory; see
+     * {@link PureRelay}.
+     */
+    boolean pureRelay;
+
+    /**
+     * Whether the partial file from before a restart is still being checked. Meanwhile, this node sends no have-map,
+     * and no data is accepted or offered.
+     */
+    boolean recovering;
+
+    /** Whether this node can forward chunks to other members: it accepts children, and others can connect to it. */
+    boolean relays = true;
+
+    /**
+     * An odd number that differs between members. {@link Puller} hashes chunk indexes by multiplying them by this
+     * number, so that members pull equally rare chunks in different orders.
+     */
+    long salt = 1;
+
+    /** Whether the transfer has ended on this node. */
+    boolean over;
+
+    long nowNanos;
+
+    TransferState(TransferHeader header, TransferSettings settings, boolean isSource) {
+        this.header = header;
+        this.settings = settings;
+        this.isSource = isSource;
+        this.chunks = new ChunkTable(header);
+        this.upstreams = new BulkPeer[header.stripes()];
+        this.stripeChunks = new BitSet[header.stripes()];
+        this.activeNanos = new long[header.stripes()];
+        this.cameNanos = never(header.stripes());
+        this.gapNanos = new long[header.stripes()];
+        this.stripesMost = header.stripes();
+    }
+
+    /** Sets the number of stripes. If it changes, every stripe loses its upstream. */
+    void deal(int stripes) {
+        if (stripes == upstreams.length) {
+            return;
+        }
+        upstreams = new BulkPeer[stripes];
+        stripeChunks = new BitSet[stripes];
+        activeNanos = new long[stripes];
+        cameNanos = never(stripes);
+        long longest = longestGapNanos();
+        gapNanos = new long[stripes];
+        Arrays.fill(gapNanos, longest);
+        stripesMost = Math.max(stripesMost, stripes);
+        chunks.deal(stripes);
+    }
+
+    private static long[] never(int stripes) {
+        long[] nanos = new long[stripes];
+        Arrays.fill(nanos, Long.MIN_VALUE);
+        return nanos;
+    }
+
+    /** Applies the exact length of piped input. */
+    void endsAt(TransferHeader exact) {
+        header = exact;
+        Arrays.fill(stripeChunks, null);
+        chunks.endsAt(exact);
+        refetch.tailMap(exact.chunkCount(), true).clear();
+        links.values().forEach(link -> link.endsAt(exact.chunkCount()));
+        puller.reconsider();
+    }
+
+    /** Whether this node has stored all chunks and holds all pages, so that it can serve the whole file. */
+    boolean isComplete() {
+        return !pureRelay && end.isKnown() && chunks.allStored() && pages.cardinality() == header.pageCount();
+    }
+
+    /** The number of stripes that this node currently uses. */
+    int stripeCount() {
+        return upstreams.length;
+    }
+
+    int stripeOf(int index) {
+        return index % upstreams.length;
+    }
+
+    /** The stripes of which the link is the upstream. */
+    StripeSet stripesFrom(BulkPeer link) {
+        long stripes = 0;
+        for (int stripe = 0; stripe < upstreams.length; stripe++) {
+            if (upstreams[stripe] == link) {
+                stripes |= 1L << stripe;
+            }
+        }
+        return stripes == 0 ? StripeSet.NONE : new StripeSet(upstreams.length, stripes);
+    }
+
+    /** Whether the link is the upstream of any stripe. */
+    boolean isUpstream(BulkPeer link) {
+        for (BulkPeer upstream : upstreams) {
+            if (upstream == link) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Whether any stripe has an upstream. */
+    boolean hasUpstream() {
+        for (BulkPeer upstream : upstreams) {
+            if (upstream != null) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Records that the stripe's upstream has delivered a chunk. */
+    void came(int stripe) {
+        long gap = Math.min(GAP_NANOS_MAX, nowNanos - activeNanos[stripe]);
+        gapNanos[stripe] = Math.max(gap, gapNanos[stripe] - gapNanos[stripe] / GAP_DECAY);
+        activeNanos[stripe] = nowNanos;
+        cameNanos[stripe] = nowNanos;
+    }
+
+    /**
+     * Returns the timeout for silence on a stripe. It is at least {@code leastNanos}, and grows with the interval
+     * between chunks to allow for slow links and large chunks.
+     */
+    long patienceNanos(int stripe, long leastNanos) {
+        // Before its first chunk, a stripe uses the longest interval of the others.
+        long gap = gapNanos[stripe] == 0 ? longestGapNanos() : gapNanos[stripe];
+        return Math.max(leastNanos, GAPS * gap);
+    }
+
+    /** Returns the longest timeout of all stripes, and at least {@code leastNanos}. */
+    long patienceNanos(long leastNanos) {
+        return Math.max(leastNanos, GAPS * longestGapNanos());
+    }
+
+    private long longestGapNanos() {
+        long longest = 0;
+        for (long gap : gapNanos) {
+            longest = Math.max(longest, gap);
+        }
+        return longest;
+    }
+
+    /**
+     * Restarts the timeout for silence on the stripes of which the link is the upstream. Called when the peer has sent
+     * data, or has had too little credit to do so.
+     */
+    void active(BulkPeer link) {
+        for (int stripe = 0; stripe < upstreams.length; stripe++) {
+            if (upstreams[stripe] == link) {
+                activeNanos[stripe] = nowNanos;
+            }
+        }
+    }
+
+    /** Returns a new set with those of the given chunks that belong to the stripe. */
+    BitSet ofStripe(BitSet all, int stripe) {
+        BitSet some = (BitSet) all.clone();
+        some.and(stripeChunks(stripe));
+        return some;
+    }
+
+    /** Returns a new set with those of the given chunks that belong to any of the stripes. */
+    BitSet ofStripes(BitSet all, StripeSet stripes) {
+        BitSet some = new BitSet();
+        for (int stripe = 0; stripe < stripeCount(); stripe++) {
+            if (stripes.has(stripe)) {
+                some.or(stripeChunks(stripe));
+            }
+        }
+        some.and(all);
+        return some;
+    }
+
+    /** Returns the total size in bytes of the chunks that this node lacks in the given stripes. */
+    long lackingBytes(StripeSet stripes) {
+        long count = 0;
+        for (int stripe = 0; stripe < upstreams.length; stripe++) {
+            count += stripes.has(stripe) ? chunks.lackingCountOf(stripe) : 0;
+        }
+        return bytesOf(count, last -> stripes.has(last) && chunks.lacks(last));
+    }
+
+    /**
+     * Returns the size in bytes of {@code count} chunks. {@code includes} tests whether the file's last chunk, which
+     * may be short, is among them.
+     */
+    long bytesOf(long count, IntPredicate includes) {
+        int last = header.chunkCount() - 1;
+        return count > 0 && includes.test(last)
+                ? (count - 1) * header.chunkBytes() + header.chunkLength(last)
+                : count * header.chunkBytes();
+    }
+
+    /** Returns the number of chunks of the stripe that the peer is known to have. */
+    int heldBy(BulkPeer link, int stripe) {
+        return link.offersOf(stripeChunks(stripe));
+    }
+
+    /** Returns the number of chunks of the stripe that this node has verified. */
+    int held(int stripe) {
+        return ofStripe(chunks.verified(), stripe).cardinality();
+    }
+
+    private BitSet stripeChunks(int stripe) {
+        BitSet known = stripeChunks[stripe];
+        if (known == null) {
+            known = new BitSet(header.chunkCount());
+            for (int index = stripe; index < header.chunkCount(); index += upstreams.length) {
+                known.set(index);
+            }
+            stripeChunks[stripe] = known;
+        }
+        return known;
+    }
+
+    /** Running totals behind {@link TransferStats}. */
+    static final class Counters {
+        long sentBytes;
+        long receivedBytes;
+        long duplicateBytes;
+        long strayBytes;
+        long rejectedChunks;
+        long protocolErrors;
+        long requestedChunks;
+        long expiredRequests;
+        long upstreamChanges;
+
+        TransferStats snapshot() {
+            return new TransferStats(
+                    sentBytes,
+                    receivedBytes,
+                    duplicateBytes,
+                    strayBytes,
+                    rejectedChunks,
+                    protocolErrors,
+                    requestedChunks,
+                    expiredRequests,
+                    upstreamChanges);
+        }
+    }
+
+    void emit(TransferEffect effect) {
+        effects.add(effect);
+    }
+
+    void send(BulkPeer link, BulkFrame frame) {
+        effects.add(new TransferEffect.SendFrame(link.number, frame));
+    }
+
+    List<TransferEffect> takeEffects() {
+        return effects.take();
+    }
+
+    /**
+     * Returns the window in bytes. It is at least four chunks, and at least two chunks per stripe, so that each
+     * upstream's share of the window has room for a chunk.
+     */
+    long windowBytes() {
+        long scaled = Math.min(settings.windowBytes() * (header.chunkBytes() >> 20), settings.largeWindowBytesMax());
+        return Math.max(Math.max(settings.windowBytes(), scaled), Math.max(4L, 2L * stripesMost) * header.chunkBytes());
+    }
+
+    /** Returns the bytes of the window that are neither occupied nor reserved for credit or pulls. */
+    long freeBytes() {
+        long free = windowBytes() - chunks.unstoredBytes();
+        for (BulkPeer link : links.values()) {
+            free -= link.creditBytes() + (long) link.pulls.outstanding.size() * header.chunkBytes();
+        }
+        return free;
+    }
+
+    /** Sends a have-map. A pure relay lists the chunks that it does not want, instead of those that it has. */
+    void sendMap(BulkPeer link) {
+        BitSet map = (BitSet) chunks.verified().clone();
+        if (pureRelay) {
+            map.set(0, header.chunkCount());
+            link.wanted.clear();
+            link.wanted.or(wantedFrom(link));
+            map.andNot(link.wanted);
+        }
+        link.news.clear();
+        end.tell(link);
+        send(
+                link,
+                new BulkFrame.HaveMap(
+                        header.bitmap(header.chunkCount(), map),
+                        header.bitmap(header.pageCount(), pages),
+                        header.isPlanned()));
+    }
+
+    /**
+     * Returns the number of pages that are computed and sent ahead of the chunks. The setting {@code pages-ahead}
+     * counts pages of the maximum size. If this transfer has smaller pages, the number is scaled up to cover as many
+     * chunks.
+     */
+    int pagesAhead() {
+        return settings.pagesAhead() * (TransferHeader.CHUNKS_PER_PAGE_MAX / header.chunksPerPage());
+    }
+
+    /**
+     * Sends the pages from {@code first} to {@code end}, exclusive, that this node has and the peer lacks. A peer that
+     * has a previous version of the file uses the pages to find chunks that it can reuse.
+     */
+    void sendPages(BulkPeer link, int first, int end) {
+        BitSet there = link.peerPages;
+        for (int page = there.nextClearBit(first); page < end; page = there.nextClearBit(page + 1)) {
+            if (pages.get(page)) {
+                there.set(page);
+                emit(new TransferEffect.SendPage(link.number, page));
+            }
+        }
+    }
+
+    /**
+     * Sends a chunk to the peer. This uses up credit that the peer has granted, unless the peer has pulled the chunk.
+     */
+    void sendChunk(BulkPeer link, int index) {
+        int bytes = header.chunkLength(index);
+        boolean isPulled = !link.pullQueue.isEmpty() && link.pullQueue.remove(index) != null;
+        load.sending(link);
+        link.downstream.sending(index, isPulled ? 0 : bytes);
+        link.peerHas.set(index);
+        link.news.clear(index);
+        fresh.heldBy(link, index);
+        counters.sentBytes += bytes;
+        emit(new TransferEffect.SendChunk(link.number, index));
+    }
+
+    /** Whether this node serves the peer's pulls. */
+    boolean serves(BulkPeer link) {
+        return link.sharesLoad
+                && header.kind().sendsChunks()
+                && (isSource ? fresh.allowsPulls(link) : relays && !pureRelay);
+    }
+
+    /**
+     * Whether the peer is the source, and pushes new chunks to this node regardless of their stripes; see {@link
+     * FreshChunks}. The source then needs credit even if it is not an upstream.
+     */
+    boolean isDealer(BulkPeer link) {
+        return link.toSource && link.isPulling() && relays && !puller.stripes().isEmpty();
+    }
+
+    /** Whether the chunk still has to be sent to a neighbour. */
+    boolean isOwed(int index) {
+        for (BulkPeer link : links.values()) {
+            if (link.downstream.needs(index) || (link.isPulling() && !pureRelay && link.pullQueue.containsKey(index))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /**
+     * Returns the chunks that this pure relay wants from the peer: those that it lacks and that another downstream peer
+     * needs.
+     */
+    BitSet wantedFrom(BulkPeer link) {
+        BitSet wanted = chunks.lacking();
+        wanted.and(neededByReceivers(link));
+        return wanted;
+    }
+
+    /**
+     * Returns the chunks that downstream peers other than {@code leftOut} lack in the stripes that this node pushes to
+     * them.
+     */
+    BitSet neededByReceivers(@Nullable BulkPeer leftOut) {
+        BitSet needed = new BitSet();
+        for (BulkPeer link : links.values()) {
+            if (link != leftOut && link.mapReceived && link.downstream.isOn()) {
+                BitSet lacking = (BitSet)
+                        link.downstream.ofPushedStripes(header.chunkCount()).clone();
+                lacking.andNot(link.peerHas);
+                needed.or(lacking);
+            }
+        }
+        return needed;
+    }
+
+    /** Closes a link and removes it. */
+    void close(BulkPeer link, TransferEffect.CloseCause cause, String reason) {
+        emit(new TransferEffect.CloseLink(link.number, cause, reason));
+        if (cause.isPeersFault()) {
+            atFault.add(link.peer);
+        }
+        remove(link);
+    }
+
+    /** Closes a link whose peer has violated the protocol. */
+    void protocolError(BulkPeer link, String reason) {
+        counters.protocolErrors++;
+        close(link, TransferEffect.CloseCause.PROTOCOL_ERROR, "protocol error from " + link.peer + ": " + reason);
+    }
+
+    /** Removes a link, and queues its outstanding requests for a retry. */
+    void remove(BulkPeer link) {
+        links.remove(link.number);
+        for (int stripe = 0; stripe < upstreams.length; stripe++) {
+            if (upstreams[stripe] == link) {
+                upstreams[stripe] = null;
+            }
+        }
+        takeBackRequests(link);
+        fresh.lost(link);
+        puller.reconsider();
+    }
+
+    /**
+     * Instructs a peer to stop sending and to return its unused credit. Its outstanding requests are queued for a
+     * retry.
+     */
+    void stop(BulkPeer link) {
+        link.stopsDue++;
+        takeBackRequests(link);
+        send(link, new BulkFrame.Upstream(StripeSet.NONE));
+    }
+
+    /**
+     * Reclaims the credit of a neighbour that pushes no chunks to this node, so that the credit can be granted to other
+     * peers.
+     */
+    void settle(@Nullable BulkPeer link) {
+        if (link != null && !isUpstream(link) && !isDealer(link) && link.stopsDue == 0) {
+            stop(link);
+        }
+    }
+
+    private void takeBackRequests(BulkPeer link) {
+        List<Integer> indexes = new ArrayList<>();
+        chunks.asked().forEach((index, asked) -> {
+            if (asked.link() == link.number) {
+                indexes.add(index);
+            }
+        });
+        for (int index : indexes) {
+            chunks.unask(index);
+            refetch.put(index, link.number);
+        }
+    }
+}

@@ -1,0 +1,719 @@
+package dev.banyan.overlay.engine.bulk.transfer;
+
+import dev.banyan.tree.backoff.Backoff;
+import dev.banyan.tree.protocol.LinkRole;
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.TreeProtocol;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Chooses the upstream of each stripe. A <em>stripe</em> is every n-th chunk of the file, and its <em>upstream</em> is
+ * the one neighbour that pushes the stripe's missing chunks to this node. A stripe can instead be <em>pulled</em>, that
+ * is, requested chunk by chunk from any peer. The <em>source</em> is the member that sends the file. A peer
+ * <em>offers</em> the chunks that it is known to have and that this node lacks.
+ *
+ * <p>The root of the group's tree computes a <em>plan</em>, which assigns this node a <em>planned parent</em> for each
+ * stripe. That parent is preferred. Without a plan, the first choice is the neighbour that announced the transfer, then
+ * the parent in the group's tree, and then any neighbour that offers chunks. An upstream is replaced when its link
+ * closes or is suspected of having failed, or when it is idle while another neighbour offers enough chunks ({@link
+ * #otherThan}). Trees are thus only hints, and data can flow up a tree as well as down.
+ *
+ * <p>A <em>pure relay</em> is a member that cannot store the file and only forwards chunks from memory; it offers none.
+ * A <em>remote</em> peer is in another site, such as another data centre. A <em>patience</em> in this class is a
+ * timeout. Constants count it in multiples of the setting {@code plan-patience}.
+ */
+final class UpstreamChoice {
+    private static final int NO_LINK = -1;
+    private static final int LAST_CHOICE = 3;
+    /**
+     * Until this node has its first chunk, this is the timeout of both {@link #patienceNanos} and {@link
+     * #sourcePatienceNanos}. With the default setting, it lets a chunk travel 64 hops of 45 ms each.
+     */
+    private static final int FIRST_CHUNK_PATIENCES = 3;
+    /**
+     * How long a stripe's upstream must be silent before the source may supply the chunks that the upstream lacks; see
+     * {@link #sourcePatienceNanos}.
+     */
+    private static final int SOURCE_PATIENCES = 2;
+    /** Maximum number of times that the idle timeout for a {@link PureRelay} is doubled. */
+    private static final int VAIN_MAX = 5;
+
+    /**
+     * With at most this many recipients, there is no {@linkplain #sparesSource grace period} for a stripe that
+     * {@linkplain #hasFailed has failed}.
+     */
+    private static final int FEW_RECIPIENTS = 64;
+    /**
+     * The grace period grows by one {@code plan-patience} for every this many recipients beyond {@link
+     * #FEW_RECIPIENTS}.
+     */
+    private static final int RECIPIENTS_PER_PATIENCE = 16;
+
+    private static final int GRACE_PATIENCES_MAX = 30;
+
+    /**
+     * The shortest grace period for a stripe that has not {@linkplain #hasFailed failed}, in a transfer that uses a
+     * plan and has more than one recipient. It allows for busy machines: with nine nodes on two processors, plans and
+     * links are delayed by 5 s.
+     */
+    private static final int BUSY_GRACE_PATIENCES = 10;
+
+    /** The history of one stripe since the latest plan. */
+    private static final class Turn {
+        /**
+         * The number of the link to the planned parent when that parent was last chosen as the upstream, or {@link
+         * #NO_LINK}. If another link is the upstream now, the stripe has <em>abandoned</em> its planned parent.
+         */
+        int takenAsPlanned = NO_LINK;
+        /** The earliest time at which the stripe may return to the planned parent that it has abandoned. */
+        long returnsNanos;
+        /**
+         * The number of the stripe's chunks that the planned parent had at the last call of {@link #returnLater}.
+         * {@link #ownThen} is the number that this node had then.
+         */
+        int plannedThen;
+
+        int ownThen;
+        /**
+         * The earliest time at which the stripe, after losing its upstream, may be taken from the source although the
+         * plan names another parent.
+         */
+        long sourceNanos;
+        /** Whether the stripe had an upstream at the last update. */
+        boolean served;
+        /**
+         * When the current upstream was chosen. {@link #vain} counts the consecutive upstreams before the current one
+         * that delivered nothing.
+         */
+        long takenNanos;
+
+        int vain;
+
+        static Turn[] ofEach(int stripes) {
+            return Stream.generate(Turn::new).limit(stripes).toArray(Turn[]::new);
+        }
+    }
+
+    final ReadBacklog backlog = new ReadBacklog();
+
+    private final TransferState state;
+    private final Optional<NodeId> learntFrom;
+    private final CatchUp catchUp;
+    private Turn[] turns;
+
+    private boolean begun;
+    private boolean wasPlanned;
+    private long patienceEndsNanos;
+    private long graceNanos;
+    private long busyGraceNanos;
+    private long graceBeganNanos;
+
+    UpstreamChoice(TransferState state, Optional<NodeId> learntFrom) {
+        this.state = state;
+        this.learntFrom = learntFrom;
+        long patienceNanos = state.settings.planPatience().toNanos();
+        this.catchUp = new CatchUp(
+                state,
+                learntFrom.equals(Optional.of(state.header.source())),
+                SOURCE_PATIENCES * patienceNanos,
+                BUSY_GRACE_PATIENCES * patienceNanos);
+        this.turns = Turn.ofEach(state.stripeCount());
+    }
+
+    /** Sets the approximate number of recipients. */
+    void recipients(int count) {
+        int patiences = Math.min(GRACE_PATIENCES_MAX, Math.max(0, count - FEW_RECIPIENTS) / RECIPIENTS_PER_PATIENCE);
+        long patienceNanos = state.header.isPlanned() && count > 1
+                ? state.settings.planPatience().toNanos()
+                : 0;
+        graceNanos = patiences * patienceNanos;
+        busyGraceNanos = Math.max(patiences, BUSY_GRACE_PATIENCES) * patienceNanos;
+    }
+
+    /**
+     * Whether the stripe is in its <em>grace period</em>, during which this node takes it from the source only if the
+     * source is the planned parent. In a large group, or on busy machines, the plan and the first chunks take many
+     * seconds to reach all members. The source's tree neighbours would meanwhile each take a whole copy from the
+     * source, and slow down the stripes that all other members wait for. Each chunk from the stripe's upstream restarts
+     * the grace period, so it ends only when the stripe stalls. {@link #recipients} sets its length. For a transfer
+     * that uses no plan, {@link CatchUp} sets the grace period.
+     */
+    boolean sparesSource(int stripe) {
+        return state.nowNanos < graceEndsNanos(stripe);
+    }
+
+    private long graceEndsNanos(int stripe) {
+        if (!state.header.isPlanned()) {
+            return catchUp.graceEndsNanos();
+        }
+        long nanos = hasFailed(stripe) ? graceNanos : busyGraceNanos;
+        return nanos == 0 ? Long.MIN_VALUE : Math.max(graceBeganNanos, state.cameNanos[stripe]) + nanos;
+    }
+
+    /**
+     * Whether there is evidence that the stripe will not arrive as planned: its upstream cannot store the file or has
+     * sent a corrupt chunk, or the plan names no parent. Silence is not evidence, because the upstream may only be
+     * paused. A closed link is not evidence either, because the plan then provides a backup parent.
+     */
+    private boolean hasFailed(int stripe) {
+        BulkPeer current = state.upstreams[stripe];
+        return (current != null && (current.pureRelay || current.badChunks > 0))
+                || (isPlanned() && state.plannedParents.get(stripe).isEmpty());
+    }
+
+    /** Applies a new plan, which names the parent of each stripe. */
+    void planned(List<Optional<NodeId>> parents) {
+        state.plannedParents = List.copyOf(parents);
+        state.deal(parents.size());
+        turns = Turn.ofEach(parents.size());
+        beginPatience();
+    }
+
+    /**
+     * Starts the timeout during which a stripe without an upstream waits. The stripe first waits for the plan. Each
+     * plan restarts the timeout, and the stripe then waits for the link to its planned parent. A transfer that uses no
+     * plan does not wait.
+     */
+    private void beginPatience() {
+        if (!begun || !wasPlanned) {
+            // Later plans do not restart the grace period, or they could extend it indefinitely.
+            graceBeganNanos = state.nowNanos;
+        }
+        wasPlanned = isPlanned();
+        begun = true;
+        patienceEndsNanos = state.header.isPlanned() ? afterPatienceNanos() : state.nowNanos;
+    }
+
+    private long afterPatienceNanos() {
+        return state.nowNanos + state.settings.planPatience().toNanos();
+    }
+
+    /** Assigns, replaces or releases the upstream of each stripe, and notifies the affected peers. */
+    void update() {
+        if (!begun) {
+            beginPatience();
+        }
+        for (int stripe = 0; stripe < state.upstreams.length; stripe++) {
+            update(stripe);
+        }
+        for (BulkPeer link : state.links.values()) {
+            tell(link, state.stripesFrom(link));
+        }
+    }
+
+    private void update(int stripe) {
+        BulkPeer current = state.upstreams[stripe];
+        if (!needsUpstream(stripe)) {
+            if (current != null && !state.pureRelay) {
+                state.upstreams[stripe] = null;
+            }
+            turns[stripe].served = false;
+            if (state.puller.stripes().has(stripe)) {
+                // The stripe is now pulled. Treat its planned parent as not yet tried, and restart the grace period
+                // whenever the pulls make progress. If they stall, the stripe then returns to that parent instead of
+                // switching to the source.
+                turns[stripe].takenAsPlanned = NO_LINK;
+                graceBeganNanos = Math.max(graceBeganNanos, state.puller.progressNanos());
+            }
+            return;
+        }
+        if (state.pureRelay && current != null && !turns[stripe].served) {
+            // The stripe needed no chunks until now, so the upstream's silence does not count as idle time.
+            state.activeNanos[stripe] = state.nowNanos;
+        }
+        noteLoss(stripe, current);
+        catchUp.update(current);
+        BulkPeer better = asPlanned(stripe, current);
+        if (better == null) {
+            better = current == null || current.suspected ? first(stripe) : otherThan(stripe, current);
+        }
+        better = catchUp.upstream(current, better == null ? current : better);
+        if (better != null && better != current) {
+            if (current != null && turns[stripe].takenAsPlanned == current.number) {
+                returnLater(stripe, current);
+            }
+            turns[stripe].vain = state.activeNanos[stripe] > turns[stripe].takenNanos ? 0 : turns[stripe].vain + 1;
+            turns[stripe].takenNanos = state.nowNanos;
+            state.upstreams[stripe] = better;
+            state.activeNanos[stripe] = state.nowNanos;
+            state.counters.upstreamChanges++;
+            leaveTo(better, stripe);
+        }
+        turns[stripe].served = state.upstreams[stripe] != null;
+    }
+
+    /**
+     * Updates the list of chunks to request again, after the stripe has switched to a new upstream. Chunks that this
+     * upstream will push anyway are removed from the list. The upstream does not push a chunk again after sending a
+     * corrupt copy of it, so such a chunk must still be requested, from the upstream or another peer.
+     */
+    private void leaveTo(BulkPeer upstream, int stripe) {
+        state.refetch
+                .entrySet()
+                .removeIf(chunk -> state.stripeOf(chunk.getKey()) == stripe
+                        && chunk.getValue() != upstream.number
+                        && !upstream.wrong.get(chunk.getKey()));
+        upstream.wrong.stream()
+                .filter(index -> state.stripeOf(index) == stripe && state.chunks.lacks(index))
+                .filter(index -> !state.chunks.asked().containsKey(index))
+                .forEach(index -> state.refetch.putIfAbsent(index, upstream.number));
+    }
+
+    /**
+     * Prevents a stripe that has lost its upstream from switching to the source for one {@code plan-patience}. The plan
+     * may provide another parent, and the source should not send chunks twice while this node connects to that parent.
+     */
+    private void noteLoss(int stripe, @Nullable BulkPeer current) {
+        if (turns[stripe].takenAsPlanned != NO_LINK && !state.links.containsKey(turns[stripe].takenAsPlanned)) {
+            turns[stripe].takenAsPlanned = NO_LINK;
+        }
+        if (current == null && turns[stripe].served && isPlanned()) {
+            turns[stripe].sourceNanos = afterPatienceNanos();
+        }
+    }
+
+    private void tell(BulkPeer link, StripeSet stripes) {
+        StripeSet told = link.toldStripes;
+        if ((stripes.isEmpty() && told.isEmpty()) || stripes.equals(told)) {
+            return;
+        }
+        link.toldStripes = stripes;
+        // If one of the stripes that this peer pushed is now pulled, tell the peer to stop pushing altogether; its
+        // remaining stripes are requested again below. The peer acknowledges only such a complete stop. This node needs
+        // the acknowledgement to know when no more pushed chunks are in flight.
+        if (stripes.isEmpty() || told.overlaps(state.puller.stripes())) {
+            link.stoppedStripes = link.isDraining() ? StripeSet.ALL : told;
+            link.stoppedNanos = state.nowNanos;
+            state.stop(link);
+        }
+        if (stripes.isEmpty()) {
+            return;
+        }
+        boolean more = stripes.count() != told.count() || (stripes.stripes() & ~told.stripes()) != 0;
+        if (more && (state.pureRelay || !ProgressNotifier.flush(state, link))) {
+            // Send the full list of this node's chunks. Otherwise the new upstream would push chunks that this node
+            // already has.
+            state.sendMap(link);
+        }
+        state.send(link, new BulkFrame.Upstream(stripes));
+    }
+
+    /** Returns the next timeout that could change an upstream, or {@link TreeProtocol#NEVER}. */
+    long nextWakeNanos() {
+        long next = state.border.nextWakeNanos();
+        for (int stripe = 0; stripe < state.upstreams.length; stripe++) {
+            boolean waits = begun && state.upstreams[stripe] == null && state.nowNanos < patienceEndsNanos;
+            if (waits && needsUpstream(stripe)) {
+                next = Math.min(next, patienceEndsNanos);
+            }
+            BulkPeer current = state.upstreams[stripe];
+            if (current == null && turns[stripe].sourceNanos > state.nowNanos && needsUpstream(stripe)) {
+                next = Math.min(next, turns[stripe].sourceNanos);
+            }
+            if (begun && sparesSource(stripe) && needsUpstream(stripe)) {
+                next = Math.min(next, graceEndsNanos(stripe));
+            }
+            if (turns[stripe].returnsNanos > state.nowNanos && needsUpstream(stripe)) {
+                next = Math.min(next, turns[stripe].returnsNanos);
+            }
+            if (current != null && state.links.size() > 1 && needsUpstream(stripe)) {
+                next = Math.min(next, nextIdleNanos(stripe, current));
+            }
+        }
+        return next;
+    }
+
+    private long nextIdleNanos(int stripe, BulkPeer current) {
+        long activeNanos = state.activeNanos[stripe];
+        long idleNanos = activeNanos + idleNanos(stripe, current);
+        if (idleNanos <= state.nowNanos) {
+            idleNanos = excusedUntilNanos(stripe, current);
+        }
+        if (idleNanos <= state.nowNanos) {
+            idleNanos = activeNanos + patienceNanos();
+        }
+        if (idleNanos <= state.nowNanos) {
+            idleNanos = activeNanos + sourcePatienceNanos();
+        }
+        return idleNanos > state.nowNanos ? idleNanos : TreeProtocol.NEVER;
+    }
+
+    /**
+     * Whether the stripe's upstream has been silent for {@link #idleNanos}, although it has enough flow-control credit
+     * to send a chunk. A planned parent that has no chunks to offer must also have been silent for {@link
+     * #patienceNanos}. For exceptions, see {@link #excusedUntilNanos}.
+     */
+    boolean isIdle(int stripe, BulkPeer current) {
+        boolean waitsForCredit =
+                current.creditBytes() < state.header.chunkBytes() && current.creditBytes() < state.header.fileBytes();
+        long silentNanos = state.nowNanos - state.activeNanos[stripe];
+        if (waitsForCredit
+                || silentNanos < idleNanos(stripe, current)
+                || state.nowNanos < excusedUntilNanos(stripe, current)) {
+            return false;
+        }
+        return silentNanos >= patienceNanos() || !waitsItself(stripe, current);
+    }
+
+    /**
+     * Returns the time until which a silent stripe's chunks may merely be queued, so that another upstream would send
+     * them twice. They may be unread in this node's socket ({@link ReadBacklog}). If the upstream has them, they may
+     * also be behind the other stripes that it is pushing on the same link.
+     */
+    private long excusedUntilNanos(int stripe, BulkPeer current) {
+        long linkIdleNanos = current.pushedNanos + idleNanos(stripe, current);
+        boolean isQueued = linkIdleNanos > state.nowNanos && !offersNothing(stripe, current);
+        return isQueued ? Math.max(linkIdleNanos, backlog.endsNanos()) : backlog.endsNanos();
+    }
+
+    /**
+     * Whether this node and the peer wait for each other: the peer takes the stripe from this node and has no chunks to
+     * offer. Two members that have lost their upstreams may choose each other in this way. The result is false if there
+     * is a plan, because the cycle then ends when the peer switches to its new parent.
+     */
+    private boolean waitsForThisNode(int stripe, BulkPeer link) {
+        return !isPlanned() && link.downstream.stripes().has(stripe) && hasNothingFor(stripe, link);
+    }
+
+    /**
+     * Whether the peer has none of the chunks that this node lacks in the stripe. A pure relay reports which chunks it
+     * wants to receive, not which it has. For a pure relay, the result is therefore true if it wants all of those
+     * chunks itself.
+     */
+    private boolean hasNothingFor(int stripe, BulkPeer link) {
+        return link.pureRelay
+                ? !link.peerHas.intersects(state.ofStripe(state.chunks.missing(), stripe))
+                : offersNothing(stripe, link);
+    }
+
+    private boolean offersNothing(int stripe, BulkPeer link) {
+        return link.offersOf(state.ofStripe(state.chunks.missing(), stripe)) == 0;
+    }
+
+    /**
+     * Returns the idle timeout of an upstream. A pure relay does not advertise chunks and may be far from a member that
+     * has them, so its timeout doubles for each preceding upstream that delivered nothing.
+     */
+    private long idleNanos(int stripe, BulkPeer current) {
+        long nanos = state.patienceNanos(stripe, state.settings.upstreamIdle().toNanos());
+        return current.pureRelay ? Backoff.doubled(nanos, Math.min(VAIN_MAX, turns[stripe].vain)) : nanos;
+    }
+
+    /**
+     * Returns how long this node waits for a planned parent that has no chunks to offer. Waiting is useful even if a
+     * member between the source and that parent has failed: that member's child finds another upstream, and the stripe
+     * then reaches this node through the same parent. The timeout is longer before the first chunk, because this node
+     * may be many hops from the source.
+     */
+    private long patienceNanos() {
+        return patiencesNanos(1);
+    }
+
+    /**
+     * Returns how long a stripe's upstream must be silent before the source may supply the chunks that the upstream
+     * lacks. Once this node has a chunk, this timeout is longer than {@link #patienceNanos}. Otherwise all descendants
+     * of a failed member would time out together and switch to the source at once.
+     */
+    private long sourcePatienceNanos() {
+        return patiencesNanos(SOURCE_PATIENCES);
+    }
+
+    private long patiencesNanos(int count) {
+        return (state.chunks.hasNone() ? FIRST_CHUNK_PATIENCES : count)
+                * state.settings.planPatience().toNanos();
+    }
+
+    /**
+     * Whether the source may supply chunks that the stripe's upstream does not have. It may not during the grace
+     * period. With a plan, the upstream must also have been silent for {@link #sourcePatienceNanos}, because the source
+     * should send each chunk once, and other peers usually receive a missing chunk soon.
+     */
+    boolean mayUseSource(int stripe) {
+        return !sparesSource(stripe)
+                && (!isPlanned() || state.nowNanos - state.activeNanos[stripe] >= sourcePatienceNanos());
+    }
+
+    /**
+     * Whether the upstream is the planned parent and has no chunks to offer yet. It may be far from the source, or be
+     * replacing its own upstream.
+     */
+    private boolean waitsItself(int stripe, BulkPeer current) {
+        return turns[stripe].takenAsPlanned == current.number && offersNothing(stripe, current);
+    }
+
+    private boolean needsUpstream(int stripe) {
+        return !state.isSource
+                && !state.puller.stripes().has(stripe)
+                && (state.chunks.lacksAnyOf(stripe)
+                        || (stripe == 0 && !state.pureRelay && state.pages.cardinality() < state.header.pageCount()));
+    }
+
+    /**
+     * Returns the upstream that follows from the plan, or null for no change. That is the planned parent if it has not
+     * been tried yet, or if the stripe should return to it ({@link #givesAgain}). A peer in this node's site is
+     * returned instead if the planned parent is remote and {@link SiteBorder#holder} finds such a peer, or if the
+     * planned parent is the source and {@link #ahead} finds one.
+     */
+    private @Nullable BulkPeer asPlanned(int stripe, @Nullable BulkPeer current) {
+        BulkPeer planned = planned(stripe, current);
+        BulkPeer holder = planned != null && planned.remote
+                ? state.border.holder(stripe, current, current != null && isIdle(stripe, current))
+                : null;
+        if (holder != null) {
+            // The stripe must return to the planned parent as soon as the peer in this site has no more chunks to
+            // offer.
+            turns[stripe].takenAsPlanned = NO_LINK;
+            return holder;
+        }
+        if (planned == null || planned == current) {
+            return null;
+        }
+        if (turns[stripe].takenAsPlanned == planned.number && !givesAgain(stripe, current, planned)) {
+            return null;
+        }
+        BulkPeer ahead = planned.toSource ? ahead(stripe, current) : null;
+        if (ahead != null) {
+            return ahead == current ? null : ahead;
+        }
+        turns[stripe].takenAsPlanned = planned.number;
+        return planned;
+    }
+
+    /**
+     * Returns a neighbour that offers chunks of a stripe whose planned parent is the source, or null. This node takes
+     * those chunks from the neighbour first, so that the source need not send them again. The result is null once
+     * {@code plan-patience} has passed since the latest plan, because the neighbour may be the slow member that this
+     * plan is meant to bypass.
+     */
+    private @Nullable BulkPeer ahead(int stripe, @Nullable BulkPeer current) {
+        if (state.nowNanos >= patienceEndsNanos) {
+            return null;
+        }
+        BitSet missing = state.ofStripe(state.chunks.missing(), stripe);
+        if (current != null) {
+            boolean gives = current.isUsable() && current.offersOf(missing) > 0 && !isIdle(stripe, current);
+            return gives && !current.toSource && !current.remote ? current : null;
+        }
+        List<BulkPeer> others = state.links.values().stream()
+                .filter(link -> link.isUsable() && !link.toSource && !link.remote && !link.isLeaf())
+                .toList();
+        int most =
+                others.stream().mapToInt(link -> link.offersOf(missing)).max().orElse(0);
+        // The source has a different child in each stripe, and all of these children may be choosing a neighbour now.
+        // Choose by stripe number, so that they use different neighbours.
+        List<BulkPeer> ahead = others.stream()
+                .filter(link -> most > 0 && 2 * link.offersOf(missing) >= most)
+                .toList();
+        return ahead.isEmpty() ? null : ahead.get(stripe % ahead.size());
+    }
+
+    /**
+     * Whether the stripe should return to the planned parent that it has abandoned. The plan reserves upload capacity
+     * only at that parent, so a short silence must not move the stripe permanently. The stripe normally returns when
+     * the parent offers chunks. However, if the current upstream is the source or a remote peer, this node stays ahead
+     * of the parent, so the parent never offers any. The stripe then returns as soon as the parent is about to catch up
+     * with this node.
+     */
+    private boolean givesAgain(int stripe, @Nullable BulkPeer current, BulkPeer planned) {
+        if (current == null || state.nowNanos < turns[stripe].returnsNanos) {
+            return false;
+        }
+        boolean gives = planned.offersOf(state.ofStripe(state.chunks.missing(), stripe)) > 0
+                || ((current.toSource || current.remote) && keepsUp(stripe, planned));
+        if (!gives) {
+            returnLater(stripe, planned);
+        }
+        return gives;
+    }
+
+    private void returnLater(int stripe, BulkPeer planned) {
+        turns[stripe].returnsNanos = afterPatienceNanos();
+        turns[stripe].plannedThen = state.heldBy(planned, stripe);
+        turns[stripe].ownThen = state.held(stripe);
+    }
+
+    /**
+     * Whether the planned parent will soon have as many chunks of the stripe as this node. Since the last call of
+     * {@link #returnLater}, the parent must have gained at least half as many chunks as this node, and at least half as
+     * many as it is still behind. The result is false if the parent takes the stripe from this node.
+     */
+    private boolean keepsUp(int stripe, BulkPeer planned) {
+        int theirs = state.heldBy(planned, stripe);
+        int own = state.held(stripe);
+        int gained = theirs - turns[stripe].plannedThen;
+        boolean fast = gained > 0 && 2 * gained >= own - turns[stripe].ownThen && own - theirs <= 2 * gained;
+        return fast && !planned.downstream.stripes().has(stripe);
+    }
+
+    private @Nullable BulkPeer planned(int stripe, @Nullable BulkPeer current) {
+        Optional<NodeId> parent =
+                stripe < state.plannedParents.size() ? state.plannedParents.get(stripe) : Optional.empty();
+        if (parent.isPresent()) {
+            BulkPeer parallel = state.parallel.linkOf(stripe, parent.get());
+            if (parallel != null) {
+                return parallel;
+            }
+            if (current != null && current.isUsable() && current.peer.equals(parent.get())) {
+                return current;
+            }
+            for (BulkPeer link : state.links.values()) {
+                if (link.isUsable() && link.peer.equals(parent.get())) {
+                    return link;
+                }
+            }
+        }
+        return null;
+    }
+
+    /**
+     * Chooses an upstream for a stripe that has no usable one, or returns null. The last resort is a pure relay, which
+     * advertises no chunks but may deliver all.
+     */
+    private @Nullable BulkPeer first(int stripe) {
+        if (state.nowNanos < patienceEndsNanos) {
+            return null;
+        }
+        BitSet missing = null;
+        BulkPeer relay = null;
+        BulkPeer likely = null;
+        for (BulkPeer link : preferred()) {
+            if (link.toSource && (state.nowNanos < turns[stripe].sourceNanos || sparesSource(stripe))) {
+                continue;
+            }
+            if (isBeyondBorder(stripe, link) || isSparedLeaf(stripe, link)) {
+                continue;
+            }
+            if (isDefault(link)) {
+                if (!isPlanned()) {
+                    return link;
+                }
+                likely = likely == null ? link : likely;
+            }
+            missing = missing == null ? state.ofStripe(state.chunks.missing(), stripe) : missing;
+            if (link.offersOf(missing) > 0) {
+                return link;
+            }
+            relay = relay == null && link.pureRelay ? link : relay;
+        }
+        return likely != null ? likely : relay;
+    }
+
+    /**
+     * Returns a replacement for an upstream that is idle or {@linkplain #waitsForThisNode waits for this node}, or
+     * null. If the upstream is idle and offers no chunks, the replacement must offer more than {@code requestWindow}
+     * chunks, because {@link Repairs} requests smaller numbers individually. If the upstream offers chunks without
+     * sending them, or waits for this node, one offered chunk is enough. A pure relay is chosen only if no eligible
+     * neighbour offers any. An upstream that is neither idle nor waiting is replaced only by {@link
+     * #learntFromInsteadOf}.
+     */
+    private @Nullable BulkPeer otherThan(int stripe, BulkPeer current) {
+        boolean vain = waitsForThisNode(stripe, current);
+        if (!vain && !isIdle(stripe, current)) {
+            return isPlanned() || sparesSource(stripe) ? null : learntFromInsteadOf(stripe, current);
+        }
+        BitSet missing = state.ofStripe(state.chunks.missing(), stripe);
+        boolean holdsBack = current.offersOf(missing) > 0;
+        int few = holdsBack || vain ? 0 : state.settings.requestWindow();
+        boolean pullable = false;
+        BulkPeer relay = null;
+        for (BulkPeer link : preferred()) {
+            if (link.toSource && (holdsBack ? sparesSource(stripe) : !mayUseSource(stripe))) {
+                continue;
+            }
+            // A second link to the same peer would only repeat the chunks in flight.
+            if (link.peer.equals(current.peer) || isBeyondBorder(stripe, link) || isSparedLeaf(stripe, link)) {
+                continue;
+            }
+            int offers = link.offersOf(missing);
+            if (offers > few) {
+                return link;
+            }
+            pullable |= offers > 0;
+            boolean mayBring = link.pureRelay && !waitsForThisNode(stripe, link);
+            relay = relay == null && mayBring ? link : relay;
+        }
+        return pullable ? null : relay;
+    }
+
+    /**
+     * Returns the neighbour that announced the transfer, if it offers chunks that this node is missing and the current
+     * upstream offers none; otherwise null. The switch does not wait for the idle timeout: that neighbour leads toward
+     * the source, and may have been passed over only because its link opened late.
+     */
+    private @Nullable BulkPeer learntFromInsteadOf(int stripe, BulkPeer current) {
+        for (BulkPeer link : state.links.values()) {
+            if (link != current && link.isUsable() && preference(link) == 0 && !isBeyondBorder(stripe, link)) {
+                BitSet missing = state.ofStripe(state.chunks.missing(), stripe);
+                return current.offersOf(missing) == 0 && link.offersOf(missing) > 0 ? link : null;
+            }
+        }
+        return null;
+    }
+
+    /**
+     * Whether the peer must not be used yet because it is known not to forward chunks to other members. Such a peer is
+     * avoided during the same {@linkplain #sparesSource grace period} as the source.
+     */
+    boolean isSparedLeaf(int stripe, BulkPeer link) {
+        return link.isLeaf() && sparesSource(stripe);
+    }
+
+    /**
+     * Whether the peer must not be used because it is remote. This applies only to a transfer that uses a plan. A
+     * remote peer is excluded if it offers no chunks and is not a pure relay. Unless it is the planned parent or the
+     * current upstream, it is also excluded until the stripe has stalled for the timeout of {@link SiteBorder}.
+     */
+    private boolean isBeyondBorder(int stripe, BulkPeer link) {
+        return link.remote
+                && state.header.isPlanned()
+                && ((offersNothing(stripe, link) && !link.pureRelay) || !state.border.allows(stripe, link));
+    }
+
+    /**
+     * Returns the usable links in order of preference. Links of equal preference are in the order in which they opened.
+     */
+    private List<BulkPeer> preferred() {
+        List<BulkPeer> order = new ArrayList<>();
+        for (int preference = 0; preference <= LAST_CHOICE; preference++) {
+            for (BulkPeer link : state.links.values()) {
+                if (link.isUsable() && preference(link) == preference) {
+                    order.add(link);
+                }
+            }
+        }
+        return order;
+    }
+
+    private boolean isPlanned() {
+        return !state.plannedParents.isEmpty();
+    }
+
+    private boolean isDefault(BulkPeer link) {
+        return isLearntFrom(link) || link.role == LinkRole.PARENT;
+    }
+
+    private boolean isLearntFrom(BulkPeer link) {
+        return learntFrom.isPresent() && learntFrom.get().equals(link.peer);
+    }
+
+    /**
+     * Ranks a peer; lower is better. Without a plan, the order is the neighbour that announced the transfer, the tree
+     * parent, and other peers. With a plan, the order is other peers, the tree parent, and then the source and remote
+     * peers; the source should send each chunk only once. In both cases, peers that do not forward chunks and peers
+     * that sent invalid data rank last.
+     */
+    private int preference(BulkPeer link) {
+        if (state.atFault.contains(link.peer) || link.isLeaf()) {
+            return LAST_CHOICE;
+        }
+        if (isPlanned()) {
+            return link.toSource || link.remote ? 2 : link.role == LinkRole.PARENT ? 1 : 0;
+        }
+        return isLearntFrom(link) ? 0 : link.role == LinkRole.PARENT ? 1 : 2;
+    }
+}

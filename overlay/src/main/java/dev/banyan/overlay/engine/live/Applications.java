@@ -1,0 +1,62 @@
+package dev.banyan.overlay.engine.live;
+
+import dev.banyan.overlay.engine.live.core.StreamId;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** The publishers and subscriptions of one group at this node. Use it only on the group's event loop. */
+final class Applications {
+    private final Map<StreamId, LocalPublisher> publishers = new LinkedHashMap<>();
+    private final Map<Long, LocalSubscription> subscriptions = new LinkedHashMap<>();
+
+    void add(StreamId stream, LocalPublisher publisher) {
+        publishers.put(stream, publisher);
+    }
+
+    void add(long number, LocalSubscription subscription) {
+        subscriptions.put(number, subscription);
+    }
+
+    @Nullable
+    LocalPublisher removePublisher(StreamId stream) {
+        return publishers.remove(stream);
+    }
+
+    @Nullable
+    LocalSubscription removeSubscription(long number) {
+        return subscriptions.remove(number);
+    }
+
+    /** Calls {@code then} with the publisher, unless it has been removed. */
+    void withPublisher(StreamId stream, Consumer<LocalPublisher> then) {
+        LocalPublisher publisher = publishers.get(stream);
+        if (publisher != null) {
+            then.accept(publisher);
+        }
+    }
+
+    /** Calls {@code then} with the subscription's listener, unless the subscription has been removed. */
+    void withSubscriber(long subscription, Consumer<SubscriberListener> then) {
+        LocalSubscription subscribed = subscriptions.get(subscription);
+        if (subscribed != null) {
+            then.accept(subscribed.listener());
+        }
+    }
+
+    List<LocalPublisher> publishers() {
+        return List.copyOf(publishers.values());
+    }
+
+    /** Fails all publishers, closes all subscriptions, and removes them. */
+    void end(String reason, boolean failure) {
+        List<LocalPublisher> speaking = publishers();
+        List<LocalSubscription> listening = List.copyOf(subscriptions.values());
+        publishers.clear();
+        subscriptions.clear();
+        speaking.forEach(publisher -> publisher.fail(reason));
+        listening.forEach(subscription -> subscription.listener().closed(reason, failure));
+    }
+}

@@ -1,0 +1,143 @@
+package dev.banyan.overlay.engine.live;
+
+import dev.banyan.overlay.engine.live.core.Departed;
+import dev.banyan.overlay.engine.live.core.Extent;
+import dev.banyan.overlay.engine.live.core.LiveFrame;
+import dev.banyan.overlay.engine.live.core.LiveMembershipRecord;
+import dev.banyan.overlay.engine.live.core.SubscriberCount;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * Splits an oversized frame of the publish/subscribe protocol into several frames of the same kind, by distributing the
+ * entries of its lists among them.
+ */
+final class FrameSplitter {
+    private final int limitBytes;
+
+    FrameSplitter(int limitBytes) {
+        this.limitBytes = limitBytes;
+    }
+
+    /**
+     * Returns the resulting frames (the parts) in order. A frame of a kind that this method does not name is returned
+     * unchanged, even if it is too long.
+     */
+    List<LiveFrame> split(LiveFrame frame) {
+        if (frame instanceof LiveFrame.Positions positions) {
+            return split(positions.held(), FrameWriter::held, LiveFrame.Positions::new);
+        }
+        if (frame instanceof LiveFrame.Interest interest) {
+            return split(interest.wishes(), FrameWriter::wish, LiveFrame.Interest::new);
+        }
+        if (frame instanceof LiveFrame.Evicted struck) {
+            return split(struck.departed(), FrameWriter::departed, LiveFrame.Evicted::new);
+        }
+        if (frame instanceof LiveFrame.Floors floors) {
+            return split(floors.floors(), FrameWriter::floor, some -> new LiveFrame.Floors(floors.term(), some));
+        }
+        if (frame instanceof LiveFrame.Report report) {
+            return split(report);
+        }
+        return List.of(frame);
+    }
+
+    private <T> List<LiveFrame> split(
+            List<T> entries, BiConsumer<FrameWriter, T> writer, Function<List<T>, LiveFrame> part) {
+        Filling filling = new Filling(part.apply(List.of()));
+        List<LiveFrame> parts = new ArrayList<>();
+        int from = 0;
+        for (int i = 0; i < entries.size(); i++) {
+            T entry = entries.get(i);
+            if (filling.isFullFor(out -> writer.accept(out, entry))) {
+                parts.add(part.apply(entries.subList(from, i)));
+                from = i;
+            }
+        }
+        parts.add(part.apply(entries.subList(from, entries.size())));
+        return parts;
+    }
+
+    private List<LiveFrame> split(LiveFrame.Report report) {
+        ReportParts parts = new ReportParts(report.height());
+        report.memberRecords().forEach(parts::memberRecord);
+        report.topics().forEach(parts::audience);
+        report.extents().forEach(parts::extent);
+        report.departed().forEach(parts::departed);
+        parts.next();
+        return parts.done;
+    }
+
+    /** Counts the bytes of the part that is being filled. */
+    private final class Filling {
+        private static final int COUNT_BYTES_MAX = 4;
+        private static final int LISTS_MAX = 4;
+
+        private final int emptyBytes;
+        private int bytes;
+
+        Filling(LiveFrame empty) {
+            this.emptyBytes = LiveFrameSize.of(empty) + LISTS_MAX * COUNT_BYTES_MAX;
+            this.bytes = emptyBytes;
+        }
+
+        /** Counts an entry, and returns whether it must start a new part. */
+        boolean isFullFor(Consumer<FrameWriter> entry) {
+            FrameOut.Counter counter = new FrameOut.Counter();
+            entry.accept(new FrameWriter(counter, false));
+            boolean full = bytes > emptyBytes && bytes + counter.bytes() > limitBytes;
+            bytes = (full ? emptyBytes : bytes) + counter.bytes();
+            return full;
+        }
+    }
+
+    /** Collects the entries of a report into parts. */
+    private final class ReportParts {
+        private final int height;
+        private final Filling filling;
+        private final List<LiveFrame> done = new ArrayList<>();
+        private final List<LiveMembershipRecord> memberRecords = new ArrayList<>();
+        private final List<SubscriberCount> topics = new ArrayList<>();
+        private final List<Extent> extents = new ArrayList<>();
+        private final List<Departed> departed = new ArrayList<>();
+
+        ReportParts(int height) {
+            this.height = height;
+            this.filling = new Filling(new LiveFrame.Report(height, List.of(), List.of(), List.of(), List.of()));
+        }
+
+        void memberRecord(LiveMembershipRecord entry) {
+            add(entry, FrameWriter::memberRecord, memberRecords);
+        }
+
+        void audience(SubscriberCount entry) {
+            add(entry, FrameWriter::audience, topics);
+        }
+
+        void extent(Extent entry) {
+            add(entry, FrameWriter::extent, extents);
+        }
+
+        void departed(Departed entry) {
+            add(entry, FrameWriter::departed, departed);
+        }
+
+        private <T> void add(T entry, BiConsumer<FrameWriter, T> writer, List<T> list) {
+            if (filling.isFullFor(out -> writer.accept(out, entry))) {
+                next();
+            }
+            list.add(entry);
+        }
+
+        void next() {
+            done.add(new LiveFrame.Report(height, memberRecords, topics, extents, departed));
+            memberRecords.clear();
+            topics.clear();
+            extents.clear();
+            departed.clear();
+        }
+    }
+}

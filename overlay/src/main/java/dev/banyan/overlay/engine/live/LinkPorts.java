@@ -1,0 +1,195 @@
+package dev.banyan.overlay.engine.live;
+
+import dev.banyan.overlay.engine.live.core.LiveFrame;
+import dev.banyan.overlay.net.link.Link;
+import dev.banyan.tree.protocol.NodeId;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The tree links (the connections to the parent and the children) of one group, each wrapped in a {@link Port}. They
+ * are indexed by the link numbers that the <em>core</em> uses. The core is the state machine for publish/subscribe
+ * streams ({@link dev.banyan.overlay.engine.live.core.LiveCore}). Use this class only on the group's event loop.
+ */
+final class LinkPorts {
+    /**
+     * The maximum size of a port's queue of waiting frames. Above this size, the oldest frames are passed to the link
+     * even if it is not writable. The link then closes itself if the peer does not read them.
+     */
+    private static final long BACKLOG_BYTES_MAX = 32L << 20;
+
+    private record Queued(int type, ByteBuf head, List<ByteBuf> parts, int bytes) {}
+
+    /** One open link, with its decoder and its queue of frames that have not been passed to the link yet. */
+    static final class Port {
+        final int number;
+        final Link link;
+        final LiveDecoder decoder = new LiveDecoder();
+        /**
+         * The core's estimate of the link's unsent bytes: the last result of {@link #unsent}, plus the stream bytes
+         * sent since then.
+         */
+        private long believedUnsent;
+
+        /**
+         * The frames that wait for the link to become writable. The queue is needed because a new neighbour is sent one
+         * {@link LiveFrame.Recovery} frame for each recently ended stream, which can be more than the link accepts at
+         * once. Other frames join the queue only while it is not empty, so that all frames stay in order.
+         */
+        private final ArrayDeque<Queued> backlog = new ArrayDeque<>(0);
+
+        private long backlogBytes;
+
+        private Port(int number, Link link) {
+            this.number = number;
+            this.link = link;
+        }
+
+        boolean hasBacklog() {
+            return !backlog.isEmpty();
+        }
+
+        private void enqueue(Queued frame) {
+            backlog.add(frame);
+            backlogBytes += frame.bytes();
+            sendBacklog();
+        }
+
+        void sendBacklog() {
+            while (hasBacklog() && (link.writable() || backlogBytes > BACKLOG_BYTES_MAX)) {
+                Queued frame = backlog.remove();
+                backlogBytes -= frame.bytes();
+                link.send(frame.type(), frame.head(), frame.parts());
+            }
+        }
+
+        private void dropBacklog() {
+            for (Queued frame : backlog) {
+                frame.head().release();
+                frame.parts().forEach(ByteBuf::release);
+            }
+            backlog.clear();
+        }
+
+        NodeId peer() {
+            return link.peer();
+        }
+    }
+
+    private final LiveCodec codec;
+    private final ByteBufAllocator allocator;
+    private final int unsentLimitBytes;
+    private final Map<Integer, Port> byNumber = new HashMap<>();
+    /** The ports that were given data since the last {@link #flushData}, each at most once. */
+    private final ArrayDeque<Port> withData = new ArrayDeque<>();
+
+    LinkPorts(LiveCodec codec, ByteBufAllocator allocator, int unsentLimitBytes) {
+        this.codec = codec;
+        this.allocator = allocator;
+        this.unsentLimitBytes = unsentLimitBytes;
+    }
+
+    void open(int number, Link link) {
+        byNumber.put(number, new Port(number, link));
+    }
+
+    /** Returns the port with that number; null if the link is not open. */
+    @Nullable
+    Port of(int number) {
+        return byNumber.get(number);
+    }
+
+    void close(int number) {
+        Port port = byNumber.remove(number);
+        if (port != null) {
+            withData.remove(port);
+            port.dropBacklog();
+        }
+    }
+
+    void dropBacklogs() {
+        byNumber.values().forEach(Port::dropBacklog);
+    }
+
+    void send(int number, LiveFrame frame) {
+        Port port = byNumber.get(number);
+        if (port != null) {
+            for (ByteBuf payload : codec.encode(frame, port.link.version())) {
+                if (port.hasBacklog() || frame instanceof LiveFrame.Recovery) {
+                    port.enqueue(new Queued(LiveCodec.LIVE_CONTROL, payload, List.of(), payload.readableBytes()));
+                } else {
+                    port.link.send(LiveCodec.LIVE_CONTROL, payload, List.of());
+                }
+            }
+        }
+    }
+
+    /**
+     * Sends bytes of a stream.
+     *
+     * @return whether the link is <em>full</em>, which means that its estimated unsent bytes have reached half of
+     *     {@code unsentLimitBytes}; {@link #flushFull} then checks whether its socket accepts more
+     */
+    boolean sendData(int number, int alias, long from, int bytes, List<ByteBuf> parts) {
+        Port port = byNumber.get(number);
+        if (port == null) {
+            parts.forEach(ByteBuf::release);
+            return false;
+        }
+        port.believedUnsent += bytes;
+        ByteBuf header = LiveCodec.dataHeader(allocator, alias, from);
+        if (port.hasBacklog()) {
+            port.enqueue(new Queued(LiveCodec.LIVE_DATA, header, parts, bytes));
+        } else {
+            port.link.send(LiveCodec.LIVE_DATA, header, parts);
+            if (!withData.contains(port)) {
+                withData.add(port);
+            }
+        }
+        return isFull(port);
+    }
+
+    /**
+     * Writes the data from {@link #sendData} to the sockets now, instead of at the end of the event-loop iteration.
+     * Data that waits in a port's queue is not written.
+     */
+    void flushData() {
+        for (Port port = withData.poll(); port != null; port = withData.poll()) {
+            port.link.flush();
+        }
+    }
+
+    /**
+     * Flushes the full links to their sockets. Calls {@code then} for each port that now has fewer unsent bytes than
+     * the core assumes.
+     */
+    void flushFull(Consumer<Port> then) {
+        for (Port port : List.copyOf(byNumber.values())) {
+            if (isFull(port)) {
+                port.link.flush();
+                if (port.link.unsentBytes() + port.backlogBytes < port.believedUnsent) {
+                    then.accept(port);
+                }
+            }
+        }
+    }
+
+    private boolean isFull(Port port) {
+        return port.believedUnsent >= unsentLimitBytes / 2;
+    }
+
+    /**
+     * Returns the actual number of unsent bytes, and records it as the core's estimate. The caller must pass it to the
+     * core.
+     */
+    static long unsent(Port port) {
+        port.believedUnsent = port.link.unsentBytes() + port.backlogBytes;
+        return port.believedUnsent;
+    }
+}

@@ -1,0 +1,81 @@
+package dev.banyan.overlay.engine.live;
+
+import dev.banyan.overlay.engine.live.core.Departed;
+import dev.banyan.overlay.engine.live.core.Extent;
+import dev.banyan.overlay.engine.live.core.LiveFrame;
+import dev.banyan.overlay.engine.live.core.LiveMembershipRecord;
+import dev.banyan.overlay.engine.live.core.SubscriberCount;
+import io.netty.buffer.ByteBuf;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decodes the control frames of publish/subscribe streams ({@link LiveCodec#LIVE_CONTROL}) that arrive on one link, in
+ * order of arrival. It reassembles a {@link LiveFrame.Report} (the changes in a child's subtree) that was split because
+ * of its size. Every numeric field is validated, and memory use is proportional to the bytes received. Not thread-safe.
+ * After an error, the decoder is unusable and the link must be closed.
+ */
+public final class LiveDecoder {
+    private final FrameReader reader = new FrameReader();
+    private @Nullable Parts parts;
+
+    /**
+     * Decodes one payload, without changing its indices or its reference count.
+     *
+     * @return the frame; null if the payload is part of a split {@link LiveFrame.Report} and more parts follow, or if
+     *     the frame's kind is {@linkplain #knows unknown}
+     * @throws LiveFormatException if the payload is malformed
+     */
+    public @Nullable LiveFrame decode(ByteBuf payload) throws LiveFormatException {
+        if (!knows(payload)) {
+            return null;
+        }
+        FrameReader.Part read = reader.read(payload);
+        Parts before = parts;
+        if (before == null && !read.more()) {
+            return read.frame();
+        }
+        if (!(read.frame() instanceof LiveFrame.Report report)) {
+            throw new LiveFormatException("unexpected frame of kind " + payload.getUnsignedByte(payload.readerIndex())
+                    + " between the parts of a report");
+        }
+        Parts all = before == null ? new Parts() : before;
+        all.add(report, payload.readableBytes());
+        parts = read.more() ? all : null;
+        return read.more() ? null : all.whole(report.height());
+    }
+
+    /**
+     * Whether this version of the software knows the frame's kind. Also true for an empty payload, so that {@link
+     * #decode} rejects it instead of skipping it.
+     */
+    static boolean knows(ByteBuf payload) {
+        return !payload.isReadable() || FrameKinds.isKnown(payload.getUnsignedByte(payload.readerIndex()));
+    }
+
+    /** The parts of a report that have been received so far. */
+    private static final class Parts {
+        private final List<LiveMembershipRecord> memberRecords = new ArrayList<>();
+        private final List<SubscriberCount> topics = new ArrayList<>();
+        private final List<Extent> extents = new ArrayList<>();
+        private final List<Departed> departed = new ArrayList<>();
+        private long bytes;
+
+        void add(LiveFrame.Report part, int partBytes) throws LiveFormatException {
+            bytes += partBytes;
+            if (bytes > LiveCodec.REPORT_BYTES_MAX) {
+                throw new LiveFormatException("a report has at least " + bytes + " bytes; at most "
+                        + LiveCodec.REPORT_BYTES_MAX + " are allowed");
+            }
+            memberRecords.addAll(part.memberRecords());
+            topics.addAll(part.topics());
+            extents.addAll(part.extents());
+            departed.addAll(part.departed());
+        }
+
+        LiveFrame whole(int height) {
+            return new LiveFrame.Report(height, memberRecords, topics, extents, departed);
+        }
+    }
+}

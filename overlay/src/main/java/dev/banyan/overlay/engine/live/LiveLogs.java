@@ -1,0 +1,149 @@
+package dev.banyan.overlay.engine.live;
+
+import dev.banyan.overlay.engine.live.core.StreamId;
+import dev.banyan.overlay.engine.live.core.StreamPosition;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Holds this node's <em>logs</em> for the publish/subscribe streams of one group. A log is an in-memory buffer with the
+ * bytes of one stream. Use this class only on the group's event loop.
+ */
+final class LiveLogs {
+    private static final Logger LOG = LoggerFactory.getLogger(LiveShell.class);
+
+    private static final class Log {
+        final StreamLog bytes;
+        final MessageScan scan;
+        boolean complained;
+
+        Log(StreamLog bytes, StreamPosition at) {
+            this.bytes = bytes;
+            this.scan = new MessageScan(bytes, at);
+        }
+    }
+
+    private final ByteBufAllocator allocator;
+    private final Map<StreamId, Log> logs = new HashMap<>();
+    /**
+     * The received buffers, by handle, for which {@link #appendReceived} or {@link #dropReceived} has not been called
+     * yet.
+     */
+    private final Map<Long, ByteBuf> received = new HashMap<>();
+
+    private long lastHandle;
+    /**
+     * The stream of the last lookup, whose log is cached in {@link #latest}. Most calls concern the same stream as the
+     * previous call.
+     */
+    private @Nullable StreamId latestId;
+
+    private @Nullable Log latest;
+
+    LiveLogs(ByteBufAllocator allocator) {
+        this.allocator = allocator;
+    }
+
+    /** Creates an empty log that starts at a message boundary, replacing any existing log of the stream. */
+    void begin(StreamId stream, StreamPosition at) {
+        discard(stream);
+        logs.put(stream, new Log(new StreamLog(allocator, at.offset()), at));
+    }
+
+    /** Appends bytes, and takes ownership of the buffer. */
+    void append(StreamId stream, ByteBuf bytes) {
+        Log log = log(stream);
+        log.bytes.append(bytes);
+        log.scan.advance();
+        if (log.scan.isCorrupt() && !log.complained) {
+            log.complained = true;
+            LOG.warn(
+                    "stream {} is corrupt after {}: the publisher's node is faulty or malicious; no"
+                            + " further messages of this stream are delivered",
+                    stream,
+                    log.scan.last());
+        }
+    }
+
+    /** Returns the scanner that tracks the log's message boundaries. */
+    MessageScan scan(StreamId stream) {
+        return log(stream).scan;
+    }
+
+    /**
+     * Takes ownership of a received buffer until {@link #appendReceived} or {@link #dropReceived}, and returns its
+     * handle.
+     */
+    long received(ByteBuf bytes) {
+        received.put(++lastHandle, bytes);
+        return lastHandle;
+    }
+
+    /** Appends the buffer with that handle, except for its first {@code skip} bytes. */
+    void appendReceived(StreamId stream, long handle, int skip) {
+        ByteBuf bytes = received.remove(handle);
+        if (bytes == null) {
+            throw new IllegalStateException("no data was received under handle " + handle + " for " + stream);
+        }
+        append(stream, bytes.skipBytes(skip));
+    }
+
+    void dropReceived(long handle) {
+        ByteBuf bytes = received.remove(handle);
+        if (bytes != null) {
+            bytes.release();
+        }
+    }
+
+    List<ByteBuf> slices(StreamId stream, long from, int bytes) {
+        return log(stream).bytes.slices(from, bytes);
+    }
+
+    ByteBuf copy(StreamId stream, long from, int bytes) {
+        return log(stream).bytes.copy(from, bytes);
+    }
+
+    void release(StreamId stream, long below) {
+        log(stream).bytes.release(below);
+    }
+
+    void discard(StreamId stream) {
+        Log gone = logs.remove(stream);
+        if (gone != null) {
+            gone.bytes.discard();
+        }
+        latestId = null;
+        latest = null;
+    }
+
+    void retire(StreamId stream) {
+        log(stream).bytes.retire();
+    }
+
+    void discardAll() {
+        received.values().forEach(ByteBuf::release);
+        received.clear();
+        List.copyOf(logs.keySet()).forEach(this::discard);
+    }
+
+    @SuppressWarnings("ReferenceEquality") // identity is only a fast path before the map lookup
+    private Log log(StreamId stream) {
+        Log known = latest;
+        if (known != null && stream == latestId) {
+            return known;
+        }
+        Log found = logs.get(stream);
+        if (found == null) {
+            throw new IllegalStateException("no log for " + stream);
+        }
+        latestId = stream;
+        latest = found;
+        return found;
+    }
+}

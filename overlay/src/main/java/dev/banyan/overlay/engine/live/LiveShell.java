@@ -1,0 +1,510 @@
+package dev.banyan.overlay.engine.live;
+
+import dev.banyan.overlay.base.text.WarningBackoff;
+import dev.banyan.overlay.engine.live.core.LiveCore;
+import dev.banyan.overlay.engine.live.core.LiveEffect;
+import dev.banyan.overlay.engine.live.core.LiveFeed;
+import dev.banyan.overlay.engine.live.core.LiveFrame;
+import dev.banyan.overlay.engine.live.core.LiveSettings;
+import dev.banyan.overlay.engine.live.core.LiveUse;
+import dev.banyan.overlay.engine.live.core.SlowPolicy;
+import dev.banyan.overlay.engine.live.core.StartAt;
+import dev.banyan.overlay.engine.live.core.StreamHost;
+import dev.banyan.overlay.engine.live.core.StreamId;
+import dev.banyan.overlay.engine.live.core.StreamPosition;
+import dev.banyan.overlay.engine.live.core.TopicFilter;
+import dev.banyan.overlay.engine.live.core.TopicUse;
+import dev.banyan.overlay.net.link.Link;
+import dev.banyan.overlay.net.link.LinkLoops;
+import dev.banyan.overlay.net.link.frame.Frame;
+import dev.banyan.overlay.net.link.frame.LinkReason;
+import dev.banyan.tree.config.Durations;
+import dev.banyan.tree.protocol.NodeId;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.EventLoop;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The I/O shell of one group's live (publish/subscribe) streams at one node. It passes events from links and
+ * applications, the <em>inputs</em>, to the group's state machine, the <em>core</em> ({@link LiveCore}), and executes
+ * the actions that the core returns, the <em>effects</em>. It also stores the bytes of each stream, in the stream's
+ * <em>log</em>. All work runs on the group's event loop; the methods of {@link LiveStreams} may be called from any
+ * thread.
+ *
+ * <p>A <em>link</em>, or tree link, is a connection to this node's parent or to one of its children. A link is
+ * <em>full</em> when its unsent bytes have reached {@link LiveSettings#unsentLimitBytes}.
+ */
+public final class LiveShell implements LiveStreams {
+    /**
+     * The dependencies of a shell.
+     *
+     * @param self the ID of this node, which changes with every restart
+     * @param loop the group's event loop
+     * @param controlFrameLimit the maximum payload of a control frame on a link, in bytes
+     * @param publisherNumbers returns a new number for each publisher of this node; called from any thread
+     * @param nanoClock monotonic time
+     * @param events receives the effects that matter to operators, such as a slow subscriber or an exceeded limit;
+     *     called on the event loop
+     */
+    public record Wiring(
+            NodeId self,
+            EventLoop loop,
+            LiveSettings settings,
+            int controlFrameLimit,
+            ByteBufAllocator allocator,
+            IntSupplier publisherNumbers,
+            LongSupplier nanoClock,
+            Consumer<LiveEffect> events,
+            StreamsOwner owner) {}
+
+    private static final Logger LOG = LoggerFactory.getLogger(LiveShell.class);
+    /**
+     * The maximum number of rounds in one call of {@link #run}. In each round, the core processes its inputs and sends
+     * data; between rounds, the full links are flushed. Further rounds wait until the event loop has polled its sockets
+     * again.
+     */
+    private static final int FILLS_IN_A_ROW = 8;
+
+    /**
+     * The machine is assumed to have been suspended if the wall clock has advanced this much more than the monotonic
+     * clock. The clocks are compared whenever a link opens.
+     */
+    private static final long CLOCK_JUMP_MILLIS = 2000;
+
+    /** For each configured limit, throttles the warnings that the limit was reached. */
+    private final Map<String, WarningBackoff> refusalWarnings = new HashMap<>();
+
+    private long clockOffsetMillis;
+    private final Wiring wiring;
+    private final LinkPorts ports;
+    private final LiveLogs logs;
+    private final Applications applications = new Applications();
+    private final AtomicLong subscriptionNumbers = new AtomicLong();
+    private final EffectRunner runner;
+    private boolean handling;
+    private boolean filled;
+    private boolean goOnScheduled;
+    private boolean runScheduled;
+    private boolean leaving;
+    private boolean closed;
+    private String closeReason = "this node has left the group or is leaving it";
+
+    /** Creates a shell without links, publishers or subscriptions. */
+    public LiveShell(Wiring wiring) {
+        this.wiring = wiring;
+        this.clockOffsetMillis = clockOffsetMillis();
+        this.ports = new LinkPorts(
+                new LiveCodec(wiring.allocator(), wiring.controlFrameLimit()),
+                wiring.allocator(),
+                wiring.settings().unsentLimitBytes());
+        this.logs = new LiveLogs(wiring.allocator());
+        this.runner = new EffectRunner(this, ports, logs, applications, wiring.events());
+    }
+
+    /** Returns the object that executes the core's effects. */
+    public StreamHost host() {
+        return runner;
+    }
+
+    private LiveFeed streams() {
+        return wiring.owner().streams();
+    }
+
+    // ---- applications
+
+    @Override
+    public OutgoingStream publish(String topic, PublisherListener listener) {
+        StreamId stream =
+                new StreamId(topic, wiring.self(), wiring.publisherNumbers().getAsInt());
+        LocalPublisher publisher = new LocalPublisher(this, stream, listener);
+        Runnable open = () -> {
+            if (closed || leaving) {
+                publisher.fail(closeReason);
+                return;
+            }
+            applications.add(stream, publisher);
+            logs.begin(stream, StreamPosition.START);
+            tell((core, now) -> core.publisherOpened(now, stream));
+        };
+        if (!later(open)) {
+            publisher.fail("this node has stopped");
+        }
+        return publisher;
+    }
+
+    @Override
+    public IncomingStreams subscribe(String topic, StartAt start, SlowPolicy policy, SubscriberListener listener) {
+        if (TopicFilter.ofKey(topic) == null) {
+            StreamId.checkedTopic(topic);
+        }
+        long number = subscriptionNumbers.incrementAndGet();
+        LocalSubscription subscription = new LocalSubscription(this, number, listener);
+        Runnable open = () -> {
+            if (closed) {
+                listener.closed(closeReason, true);
+                return;
+            }
+            applications.add(number, subscription);
+            tell((core, now) -> core.subscribed(now, number, topic, start, policy, listener::refuses));
+        };
+        if (!later(open)) {
+            listener.closed("this node has stopped", true);
+        }
+        return subscription;
+    }
+
+    @Override
+    public CompletionStage<LiveUse> use() {
+        return look(LiveCore::use, LiveUse.none(wiring.settings()));
+    }
+
+    @Override
+    public CompletionStage<List<TopicUse>> topics() {
+        return look(LiveCore::topics, List.of());
+    }
+
+    /**
+     * Queries the core on the event loop.
+     *
+     * @param unused the answer if no topic has been used yet
+     */
+    private <T> CompletionStage<T> look(Function<LiveCore, T> question, T unused) {
+        CompletableFuture<T> answer = new CompletableFuture<>();
+        Runnable look = () -> {
+            LiveFeed streams = wiring.owner().streamsIfAny();
+            answer.complete(streams == null ? unused : question.apply(streams.core()));
+        };
+        if (!later(look)) {
+            answer.completeExceptionally(new IllegalStateException("this node has stopped"));
+        }
+        return answer;
+    }
+
+    void unsubscribe(long number) {
+        if (applications.removeSubscription(number) != null) {
+            tell((core, now) -> core.unsubscribed(now, number));
+        }
+    }
+
+    void logRefusal(LiveEffect.Refused refusal) {
+        WarningBackoff warnings = refusalWarnings.computeIfAbsent(refusal.setting(), setting -> new WarningBackoff());
+        if (warnings.takeDue(wiring.nanoClock().getAsLong())) {
+            LOG.warn("no room for {}; raise banyan.live.{}", refusal.what(), refusal.setting());
+        }
+    }
+
+    void failSubscription(long number, String reason) {
+        applications.withSubscriber(number, subscriber -> {
+            unsubscribe(number);
+            subscriber.closed(reason, true);
+        });
+    }
+
+    // ---- links
+
+    /** Registers an open tree link under the number by which the core addresses it. */
+    public void linkOpened(int number, Link link) {
+        ports.open(number, link);
+        long before = clockOffsetMillis;
+        clockOffsetMillis = clockOffsetMillis();
+        if (clockOffsetMillis - before > CLOCK_JUMP_MILLIS && wiring.owner().streamsIfAny() != null) {
+            later(() -> tell(LiveCore::clockJumped));
+        }
+    }
+
+    /**
+     * Returns the wall clock's offset from {@link System#nanoTime}. {@link Wiring#nanoClock} is not used, because it
+     * stands still while the process is paused, and a pause would then be mistaken for a suspended machine.
+     */
+    private static long clockOffsetMillis() {
+        return System.currentTimeMillis() - TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+    }
+
+    /** Removes a closed tree link. */
+    public void linkClosed(int number) {
+        ports.close(number);
+    }
+
+    /** Resumes sending on a link that can accept more data. */
+    public void linkDrained(int number) {
+        LinkPorts.Port drained = ports.of(number);
+        if (handling && (drained == null || !drained.hasBacklog())) {
+            // This call comes from the flush in goesOn(), which checks the link's unsent bytes itself afterwards.
+            return;
+        }
+        // Resume in a separate task. Otherwise each flush at the end of an event-loop iteration would trigger the next
+        // flush, and no socket would be polled in between.
+        later(() -> {
+            LinkPorts.Port port = ports.of(number);
+            if (port != null && wiring.owner().streamsIfAny() != null) {
+                port.sendBacklog();
+                tell(drained(port));
+            }
+        });
+    }
+
+    /**
+     * Handles a frame from a tree link.
+     *
+     * @return whether the frame belongs to live streams; if so, the shell takes ownership of the frame, and otherwise
+     *     the caller still owns it
+     */
+    public boolean received(int number, Frame frame) {
+        if (frame.type() != LiveCodec.LIVE_CONTROL && frame.type() != LiveCodec.LIVE_DATA) {
+            return false;
+        }
+        LinkPorts.Port port = ports.of(number);
+        if (port == null || closed) {
+            frame.release();
+            return true;
+        }
+        try {
+            if (frame.type() == LiveCodec.LIVE_DATA) {
+                data(port, frame.payload());
+            } else {
+                control(port, frame.payload());
+            }
+        } catch (LiveFormatException e) {
+            port.link.fail(
+                    LinkReason.MALFORMED_FRAME, "invalid topic frame from " + port.peer() + ": " + e.getMessage());
+        }
+        return true;
+    }
+
+    private void control(LinkPorts.Port port, ByteBuf payload) throws LiveFormatException {
+        LiveFrame frame;
+        try {
+            if (!LiveDecoder.knows(payload)) {
+                port.link.ignored();
+            }
+            frame = port.decoder.decode(payload);
+        } finally {
+            payload.release();
+        }
+        if (frame != null) {
+            tell((core, now) -> core.frameReceived(now, port.number, frame));
+        }
+    }
+
+    private void data(LinkPorts.Port port, ByteBuf payload) throws LiveFormatException {
+        LiveCodec.DataHeader header;
+        try {
+            header = LiveCodec.readDataHeader(payload);
+        } catch (LiveFormatException e) {
+            payload.release();
+            throw e;
+        }
+        int bytes = payload.readableBytes();
+        long handle = logs.received(payload);
+        streams()
+                .add((core, now) ->
+                        core.dataReceived(now, port.number, header.alias(), header.offset(), bytes, handle));
+        runSoon();
+    }
+
+    /**
+     * Schedules {@link #run} for the end of this event-loop iteration, so that the input from all sockets and
+     * publishers is processed as one batch.
+     */
+    private void runSoon() {
+        if (!runScheduled) {
+            runScheduled = true;
+            LinkLoops.atEndOfTurn(wiring.loop(), () -> {
+                runScheduled = false;
+                run();
+            });
+        }
+    }
+
+    // ---- shutdown
+
+    /**
+     * Closes the publishers because the node is leaving. Calls {@link StreamsOwner#publishersClosed} once all their
+     * pending messages are in the logs.
+     */
+    public void closePublishers() {
+        leaving = true;
+        applications.publishers().forEach(publisher -> publisher.finish("this node is leaving the group"));
+        later(this::lookAtPublishers);
+    }
+
+    private void lookAtPublishers() {
+        if (leaving && !closed && applications.publishers().stream().noneMatch(LocalPublisher::isWaiting)) {
+            wiring.owner().publishersClosed();
+        }
+    }
+
+    /**
+     * Fails the publishers whose messages are not yet in the logs. Called when {@code banyan.live.leave-timeout} has
+     * expired.
+     */
+    public void failWaitingPublishers() {
+        applications.publishers().stream()
+                .filter(LocalPublisher::isWaiting)
+                .forEach(publisher -> publisher.fail("this node has left the group"));
+    }
+
+    /**
+     * Closes the shell because the node has left the group or is stopping, and notifies all publishers and subscribers.
+     *
+     * @param failure whether the cause is an internal error
+     */
+    public void close(String reason, boolean failure) {
+        if (closed) {
+            return;
+        }
+        closed = true;
+        closeReason = reason;
+        LiveFeed streams = wiring.owner().streamsIfAny();
+        if (streams != null) {
+            streams.close();
+        }
+        logs.discardAll();
+        ports.dropBacklogs();
+        applications.end(reason, failure);
+    }
+
+    // ---- the loop
+
+    /** Submits a task to the event loop. Returns false if the loop has stopped. */
+    boolean later(Runnable task) {
+        try {
+            wiring.loop().execute(task);
+            return true;
+        } catch (RejectedExecutionException e) {
+            return false;
+        }
+    }
+
+    /** Runs a task on the event loop after a delay, unless the loop has stopped by then. */
+    @SuppressWarnings("FutureReturnValueIgnored") // the task is never cancelled
+    void after(Duration delay, Runnable task) {
+        try {
+            wiring.loop().schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (RejectedExecutionException e) {
+            LOG.debug("the event loop has stopped; dropped a task with a delay of {}", Durations.text(delay));
+        }
+    }
+
+    /** Appends a local publisher's bytes to the log. The caller then calls {@link #published}. */
+    void append(StreamId stream, ByteBuf bytes) {
+        logs.append(stream, bytes);
+    }
+
+    /** Notifies the core of the bytes that a local publisher has appended, so that they can be sent. */
+    void published(StreamId stream, long bytes) {
+        if (!closed) {
+            MessageScan scan = logs.scan(stream);
+            StreamPosition last = scan.last();
+            long nextEnd = scan.nextEnd();
+            streams().appended((core, now) -> core.published(now, stream, bytes, last, nextEnd));
+            runSoon();
+        }
+    }
+
+    /** Notifies the core of the message boundaries after received bytes were appended to the log. */
+    void appended(StreamId stream) {
+        MessageScan scan = logs.scan(stream);
+        StreamPosition last = scan.last();
+        long nextEnd = scan.nextEnd();
+        streams().appended((core, now) -> core.appended(now, stream, last, nextEnd));
+    }
+
+    void tell(LiveFeed.Call input) {
+        if (!closed) {
+            streams().add(input);
+            run();
+        }
+    }
+
+    private void run() {
+        if (handling || closed) {
+            return;
+        }
+        handling = true;
+        try {
+            int fills = 0;
+            do {
+                streams().run(wiring.nanoClock().getAsLong());
+            } while (++fills < FILLS_IN_A_ROW && goesOn());
+        } catch (RuntimeException e) {
+            wiring.owner().failed(e);
+        } finally {
+            handling = false;
+        }
+        settled();
+    }
+
+    /**
+     * Called when the core has processed all queued inputs, including any that the {@link StreamsOwner} submitted
+     * directly.
+     */
+    void settled() {
+        if (handling || closed) {
+            return;
+        }
+        wiring.owner().settled();
+        if (leaving) {
+            lookAtPublishers();
+        }
+        if (filled) {
+            goOnNextTurn();
+        }
+    }
+
+    /**
+     * Flushes the full links, and returns whether the core has new input, typically because a link can accept more
+     * data.
+     */
+    private boolean goesOn() {
+        if (!filled || closed) {
+            return false;
+        }
+        filled = false;
+        LiveFeed streams = streams();
+        ports.flushFull(port -> streams.add(drained(port)));
+        return streams.isWaiting();
+    }
+
+    private static LiveFeed.Call drained(LinkPorts.Port port) {
+        long unsentBytes = LinkPorts.unsent(port);
+        return (core, now) -> core.linkDrained(now, port.number, unsentBytes);
+    }
+
+    /**
+     * Records that a link is estimated to be full. The core treats the link as full until this shell reports the link's
+     * actual number of unsent bytes.
+     */
+    void linkFilled() {
+        filled = true;
+    }
+
+    private void goOnNextTurn() {
+        if (!goOnScheduled) {
+            goOnScheduled = true;
+            LinkLoops.atEndOfTurn(
+                    wiring.loop(),
+                    () -> later(() -> {
+                        goOnScheduled = false;
+                        if (goesOn()) {
+                            run();
+                        }
+                    }));
+        }
+    }
+}

@@ -1,0 +1,41 @@
+package dev.banyan.overlay.engine.live;
+
+import dev.banyan.overlay.engine.live.core.LiveUse;
+import dev.banyan.overlay.engine.live.core.SlowPolicy;
+import dev.banyan.overlay.engine.live.core.StartAt;
+import dev.banyan.overlay.engine.live.core.TopicUse;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * The interface through which higher-level services use one group's live streams at one node. A stream is the sequence
+ * of messages of one publisher on one topic. All methods may be called from any thread. Listeners are called
+ * sequentially on the group's event loop, and must not block.
+ */
+public interface LiveStreams {
+    /**
+     * Opens a publisher, with a new stream, on a topic. If the stream cannot be opened, {@link
+     * PublisherListener#failed} is called.
+     *
+     * @throws IllegalArgumentException if the topic name is invalid
+     */
+    OutgoingStream publish(String topic, PublisherListener listener);
+
+    /**
+     * Subscribes to all current and future streams of a topic. Nothing is delivered until the caller grants
+     * flow-control credit with {@link IncomingStreams#grant}.
+     *
+     * @param topic the topic's name, or the {@link dev.banyan.overlay.engine.live.core.TopicFilter#key} of a pattern, to
+     *     subscribe to all topics that match the pattern
+     * @param start the start position in existing streams
+     * @param policy what happens when the subscription is so slow that publishers would have to wait for it
+     * @throws IllegalArgumentException if the topic name is invalid
+     */
+    IncomingStreams subscribe(String topic, StartAt start, SlowPolicy policy, SubscriberListener listener);
+
+    /** Returns the resource usage of this node's streams; fails if the node has stopped. */
+    CompletionStage<LiveUse> use();
+
+    /** Returns the topics that this node knows, sorted by name; fails if the node has stopped. */
+    CompletionStage<List<TopicUse>> topics();
+}

@@ -1,0 +1,60 @@
+package dev.banyan.overlay.engine.live;
+
+import dev.banyan.overlay.engine.live.core.StreamId;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * A subscription to a topic by a subscriber on this node. It accepts calls from any thread, and executes them on the
+ * event loop of the topic's group.
+ */
+final class LocalSubscription implements IncomingStreams {
+    private final LiveShell shell;
+    private final long number;
+    private final SubscriberListener listener;
+    private final AtomicLong granted = new AtomicLong();
+    private final AtomicBoolean called = new AtomicBoolean();
+
+    LocalSubscription(LiveShell shell, long number, SubscriberListener listener) {
+        this.shell = shell;
+        this.number = number;
+        this.listener = listener;
+    }
+
+    SubscriberListener listener() {
+        return listener;
+    }
+
+    @Override
+    public void grant(long bytes) {
+        granted.accumulateAndGet(bytes, Math::max);
+        if (called.compareAndSet(false, true)) {
+            shell.later(this::tellGrant);
+        }
+    }
+
+    private void tellGrant() {
+        called.set(false);
+        long bytes = granted.get();
+        shell.tell((core, now) -> core.granted(now, number, bytes));
+    }
+
+    @Override
+    public void receiveAgain(StreamId stream) {
+        shell.later(() -> shell.tell((core, now) -> core.forgeryFound(now, stream)));
+    }
+
+    @Override
+    public void cancel() {
+        shell.later(() -> shell.unsubscribe(number));
+    }
+
+    @Override
+    public void drain() {
+        shell.later(() -> {
+            shell.tell((core, now) -> core.granted(now, number, Long.MAX_VALUE));
+            shell.unsubscribe(number);
+            listener.closed("it was drained", false);
+        });
+    }
+}

@@ -1,0 +1,306 @@
+package dev.banyan.overlay.engine.live;
+
+import dev.banyan.overlay.base.BufferPools;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.CompositeByteBuf;
+import io.netty.buffer.Unpooled;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The bytes of one stream that this node holds, by offset. A <em>chunk</em> is the content of one buffer that is
+ * appended. A large chunk is <em>retained</em> if its underlying buffer is nearly full and at most {@value #PIN_FACTOR}
+ * times as large as the chunk: the log keeps a reference to that buffer instead of copying it. All other chunks are
+ * copied into <em>slabs</em>, which are buffers of up to 64 KiB that the log fills consecutively. A log therefore
+ * usually occupies little more memory than its size. A retained buffer may also contain bytes of other streams,
+ * however, so in the worst case the log keeps {@value #PIN_FACTOR} times its size allocated. Use the log only on the
+ * group's event loop.
+ */
+final class StreamLog {
+    private static final int PIN_FACTOR = 4;
+
+    /**
+     * A buffer is retained only if at least this fraction of it contains data. Socket reads fill their buffers only at
+     * high data rates.
+     */
+    private static final double RETAINED_FILL_MIN = 0.875;
+
+    private static final int SLAB_BYTES_MIN = 1024;
+    private static final int SLAB_BYTES_MAX = 65_536;
+    private static final int SEGMENTS_MIN = 8;
+
+    /**
+     * The minimum size of a retained chunk. Smaller chunks are always copied, because their buffers come in many sizes,
+     * and retaining them would make the buffer pool keep spare buffers of each size.
+     */
+    private static final int RETAINED_BYTES_MIN = 32_768;
+
+    /**
+     * {@link #copy(long, int)} uses a plain array for ranges up to this size. That is faster than the buffer pool,
+     * whose code is slow until the JIT has compiled it.
+     */
+    private static final int UNPOOLED_BYTES_MAX = 16_384;
+
+    /** Consecutive bytes in one buffer. */
+    private static final class Segment {
+        final long offset;
+        final ByteBuf bytes;
+        final int begin;
+        int length;
+        private @Nullable ByteBuffer ints;
+
+        Segment(long offset, ByteBuf bytes, int begin, int length) {
+            this.offset = offset;
+            this.bytes = bytes;
+            this.begin = begin;
+            this.length = length;
+        }
+
+        long end() {
+            return offset + length;
+        }
+
+        boolean holds(long from, int count) {
+            return from >= offset && from + count <= end();
+        }
+
+        /**
+         * Reads an int through a cached NIO view, which is faster than the {@code ByteBuf} when there are many small
+         * messages.
+         */
+        int intAt(long at) {
+            ByteBuffer view = ints;
+            if (view == null) {
+                view = bytes.nioBuffer(begin, bytes.capacity() - begin);
+                ints = view;
+            }
+            return view.getInt((int) (at - offset));
+        }
+    }
+
+    private final ByteBufAllocator allocator;
+    /** The segments in order of offset. A ring buffer makes both removal at the front and binary search cheap. */
+    private @Nullable Segment[] ring = new @Nullable Segment[SEGMENTS_MIN];
+
+    private int first;
+    private int count;
+    private long end;
+
+    /** The latest segment in a slab. That slab may have room for more bytes. */
+    private @Nullable Segment slab;
+
+    /** The segment from which the last message length was read. The next length is usually in the same segment. */
+    private @Nullable Segment scanned;
+
+    private int slabBytes = SLAB_BYTES_MIN;
+
+    /**
+     * The buffer that {@link #copy(long, int)} last returned for a small range, kept for reuse. This log holds one
+     * reference to it, so a reference count of 1 means that the caller has released the buffer.
+     */
+    private @Nullable ByteBuf reusable;
+
+    private boolean retired;
+
+    StreamLog(ByteBufAllocator allocator, long begin) {
+        this.allocator = allocator;
+        this.end = begin;
+    }
+
+    /** Returns the offset of the next byte to be appended. */
+    long end() {
+        return end;
+    }
+
+    /** Appends the readable bytes, and takes ownership of the buffer. */
+    void append(ByteBuf bytes) {
+        if (bytes instanceof CompositeByteBuf composite) {
+            for (ByteBuf part : composite.decompose(composite.readerIndex(), composite.readableBytes())) {
+                appendPart(part.retain());
+            }
+            composite.release();
+        } else {
+            appendPart(bytes);
+        }
+    }
+
+    private void appendPart(ByteBuf bytes) {
+        int length = bytes.readableBytes();
+        if (length >= RETAINED_BYTES_MIN && wastesLittle(bytes)) {
+            add(new Segment(end, bytes, bytes.readerIndex(), length));
+            end += length;
+        } else {
+            copy(bytes);
+            bytes.release();
+        }
+    }
+
+    private static boolean wastesLittle(ByteBuf bytes) {
+        ByteBuf root = bytes;
+        for (ByteBuf behind = root.unwrap(); behind != null; behind = root.unwrap()) {
+            root = behind;
+        }
+        return (long) bytes.readableBytes() * PIN_FACTOR >= root.capacity()
+                && root.writerIndex() >= RETAINED_FILL_MIN * root.capacity();
+    }
+
+    private void copy(ByteBuf bytes) {
+        while (bytes.isReadable()) {
+            Segment target = slab;
+            if (target == null || !target.bytes.isWritable()) {
+                int grownBytes = target == null ? slabBytes : 2 * slabBytes;
+                slabBytes = Math.min(SLAB_BYTES_MAX, Math.max(grownBytes, bytes.readableBytes()));
+                target = addSlabSegment(allocator.directBuffer(slabBytes, slabBytes));
+            } else if (target.end() != end) {
+                // A retained chunk was appended after the slab's last bytes, so the rest of the slab needs a new
+                // segment.
+                target = addSlabSegment(target.bytes.retain());
+            }
+            int part = Math.min(bytes.readableBytes(), target.bytes.writableBytes());
+            target.bytes.writeBytes(bytes, part);
+            target.length += part;
+            end += part;
+        }
+    }
+
+    private Segment addSlabSegment(ByteBuf buffer) {
+        Segment segment = new Segment(end, buffer, buffer.writerIndex(), 0);
+        slab = segment;
+        add(segment);
+        return segment;
+    }
+
+    private void add(Segment segment) {
+        if (count == ring.length) {
+            @Nullable Segment[] larger = new @Nullable Segment[2 * count];
+            for (int i = 0; i < count; i++) {
+                larger[i] = segment(i);
+            }
+            ring = larger;
+            first = 0;
+        }
+        ring[(first + count) % ring.length] = segment;
+        count++;
+    }
+
+    private Segment segment(int index) {
+        return Objects.requireNonNull(ring[(first + index) % ring.length]);
+    }
+
+    /** Releases the segments that lie entirely below the offset. */
+    void release(long below) {
+        while (count > 0 && segment(0).end() <= below) {
+            Segment gone = segment(0);
+            ring[first] = null;
+            first = (first + 1) % ring.length;
+            count--;
+            gone.bytes.release();
+            slab = gone == slab ? null : slab;
+            scanned = gone == scanned ? null : scanned;
+        }
+    }
+
+    /** Releases all segments. The log must not be used afterwards. */
+    void discard() {
+        release(Long.MAX_VALUE);
+    }
+
+    private int find(long offset) {
+        int high = count - 1;
+        // Most readers are near the end.
+        for (int near = high; near >= 0 && near > high - 2; near--) {
+            if (segment(near).offset <= offset) {
+                return near;
+            }
+        }
+        int low = 0;
+        while (low < high) {
+            int middle = (low + high + 1) >>> 1;
+            if (segment(middle).offset <= offset) {
+                low = middle;
+            } else {
+                high = middle - 1;
+            }
+        }
+        return low;
+    }
+
+    private void requireHeld(long from, int bytes) {
+        if (count == 0 || from < segment(0).offset || from + bytes > end) {
+            throw new IllegalStateException("the log does not contain " + bytes + " bytes at offset " + from
+                    + "; it contains " + (count == 0 ? "nothing before " : segment(0).offset + " to ") + end);
+        }
+    }
+
+    /** Returns a range as slices of the log's buffers, without copying. The caller must release the slices. */
+    List<ByteBuf> slices(long from, int bytes) {
+        requireHeld(from, bytes);
+        List<ByteBuf> parts = new ArrayList<>(2);
+        int left = bytes;
+        long at = from;
+        for (int i = find(from); left > 0; i++) {
+            Segment segment = segment(i);
+            int skip = (int) (at - segment.offset);
+            int part = Math.min(left, segment.length - skip);
+            parts.add(segment.bytes.retainedSlice(segment.begin + skip, part));
+            at += part;
+            left -= part;
+        }
+        return parts;
+    }
+
+    /** Copies a range into a heap buffer, which the caller owns. */
+    ByteBuf copy(long from, int bytes) {
+        requireHeld(from, bytes);
+        ByteBuf copy = bytes <= UNPOOLED_BYTES_MAX
+                ? smallBuffer(bytes)
+                : BufferPools.forMessage(bytes).heapBuffer(bytes, bytes);
+        for (int i = find(from); copy.readableBytes() < bytes; i++) {
+            Segment segment = segment(i);
+            int skip = (int) (from + copy.readableBytes() - segment.offset);
+            int part = Math.min(bytes - copy.readableBytes(), segment.length - skip);
+            copy.writeBytes(segment.bytes, segment.begin + skip, part);
+        }
+        return copy;
+    }
+
+    /** Stops keeping a reusable buffer for copies, because the log will rarely be read again. */
+    void retire() {
+        retired = true;
+        reusable = null;
+    }
+
+    private ByteBuf smallBuffer(int bytes) {
+        if (retired) {
+            return Unpooled.wrappedBuffer(new byte[bytes]).clear();
+        }
+        ByteBuf buffer = reusable;
+        if (buffer == null || buffer.refCnt() > 1 || buffer.capacity() < bytes) {
+            // The previous buffer need not be released: it is not pooled, so the garbage collector frees it.
+            buffer = Unpooled.wrappedBuffer(new byte[bytes]);
+            reusable = buffer;
+        }
+        return buffer.clear().retain();
+    }
+
+    /** Returns the big-endian int at the offset. */
+    int intAt(long offset) {
+        Segment segment = scanned;
+        if (segment == null || !segment.holds(offset, Integer.BYTES)) {
+            requireHeld(offset, Integer.BYTES);
+            segment = segment(find(offset));
+            scanned = segment;
+        }
+        if (segment.holds(offset, Integer.BYTES)) {
+            return segment.intAt(offset);
+        }
+        ByteBuf copy = copy(offset, Integer.BYTES);
+        int number = copy.readInt();
+        copy.release();
+        return number;
+    }
+}

@@ -1,0 +1,28 @@
+package dev.banyan.overlay.engine.live;
+
+import dev.banyan.overlay.engine.live.core.LiveFeed;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The operations that a {@link LiveShell} needs from its group. The shell performs the I/O for the group's
+ * publish/subscribe streams. Their logic is in a state machine, the <em>core</em>, which processes a queue of
+ * <em>inputs</em>: events such as a received frame or a new subscription. All methods are called on the group's event
+ * loop.
+ */
+public interface StreamsOwner {
+    /** Returns the core's input queue. Creates the core and the queue on first use. */
+    LiveFeed streams();
+
+    /** Returns the input queue; null until this node or a neighbour has used a topic. */
+    @Nullable
+    LiveFeed streamsIfAny();
+
+    /** Called when the core has processed all queued inputs. The time of its next timer may then have changed. */
+    void settled();
+
+    /** Called while the node is leaving, once its publishers have appended all pending messages to their streams. */
+    void publishersClosed();
+
+    /** Called when processing an input has failed with an internal error. */
+    void failed(RuntimeException fault);
+}

@@ -1,0 +1,122 @@
+package dev.banyan.overlay.engine.live;
+
+import dev.banyan.overlay.engine.live.core.EndCause;
+import dev.banyan.overlay.engine.live.core.GapReason;
+import dev.banyan.overlay.engine.live.core.StreamId;
+import dev.banyan.overlay.engine.live.core.StreamPosition;
+import io.netty.buffer.ByteBuf;
+import java.time.Duration;
+import java.util.OptionalLong;
+
+/**
+ * The callbacks of a local subscription. They run on the group's event loop and must not block. A subscription receives
+ * one stream from each publisher of its topic. On a <em>signed topic</em>, publishers sign their messages, and the
+ * subscriber's node verifies them.
+ */
+public interface SubscriberListener {
+    /** Called when the subscription is ready: every message published from now on will reach it. */
+    void ready();
+
+    /**
+     * Called when a stream of the topic starts, or resumes after its end was reported.
+     *
+     * @param at the message boundary at which the delivered bytes begin
+     * @param fromNumber the number of the first message wanted, or {@link
+     *     dev.banyan.overlay.engine.live.core.LiveEffect.StreamStarted#GO_ON} for the message after the last one delivered.
+     *     The listener skips earlier messages. If delivery begins after this message, the messages in between are
+     *     missing.
+     */
+    void started(StreamId stream, StreamPosition at, long fromNumber);
+
+    /**
+     * Delivers the next bytes of a stream, which may begin and end within a message.
+     *
+     * @param bytes a heap buffer, which the listener owns
+     */
+    void delivered(StreamId stream, ByteBuf bytes);
+
+    /**
+     * Reports a gap: messages before {@code resume} that were not fully delivered are lost, and delivery continues at
+     * {@code resume}.
+     */
+    void gap(StreamId stream, StreamPosition resume, GapReason reason);
+
+    /**
+     * Reports that the subscription may have missed messages that cannot be identified, so that {@link #gap} will not
+     * report them. The subscription continues.
+     */
+    default void interrupted() {}
+
+    /** Like {@link #interrupted}, but only messages that no store has acknowledged can be missing. */
+    default void storesInterrupted() {
+        interrupted();
+    }
+
+    /**
+     * Whether the listener rejects all messages of a stream. If so, acknowledgements to the publisher must not count
+     * this member as a recipient.
+     */
+    default boolean refuses(StreamId stream) {
+        return false;
+    }
+
+    /**
+     * For a signed topic, returns the earliest publication time that the listener accepts in this stream. A listener
+     * sets this limit if it cannot tell whether an older message is new to it or is a copy that a malicious member has
+     * sent again. Older messages are dropped, which {@link #dropped} reports.
+     *
+     * <p>If the listener sets no limit, a subscription that asked only for new messages drops those that were published
+     * before it began, allowing for clock skew.
+     *
+     * @return microseconds since 1970; empty if the listener sets no limit
+     */
+    default OptionalLong oldestMicros(StreamId stream) {
+        return OptionalLong.empty();
+    }
+
+    /**
+     * Reports that messages of a signed topic failed verification and were dropped. {@link #gap} is called if a later
+     * message shows that authentic messages are missing.
+     */
+    default void dropped(StreamId stream) {}
+
+    /**
+     * Reports that a stream of a signed topic has ended, and that messages up to number {@code last} may be missing.
+     * This is not reported as a gap, because no signature proves that those messages existed.
+     */
+    default void mayHaveMissed(StreamId stream, long last) {
+        interrupted();
+    }
+
+    /**
+     * On a durable topic (one whose messages are stored for replay), reports that all stored messages up to the
+     * position {@code cursor} have been delivered.
+     */
+    default void cursorMoved(String cursor) {}
+
+    /**
+     * On a durable topic (one whose messages are stored for replay), reports that the replay of the stored messages has
+     * ended.
+     */
+    default void replayEnded() {}
+
+    /** Called when a stream has ended. Nothing more of it is delivered unless {@link #started} is called again. */
+    void ended(StreamId stream, EndCause cause);
+
+    /**
+     * Called when the stream stops waiting for this subscription, because the subscription was too slow. The
+     * subscription continues, but may miss messages.
+     *
+     * @param stalled how long the subscription stalled the stream
+     */
+    void demoted(StreamId stream, Duration stalled);
+
+    /**
+     * Called when this node ends the subscription, for example because it was too slow under {@link
+     * dev.banyan.overlay.engine.live.core.SlowPolicy#DISCONNECT}, a limit was reached, or the node has left the group. This is
+     * the last callback.
+     *
+     * @param failure whether an error has ended the subscription; false, for example, if the node has left the group
+     */
+    void closed(String reason, boolean failure);
+}

@@ -1,0 +1,584 @@
+package dev.banyan.overlay.engine.live.core;
+
+import dev.banyan.tree.protocol.NodeId;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks absences: periods in which a member is cut off from the tree, and may publish or miss messages. Each node
+ * forwards the absences that it knows of towards the root. To <em>interrupt</em> a subscription is to notify it that it
+ * may have missed messages. The root interrupts subscriptions if an absent member does not return, or if streams were
+ * forgotten before the member returned. In a few other cases, described at the methods, a node interrupts the
+ * subscriptions in its own subtree.
+ *
+ * <p>A <em>stream</em> is the output of one publisher on one topic. After a stream has ended, a node's {@link Archive}
+ * keeps it available to neighbours for the time {@code banyan.live.retain}. A stream is <em>forgotten</em> once it is
+ * no longer available there.
+ *
+ * <p>A <em>loss</em> is an event at which a root interrupts all subscriptions in its tree. The root sends a
+ * <em>coverage message</em> ({@link RecoveryMessage.Coverage}) down the tree, which carries its count of losses and
+ * states whether any member is absent or the root is leaving.
+ */
+final class Absences {
+    /**
+     * The time that the root waits for an absent member before it declares a loss. It allows for an outage of one
+     * minute, plus ample time for the separated trees to merge.
+     */
+    private static final long RETURN_TIMEOUT_NANOS = 120_000_000_000L;
+
+    /**
+     * The longest time that a broken link is assumed to go unnoticed. A notice of an absence therefore counts as
+     * delivered to the parent if the link is still open this long after the notice was sent.
+     */
+    private static final long DELIVERY_NANOS = 10_000_000_000L;
+
+    /**
+     * After a partition has ended, streams keep more of their old bytes in memory than usual for this long, so that
+     * returning members can catch up.
+     */
+    private static final long CATCH_UP_NANOS = 30_000_000_000L;
+
+    /** The maximum time that a leaving root waits for its children to confirm that they know it is leaving. */
+    private static final long FAREWELL_NANOS = 300_000_000;
+
+    private static final int ROOTS_MAX = 64;
+
+    /**
+     * One member's absence.
+     *
+     * @param sinceNanos the start of the absence, in {@link LiveState#elapsedNanos}
+     * @param forgottenNanos the time, in the same clock, at which the newest stream that the member has forgotten
+     *     entered the member's archive; {@link LiveState#NEVER} if there is no such stream
+     * @param notedNanos the time at which this node last recorded the absence, in {@link LiveState#nowNanos}
+     */
+    private record Absence(long sinceNanos, long forgottenNanos, long notedNanos) {}
+
+    /** A root's interruption of all subscriptions, at a time in {@link LiveState#elapsedNanos}. */
+    private record Loss(NodeId root, long number, long nanos) {}
+
+    private final LiveState state;
+    private final LiveRoster roster;
+    private final Fetches fetches;
+    private final LinkedHashMap<NodeId, Absence> absent = new LinkedHashMap<>();
+
+    /** At the root: the absent members that did not return before their deadline. */
+    private final LinkedHashMap<NodeId, Absence> overdue = new LinkedHashMap<>();
+
+    private final LinkedHashMap<NodeId, Long> lossesSeen = new LinkedHashMap<>();
+    private @Nullable Loss latestLoss;
+    private RecoveryMessage.@Nullable Coverage coverage;
+    private long coverageLossNanos = LiveState.NEVER;
+    private long losses;
+    private long lossNanos = LiveState.NEVER;
+    private long rootSinceNanos;
+    private long reviewNanos = Long.MAX_VALUE;
+    private long farewellNanos = Long.MAX_VALUE;
+    private long parentSinceNanos;
+    private long pauseStartNanos = LiveState.NEVER;
+    private long pauseEndNanos = LiveState.NEVER;
+
+    /** The time at which the former parent was last known to be reachable, in {@link LiveState#elapsedNanos}. */
+    private long heardNanos = Long.MAX_VALUE;
+
+    private @Nullable PeerLink parent;
+    private @Nullable PeerLink coveredBy;
+    private int ownEvictions;
+    private boolean wasEvicted;
+    private boolean leaving;
+
+    Absences(LiveState state, LiveRoster roster, Fetches fetches) {
+        this.state = state;
+        this.roster = roster;
+        this.fetches = fetches;
+    }
+
+    void rootChanged() {
+        if (state.root) {
+            dropDelivered();
+            rootSinceNanos = state.elapsedNanos();
+            reviewNanos = state.nowNanos;
+            missRoot(state.self);
+            return;
+        }
+        if (leaving) {
+            return;
+        }
+        roster.missingMembers().forEach(this::miss);
+        long since = Stream.concat(absent.values().stream(), overdue.values().stream())
+                .mapToLong(Absence::sinceNanos)
+                .min()
+                .orElse(rootSinceNanos);
+        overdue.clear();
+        long forgotten = state.archive.forgottenNanos >= since ? state.archive.forgottenNanos : LiveState.NEVER;
+        if (lossNanos >= rootSinceNanos) {
+            // This node declared a loss while it was the root, but that loss interrupted only the subscriptions in its
+            // own tree. Report the loss as a forgotten stream. If the new root was already the root of another tree at
+            // the time of the loss, this report makes the new root interrupt all subscriptions too.
+            forgotten = Math.max(forgotten, lossNanos);
+        }
+        absent.put(state.self, new Absence(since, forgotten, state.nowNanos));
+        state.involved = true;
+        parent = null;
+    }
+
+    /**
+     * Handles a pause of this process, such as a long garbage collection. A pause of more than half of {@code
+     * banyan.live.retain} interrupts the subscriptions in this node's subtree. The node cannot leave that decision to
+     * the root, because the root may have changed during the pause and may not know that this node was absent.
+     *
+     * <p>A pause is ignored if this node has no coverage message, or if the pause is no longer than the setting {@code
+     * banyan.live.orphan-grace}.
+     */
+    void paused(long nanos) {
+        if (coverage == null || nanos <= state.settings.orphanGrace().toNanos()) {
+            return;
+        }
+        pauseEndNanos = state.elapsedNanos();
+        pauseStartNanos = pauseEndNanos - nanos;
+        if (nanos > state.settings.retain().toNanos() / 2) {
+            interruptSubtree();
+        }
+    }
+
+    void leave() {
+        leaving = true;
+        if (state.root) {
+            farewellNanos = state.nowNanos + FAREWELL_NANOS;
+        }
+    }
+
+    /**
+     * Whether this node is a leaving root and a child has yet to confirm the coverage message that says so. The root
+     * waits for the confirmation, because the tree protocol's own leave notice could otherwise reach the child first,
+     * and the child would then report the root as absent.
+     */
+    boolean awaitsFarewell() {
+        return farewellNanos != Long.MAX_VALUE
+                && state.links.values().stream().anyMatch(link -> link.covered && !link.knowsRootEnded);
+    }
+
+    /** Called before a link is removed. */
+    void linkClosing(PeerLink link, boolean processGone) {
+        RecoveryMessage.Coverage known = coverage;
+        // If the root's process has ended, the root need not be reported as absent. This holds only if the link was not
+        // suspect (silent for too long); otherwise the root may have sent messages that never arrived.
+        if (processGone && !link.suspected && known != null && known.root().equals(link.peer)) {
+            adopt(new RecoveryMessage.Coverage(
+                    known.root(), known.partial(), true, known.losses(), 0, known.retainNanos()));
+        }
+        if (!link.refusedStreams.isEmpty() && (processGone || link.leaving)) {
+            lostHere();
+        }
+    }
+
+    /**
+     * Handles a stream that a neighbour has announced and for which this node has no room. The announcement's {@code
+     * floor} is the offset up to which the stream's messages have been acknowledged to the publisher. If it is above
+     * zero, messages were acknowledged although subscribers that depend on this node may not have received them. If the
+     * neighbour is a child, this node then makes the root interrupt all subscriptions. Otherwise, it interrupts the
+     * subscriptions to the stream's topic in its own subtree.
+     */
+    void refused(PeerLink link, LiveFrame.StreamAnnounced stream) {
+        if (link.isChild() && link.refusedStreams.size() < state.settings.streamLimit()) {
+            link.refusedStreams.add(stream.stream());
+        }
+        if (stream.floor() > 0 && link.isChild()) {
+            lostHere();
+        } else if (stream.floor() > 0) {
+            interrupt(new RecoveryMessage.Interrupted(
+                    Optional.empty(), Optional.of(stream.stream().topic()), LiveFrame.Report.HEIGHT_MAX));
+        }
+    }
+
+    /**
+     * Makes the root interrupt all subscriptions, because this node cannot keep track of some messages that subscribers
+     * may miss. To do so, the node reports itself as an absent member that has forgotten a stream.
+     */
+    private void lostHere() {
+        state.involved = true;
+        note(state.self, new Absence(state.elapsedNanos(), state.elapsedNanos(), state.nowNanos));
+    }
+
+    /**
+     * Handles a list of departed members. Only the members that the root has evicted for being unreachable matter here.
+     */
+    void evicted(List<Departed> members) {
+        int own = 0;
+        for (Departed member : members) {
+            if (member.cause() != Departed.Cause.STRUCK) {
+                continue;
+            }
+            if (member.member().equals(state.self)) {
+                own++;
+            } else if (state.root) {
+                miss(member.member());
+            }
+        }
+        // Every new parent repeats the list of past evictions. This node has therefore been evicted again only if the
+        // list names it more often than any earlier list did.
+        wasEvicted |= own > ownEvictions;
+        ownEvictions = Math.max(own, ownEvictions);
+    }
+
+    /**
+     * Handles the parent's confirmation of a topic that this node has requested. If no coverage message has arrived on
+     * that link before the confirmation, the parent or the root runs an older version, which does not track absences.
+     * In that case, if this node has been evicted from the group, it interrupts the subscriptions in its subtree
+     * itself.
+     */
+    void synced(PeerLink from) {
+        if (from != state.parent || state.root) {
+            return;
+        }
+        if (from != coveredBy) {
+            coverage = null;
+            absent.clear();
+            if (wasEvicted) {
+                interruptSubtree();
+            }
+        }
+        wasEvicted = false;
+    }
+
+    private void miss(NodeId member) {
+        note(member, new Absence(state.elapsedNanos(), LiveState.NEVER, state.nowNanos));
+    }
+
+    private void missRoot(NodeId next) {
+        RecoveryMessage.Coverage known = coverage;
+        if (known != null
+                && !known.root().equals(next)
+                && !known.root().equals(state.self)
+                && (!known.ended() || known.partial())) {
+            miss(known.root());
+        }
+    }
+
+    void told(RecoveryMessage.Absent message) {
+        long forgotten = message.forgottenAgeNanos() == RecoveryMessage.AGE_NANOS_MAX
+                ? LiveState.NEVER
+                : state.elapsedNanos() - message.forgottenAgeNanos();
+        note(message.member(), new Absence(state.elapsedNanos() - message.ageNanos(), forgotten, state.nowNanos));
+    }
+
+    private void note(NodeId member, Absence absence) {
+        dropDelivered();
+        Absence known = absent.getOrDefault(member, absence);
+        Absence merged = new Absence(
+                Math.min(known.sinceNanos(), absence.sinceNanos()),
+                Math.max(known.forgottenNanos(), absence.forgottenNanos()),
+                state.nowNanos);
+        if (absent.size() >= state.settings.rosterLimit()
+                && !absent.containsKey(member)
+                && !member.equals(state.self)) {
+            lostHere();
+            return;
+        }
+        // Schedule an immediate review() only for a new absence. A review takes time in proportion to the group's size,
+        // and after a change of root every member reports the same absence, that of the former root.
+        if (absent.put(member, merged) == null) {
+            reviewNanos = state.nowNanos;
+        }
+        reviewNanos = Math.min(reviewNanos, deadlineNanos(merged));
+        passOn(member, merged);
+    }
+
+    private void passOn(NodeId member, Absence absence) {
+        if (parent != null && !state.root) {
+            state.send(
+                    parent,
+                    new RecoveryMessage.Absent(
+                            member, state.age(absence.sinceNanos()), state.age(absence.forgottenNanos())));
+        }
+    }
+
+    private void dropDelivered() {
+        if (parent != null && state.nowNanos - parentSinceNanos > DELIVERY_NANOS) {
+            absent.values().removeIf(absence -> state.nowNanos - absence.notedNanos() > DELIVERY_NANOS);
+        }
+    }
+
+    /**
+     * Called before a child's report is applied. A report describes the members of the child's subtree, their
+     * subscriptions and their progress.
+     */
+    void reporting(PeerLink child, LiveFrame.Report report) {
+        // Send the coverage message to a child that has just attached. Such a child's report starts with the record of
+        // the child's own membership. This holds for the first report on a link, and also when a child returns to this
+        // link because its link to a newer parent has closed.
+        if (!child.covered
+                || (!report.memberRecords().isEmpty()
+                        && report.memberRecords().get(0).node().equals(child.peer))) {
+            child.covered = true;
+            tell(child);
+            tellLatestLoss(child);
+        }
+        if (!report.memberRecords().isEmpty() && !(absent.isEmpty() && overdue.isEmpty())) {
+            reviewNanos = state.nowNanos;
+        }
+    }
+
+    void told(PeerLink from, RecoveryMessage.Coverage message) {
+        if (from.isChild()) {
+            from.knowsRootEnded = true;
+        } else if (message.ended() && message.root().equals(from.peer)) {
+            state.send(from, message);
+        }
+        if (from != state.parent || state.root) {
+            return;
+        }
+        reportIfLate(from, message.root());
+        coveredBy = from;
+        missRoot(message.root());
+        coverageLossNanos = state.elapsedNanos() - message.lossAgeNanos();
+        adopt(new RecoveryMessage.Coverage(
+                message.root(), message.partial(), message.ended(), message.losses(), 0, message.retainNanos()));
+    }
+
+    /**
+     * Reports this node as absent if the root has changed and the node was out of contact for longer than {@code
+     * banyan.live.orphan-grace}. A new root waits only that long for members to attach, and cannot itself notice the
+     * absence of a member that it has never known.
+     */
+    private void reportIfLate(PeerLink from, NodeId root) {
+        PeerLink former = coveredBy;
+        RecoveryMessage.Coverage known = coverage;
+        if (former == null || former == from || known == null) {
+            return;
+        }
+        boolean replaced = !known.root().equals(root) && !known.root().equals(state.self);
+        long graceNanos = state.settings.orphanGrace().toNanos();
+        // A frame that was read right after a pause of this process may have been sent at the start of the pause, so it
+        // proves contact only up to that start.
+        heardNanos = former.lastFrameNanos < pauseEndNanos + graceNanos
+                ? Math.min(former.lastFrameNanos, pauseStartNanos)
+                : former.lastFrameNanos;
+        if (replaced && state.elapsedNanos() - heardNanos > graceNanos) {
+            note(state.self, new Absence(heardNanos, LiveState.NEVER, state.nowNanos));
+        }
+    }
+
+    /**
+     * Handles a parent's notice that streams were dropped from an archive before their retention time was over. If such
+     * a stream ended after this node lost contact with its former parent, the subscriptions to the topic in this
+     * subtree are interrupted. This cannot be left to the root, which does not interrupt them if it still has the
+     * stream in its own archive.
+     *
+     * <p>The notice is ignored here once the current parent has confirmed this node's request for the topic.
+     */
+    void told(PeerLink from, RecoveryMessage.Dropped message) {
+        if (from == state.parent
+                && state.elapsedNanos() - message.ageNanos() >= heardNanos
+                && state.covering(message.topic()).stream()
+                        .anyMatch(topic ->
+                                topic.synced && topic.audience().members() > 0 && !from.synced.contains(topic.name))) {
+            interrupt(new RecoveryMessage.Interrupted(Optional.empty(), message.topic(), LiveFrame.Report.HEIGHT_MAX));
+        }
+    }
+
+    private void adopt(RecoveryMessage.Coverage next) {
+        if (next.equals(coverage)) {
+            return;
+        }
+        coverage = next;
+        state.retainNanos = Math.max(state.settings.retain().toNanos(), next.retainNanos());
+        interruptOnce(new Loss(next.root(), next.losses(), coverageLossNanos));
+        state.links.values().forEach(this::tell);
+    }
+
+    void told(PeerLink from, RecoveryMessage.Lost message) {
+        Loss loss = new Loss(message.root(), message.losses(), state.elapsedNanos() - message.ageNanos());
+        // Ignore a loss that is older than the latest known loss, which has already interrupted the same subscriptions.
+        if (isLatest(loss) && interruptOnce(loss)) {
+            state.links.values().stream()
+                    .filter(link -> link != from && (link.covered || link == state.parent))
+                    .forEach(this::tellLatestLoss);
+        }
+    }
+
+    private boolean isLatest(Loss loss) {
+        return latestLoss == null || loss.nanos() >= latestLoss.nanos();
+    }
+
+    /**
+     * Interrupts the local subscriptions that were already <em>ready</em> at the time of the loss. A subscription is
+     * ready once its application has been told that it will miss no further message. Returns false, and does nothing,
+     * if the loss is already known.
+     */
+    private boolean interruptOnce(Loss loss) {
+        if (loss.number() <= lossesSeen.getOrDefault(loss.root(), 0L)) {
+            return false;
+        }
+        lossesSeen.put(loss.root(), loss.number());
+        if (lossesSeen.size() > ROOTS_MAX) {
+            lossesSeen.remove(lossesSeen.keySet().iterator().next());
+        }
+        if (isLatest(loss)) {
+            latestLoss = loss;
+        }
+        for (SubscriptionState subscription : state.subscriptions.values()) {
+            if (subscription.readyNanos <= loss.nanos()) {
+                subscription.interrupt(state);
+            }
+        }
+        return true;
+    }
+
+    private void tellLatestLoss(PeerLink link) {
+        Loss loss = latestLoss;
+        if (loss != null) {
+            state.send(link, new RecoveryMessage.Lost(loss.root(), loss.number(), state.age(loss.nanos())));
+        }
+    }
+
+    private void tell(PeerLink child) {
+        RecoveryMessage.Coverage known = coverage;
+        if (known != null && child.covered) {
+            state.send(
+                    child,
+                    new RecoveryMessage.Coverage(
+                            known.root(),
+                            known.partial(),
+                            known.ended(),
+                            known.losses(),
+                            state.age(coverageLossNanos),
+                            known.retainNanos()));
+        }
+    }
+
+    /** Interrupts the subscriptions at and below this node. */
+    void interruptSubtree() {
+        interrupt(new RecoveryMessage.Interrupted(Optional.empty(), Optional.empty(), LiveFrame.Report.HEIGHT_MAX));
+    }
+
+    void interrupt(RecoveryMessage.Interrupted order) {
+        // If the request names a member, it is forwarded only to the child whose subtree contains that member. If there
+        // is no such child, because the member is this node or has moved away, the request applies to this node's whole
+        // subtree.
+        NodeId via = order.member().map(roster::via).orElse(null);
+        for (SubscriptionState subscription : state.subscriptions.values()) {
+            if (via == null && order.topic().map(subscription.topic::covers).orElse(true)) {
+                subscription.interrupt(state);
+            }
+        }
+        Optional<NodeId> member = via == null ? Optional.empty() : order.member();
+        for (PeerLink link : state.links.values()) {
+            if (link.covered && order.hops() > 0 && (via == null || via.equals(link.peer))) {
+                state.send(link, new RecoveryMessage.Interrupted(member, order.topic(), order.hops() - 1));
+            }
+        }
+    }
+
+    void tick() {
+        if (state.nowNanos >= farewellNanos) {
+            farewellNanos = Long.MAX_VALUE;
+        }
+        if (parent != state.parent) {
+            dropDelivered();
+            parent = state.parent;
+            parentSinceNanos = state.nowNanos;
+            absent.forEach(this::passOn);
+            if (parent != null) {
+                tellLatestLoss(parent);
+            }
+        }
+        if (state.root) {
+            lead();
+        }
+        boolean detached = !state.root && (parent == null || (coverage != null && parent != coveredBy));
+        if (detached != state.detached) {
+            state.detached = detached;
+            fetches.retryAll();
+        }
+        boolean partial = detached || (coverage != null && coverage.partial());
+        state.wasComplete |= coverage != null && !partial;
+        if (partial != state.partial) {
+            state.partial = partial;
+            if (partial) {
+                state.partialSinceNanos = state.nowNanos;
+            } else if (state.nowNanos - state.partialSinceNanos
+                    >= state.settings.orphanGrace().toNanos()) {
+                state.catchUpUntilNanos = state.nowNanos + CATCH_UP_NANOS;
+            }
+            fetches.retryAll();
+        }
+    }
+
+    private void lead() {
+        if (state.nowNanos >= reviewNanos) {
+            review();
+        }
+        // A leaving root does not declare members absent when they disconnect, because they are attaching to its
+        // successor.
+        boolean partial = leaving ? state.partial : !absent.isEmpty() || roster.isAnybodyMissing();
+        coverageLossNanos = lossNanos;
+        adopt(new RecoveryMessage.Coverage(
+                state.self, partial, leaving, losses, 0, state.settings.retain().toNanos()));
+    }
+
+    private void review() {
+        reviewNanos = Long.MAX_VALUE;
+        TreeSet<String> names = new TreeSet<>(List.of(state.self.name()));
+        if (!absent.isEmpty()) {
+            LinkedHashSet<String> absentNames = new LinkedHashSet<>();
+            absent.keySet().forEach(member -> absentNames.add(member.name()));
+            roster.memberRecords().stream()
+                    .map(LiveMembershipRecord::node)
+                    .filter(member -> absentNames.contains(member.name()) && roster.isPresent(member))
+                    .forEach(member -> names.add(member.name()));
+        }
+        overdue.entrySet().removeIf(entry -> settleIfBack(entry.getKey(), entry.getValue()));
+        absent.entrySet().removeIf(entry -> settleIfBack(entry.getKey(), entry.getValue()));
+        new LinkedHashMap<>(absent).forEach((member, absence) -> {
+            long deadline = deadlineNanos(absence);
+            boolean restarted = names.contains(member.name());
+            if (restarted || state.nowNanos >= deadline) {
+                absent.remove(member);
+                if (!restarted) {
+                    overdue.put(member, absence);
+                }
+                lose();
+            } else {
+                reviewNanos = Math.min(reviewNanos, deadline);
+            }
+        });
+        while (overdue.size() > state.settings.departedLimit()) {
+            overdue.remove(overdue.keySet().iterator().next());
+        }
+    }
+
+    private long deadlineNanos(Absence absence) {
+        return Math.max(
+                absence.sinceNanos() - state.pausedNanos + RETURN_TIMEOUT_NANOS, absence.notedNanos() + DELIVERY_NANOS);
+    }
+
+    private boolean settleIfBack(NodeId member, Absence absence) {
+        if (!member.equals(state.self) && !roster.isPresent(member)) {
+            return false;
+        }
+        if (absence.forgottenNanos() >= rootSinceNanos) {
+            lose();
+        } else if (!member.equals(state.self)
+                && state.archive.forgottenNanos >= Math.max(absence.sinceNanos() - DELIVERY_NANOS, rootSinceNanos)) {
+            // The root has forgotten a stream that the member may have missed. The check starts DELIVERY_NANOS before
+            // the absence, because a link stops delivering some time before the failure is noticed.
+            interrupt(new RecoveryMessage.Interrupted(
+                    Optional.of(member), Optional.empty(), LiveFrame.Report.HEIGHT_MAX));
+        }
+        return true;
+    }
+
+    private void lose() {
+        losses++;
+        lossNanos = state.elapsedNanos();
+    }
+
+    long nextWakeNanos() {
+        return Math.min(farewellNanos, state.root ? reviewNanos : Long.MAX_VALUE);
+    }
+}

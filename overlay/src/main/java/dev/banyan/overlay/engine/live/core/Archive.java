@@ -1,0 +1,262 @@
+package dev.banyan.overlay.engine.live.core;
+
+import dev.banyan.tree.protocol.NodeId;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds the ended streams that have left the table of active streams ({@link LiveState#streams}). During the
+ * <em>retention time</em>, {@code banyan.live.retain}, an archived stream is <em>offered</em>: neighbours are notified
+ * that they can request it. During that time the stream keeps its log (its bytes), as long as active streams do not
+ * need the memory. The stream then remains as a <em>tombstone</em>: an entry without a log, which only records that the
+ * stream has ended. Tombstones are dropped, oldest first, when their age exceeds {@code LiveSettings.tombstoneKeep} or
+ * the archive has more than {@code banyan.live.tombstone-limit} entries.
+ *
+ * <p>A log is <em>pinned</em>, which protects it from eviction, while it is transferred to or from a neighbour, or read
+ * by a local subscriber that has not been classified as too slow.
+ */
+final class Archive {
+    /** The sizes of a log's smallest and largest buffer. */
+    private static final long BUFFER_BYTES_MIN = 1024;
+
+    private static final long BUFFER_BYTES_MAX = 65_536;
+
+    /** Streams expire in batches, so that an idle node rarely wakes. */
+    private static final long SWEEP_NANOS = 1_000_000_000;
+
+    private static final int CLOSED_BLOCKS_MAX = 4096;
+
+    /** A block of 64 consecutive stream numbers ({@link StreamId#number}) of one publishing node. */
+    private record Block(NodeId publisher, int index) {
+        static Block of(StreamId id) {
+            return new Block(id.publisher(), id.number() / Long.SIZE);
+        }
+
+        static long bit(StreamId id) {
+            return 1L << (id.number() % Long.SIZE);
+        }
+    }
+
+    private final LiveState state;
+
+    /** All archived streams, oldest first. */
+    private final LinkedHashMap<StreamId, StreamState> streams = new LinkedHashMap<>();
+
+    private final LinkedHashSet<StreamState> offered = new LinkedHashSet<>();
+    private final LinkedHashSet<StreamState> evictable = new LinkedHashSet<>();
+
+    /** For each publishing node, the highest {@link StreamId#number} of a stream whose tombstone was dropped. */
+    private final LinkedHashMap<NodeId, Integer> dropped = new LinkedHashMap<>();
+
+    /** One bit for each stream that its publisher had closed and whose tombstone was dropped; oldest block first. */
+    private final LinkedHashMap<Block, Long> closed = new LinkedHashMap<>();
+
+    private long bytes;
+    private int pinnedCount;
+    private long sweepNanos = Long.MAX_VALUE;
+
+    /**
+     * The latest time at which a stream that is no longer offered entered the archive, in {@link
+     * LiveState#elapsedNanos}. Streams without any bytes are ignored.
+     */
+    long forgottenNanos = LiveState.NEVER;
+
+    Archive(LiveState state) {
+        this.state = state;
+    }
+
+    @Nullable
+    StreamState get(StreamId id) {
+        return streams.get(id);
+    }
+
+    Collection<StreamState> offered() {
+        return offered;
+    }
+
+    /**
+     * Whether this node may have had the stream earlier and dropped its tombstone. That is assumed if it has dropped
+     * the tombstone of a stream of the same publishing node with the same or a higher number.
+     */
+    boolean mayHaveDropped(StreamId id) {
+        return id.number() <= dropped.getOrDefault(id.publisher(), 0);
+    }
+
+    /**
+     * Whether this node remembers that the publisher closed the stream and that the stream's tombstone was then
+     * dropped. Existing subscriptions must not receive such a stream again.
+     */
+    boolean droppedClosed(StreamId id) {
+        return (closed.getOrDefault(Block.of(id), 0L) & Block.bit(id)) != 0;
+    }
+
+    private void rememberClosed(StreamId id) {
+        closed.merge(Block.of(id), Block.bit(id), (known, bit) -> known | bit);
+        if (closed.size() > CLOSED_BLOCKS_MAX) {
+            closed.remove(closed.keySet().iterator().next());
+        }
+    }
+
+    void add(StreamState stream, long ageNanos) {
+        stream.retired = true;
+        stream.retiredNanos = state.elapsedNanos() - ageNanos;
+        stream.archivedNanos = state.elapsedNanos();
+        long retainNanos = state.retainNanos;
+        // A root offers a stream for at least half of the retention time, however old the stream is. A new root does
+        // not know whether disconnected members have the stream. If the stream expired before those members returned,
+        // the root would have to notify their subscriptions that they may have missed messages.
+        long leastNanos = state.root ? retainNanos / 2 : Math.min(retainNanos, SWEEP_NANOS);
+        stream.offeredUntilNanos = stream.archivedNanos + Math.max(retainNanos - ageNanos, leastNanos);
+        streams.put(stream.id, stream);
+        offered.add(stream);
+        sweepNanos = Math.min(sweepNanos, expiryNanos(stream));
+        account(stream);
+        state.touch(stream);
+    }
+
+    /** Removes the stream from the archive, without discarding its log. */
+    void remove(StreamState stream) {
+        charge(stream, 0, false);
+        streams.remove(stream.id);
+        offered.remove(stream);
+        evictable.remove(stream);
+        stream.retired = false;
+    }
+
+    /** Estimates the memory that a log of {@code logBytes} occupies, including the unused part of its last buffer. */
+    static long cost(StreamState stream, long logBytes) {
+        long unused = stream.lastOfAll.number() > 1 ? Math.min(logBytes, BUFFER_BYTES_MAX) : 0;
+        return Math.max(BUFFER_BYTES_MIN, logBytes + unused);
+    }
+
+    /**
+     * Whether there is room to pin the stream's log, which protects it from eviction until local subscribers have read
+     * it.
+     */
+    boolean canPin(StreamState stream) {
+        long cost = cost(stream, stream.have - stream.stored);
+        return pinnedCount < state.settings.tombstoneLimit() / 2
+                && state.memory.pinnedBytes + cost <= state.memory.sharedBytes() / 2
+                && cost <= state.memory.freeBytes() + stream.sharedBytes;
+    }
+
+    boolean hasRoomFor(StreamState stream, long logBytes) {
+        return cost(stream, logBytes) <= state.memory.freeBytes() + (stream.pinned ? stream.archivedBytes : 0);
+    }
+
+    /**
+     * Updates the memory charged for the log, and discards a log that is no longer needed. The log is pinned while it
+     * is being transferred to or from a neighbour, or read by a local subscriber. A subscriber that has been classified
+     * as too slow does not pin the log.
+     */
+    void account(StreamState stream) {
+        boolean inUse =
+                !stream.channels.isEmpty() || stream.subscribers.stream().anyMatch(Cursor::gates);
+        charge(stream, stream.held ? cost(stream, stream.limit - stream.stored) : 0, stream.held && inUse);
+        if (!stream.held || inUse) {
+            evictable.remove(stream);
+        } else if (offered.contains(stream) || stream.search != null) {
+            evictable.add(stream);
+        } else {
+            discard(stream);
+        }
+    }
+
+    private void charge(StreamState stream, long cost, boolean pinned) {
+        bytes += cost - stream.archivedBytes;
+        state.memory.pinnedBytes += (pinned ? cost : 0) - (stream.pinned ? stream.archivedBytes : 0);
+        pinnedCount += (pinned ? 1 : 0) - (stream.pinned ? 1 : 0);
+        stream.archivedBytes = cost;
+        stream.pinned = pinned;
+    }
+
+    /**
+     * Discards the log. Subscriptions that are still reading it are notified of a gap (a range of missing messages).
+     */
+    void discard(StreamState stream) {
+        for (Cursor cursor : List.copyOf(stream.subscribers)) {
+            ((SubscriptionState) cursor.outlet)
+                    .abandon(state, cursor, cursor.demoted ? GapReason.SLOW : GapReason.RELEASED);
+        }
+        if (stream.held) {
+            stream.held = false;
+            state.emit(new LiveEffect.Discard(stream.id));
+        }
+        charge(stream, 0, false);
+        evictable.remove(stream);
+    }
+
+    /** Enforces the limits of age, memory and count. Calls {@code onDrop} with each tombstone before dropping it. */
+    void trim(Consumer<StreamState> onDrop) {
+        if (state.nowNanos >= sweepNanos) {
+            sweep();
+        }
+        while (!evictable.isEmpty() && bytes > state.memory.sharedBytes() - state.memory.usedBytes()) {
+            discard(evictable.iterator().next());
+        }
+        for (StreamState stream = surplus(); stream != null; stream = surplus()) {
+            onDrop.accept(stream);
+            if (offered.contains(stream) && stream.end > 0) {
+                state.earlyDrops.dropped(stream);
+            }
+            withdraw(stream);
+            discard(stream);
+            remove(stream);
+            if (stream.endCause == EndCause.CLOSED) {
+                rememberClosed(stream.id);
+            }
+            dropped.merge(stream.id.publisher(), stream.id.number(), Math::max);
+            if (dropped.size() > state.settings.rosterLimit()) {
+                dropped.remove(dropped.keySet().iterator().next());
+            }
+        }
+    }
+
+    private @Nullable StreamState surplus() {
+        if (streams.isEmpty()) {
+            return null;
+        }
+        boolean full = streams.size() > state.settings.tombstoneLimit();
+        for (StreamState stream : streams.values()) {
+            if (!full
+                    && state.elapsedNanos() - stream.archivedNanos
+                            < state.settings.tombstoneKeep().toNanos()) {
+                return null;
+            }
+            if (!stream.pinned) {
+                return stream;
+            }
+        }
+        return null;
+    }
+
+    private void sweep() {
+        sweepNanos = Long.MAX_VALUE;
+        for (StreamState stream : List.copyOf(offered)) {
+            if (state.nowNanos >= expiryNanos(stream)) {
+                withdraw(stream);
+                account(stream);
+            } else {
+                sweepNanos = Math.min(sweepNanos, Math.max(expiryNanos(stream), state.nowNanos + SWEEP_NANOS));
+            }
+        }
+    }
+
+    private void withdraw(StreamState stream) {
+        if (offered.remove(stream) && stream.end > 0) {
+            forgottenNanos = Math.max(forgottenNanos, stream.archivedNanos);
+        }
+    }
+
+    private long expiryNanos(StreamState stream) {
+        return stream.offeredUntilNanos - state.pausedNanos;
+    }
+
+    long nextWakeNanos() {
+        return sweepNanos;
+    }
+}

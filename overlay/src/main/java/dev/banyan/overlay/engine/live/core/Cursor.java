@@ -1,0 +1,92 @@
+package dev.banyan.overlay.engine.live.core;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A reader's position in a stream's log, the bytes of the stream that this node stores. The reader, or <em>outlet</em>,
+ * is either a link to a neighbour or a local subscription. A stream <em>stalls</em> when its flow-control window is
+ * full, so that it cannot advance.
+ */
+final class Cursor {
+    final StreamState stream;
+    final Outlet outlet;
+    /** The stream's state on the link if the outlet is a link; null for a subscription. */
+    final @Nullable Channel channel;
+    /** The offset of the next byte to read. */
+    long offset;
+    /** The exclusive offset up to which the reader's flow-control credit allows it to read. */
+    long until;
+    /** Whether the start offset is set. A closed cursor reads nothing. */
+    boolean open;
+    /** Whether the reader was too slow, so that the log may release bytes that the reader has not read. */
+    boolean demoted;
+
+    private long paceSinceNanos;
+    private long paceBytes;
+
+    /**
+     * The sequence number ({@link StreamState#standstill}) of the last stall for which this reader was reported to
+     * operators as the cause. This field limits such reports to one per stall.
+     */
+    long blockTold;
+
+    /**
+     * If the stream has ended and the reader is a subscription that has not read all of it yet: the bytes of memory
+     * that the stream counts against that subscription's quota. Otherwise 0.
+     */
+    long backlogBytes;
+
+    /** Whether the cursor is in its outlet's queue of cursors that have bytes to send or deliver. */
+    boolean queued;
+
+    /** The value of {@link #offset} when {@link SlowWatch} began to measure this reader's progress during a stall. */
+    long watchedOffset;
+
+    Cursor(StreamState stream, Outlet outlet, @Nullable Channel channel) {
+        this.stream = stream;
+        this.outlet = outlet;
+        this.channel = channel;
+    }
+
+    /** Returns the number of bytes that can be read now. */
+    long available() {
+        return open ? Math.min(until, stream.have) - offset : 0;
+    }
+
+    /** Whether the log must keep the bytes that this cursor has not read yet. */
+    boolean gates() {
+        return open && !demoted;
+    }
+
+    /**
+     * Records that a {@link #demoted} reader is reading {@code bytes} more bytes. The demotion ends if the reader
+     * reaches the end of the log. It also ends if the reader has read steadily for one grace period ({@code
+     * banyan.live.slow-grace}), at a rate of at least {@code banyan.live.slow-progress} bytes per period.
+     */
+    void forgive(long bytes, long nowNanos, LiveSettings settings) {
+        long graceNanos = settings.slowGrace().toNanos();
+        long nanos = nowNanos - paceSinceNanos;
+        paceBytes += bytes;
+        boolean steady = false;
+        if (nanos >= graceNanos) {
+            // If the measurement has lasted two or more grace periods, the reader has paused, so it is not reading
+            // steadily.
+            double wantedBytes = (double) settings.slowProgressBytes() * nanos / graceNanos;
+            steady = nanos < 2 * graceNanos && paceBytes >= wantedBytes;
+            paceSinceNanos = nowNanos;
+            paceBytes = 0;
+        }
+        demoted = offset + bytes < stream.have && !steady;
+    }
+
+    void openAt(long from, long limit) {
+        open = true;
+        offset = from;
+        until = limit;
+    }
+
+    void close() {
+        open = false;
+        demoted = false;
+    }
+}

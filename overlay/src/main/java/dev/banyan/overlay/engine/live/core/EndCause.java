@@ -1,0 +1,9 @@
+package dev.banyan.overlay.engine.live.core;
+
+/** The reason why a stream (the output of one publisher on one topic) has ended. */
+public enum EndCause {
+    /** The publisher was closed. */
+    CLOSED,
+    /** The publisher's node is no longer in the group. */
+    LOST
+}

@@ -1,0 +1,492 @@
+package dev.banyan.overlay.engine.live.core;
+
+import java.util.List;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Ends streams at the same offset on every member, and moves them between the table of active streams ({@link
+ * LiveState#streams}) and the {@link Archive} of ended streams. A <em>stream</em> consists of the messages of one
+ * publisher on one topic, and travels along the group's tree. A node <em>announces</em> a stream to its neighbours in
+ * that tree, and a neighbour can <em>refuse</em> the announcement with {@link LiveFrame.Ignored}. A child sends its
+ * parent <em>reports</em> of its subtree's progress.
+ *
+ * <p>A stream is <em>closed</em> if its publisher ended it, and <em>lost</em> if the root of the tree ended it because
+ * the publisher is missing. A lost stream resumes if its publisher returns. To <em>forget</em> a stream is to mark it
+ * for archiving, which the root orders with {@link LiveFrame.Forget}. A node <em>offers</em> an archived stream by
+ * notifying its neighbours that they can request it.
+ */
+final class Endings {
+    private final LiveState state;
+    private final LiveReports reports;
+    private final Receipts receipts;
+    private final Subscribers subscribers;
+    private final Announcer announcer;
+    /**
+     * At the root: the streams whose publisher is missing but which have not been ended yet, with the time at which the
+     * absence was noticed.
+     */
+    private final TreeMap<StreamId, Long> missedSince = new TreeMap<>();
+
+    private final Fetches fetches;
+
+    Endings(
+            LiveState state,
+            LiveReports reports,
+            Receipts receipts,
+            Subscribers subscribers,
+            Announcer announcer,
+            Fetches fetches) {
+        this.fetches = fetches;
+        this.state = state;
+        this.reports = reports;
+        this.receipts = receipts;
+        this.subscribers = subscribers;
+        this.announcer = announcer;
+    }
+
+    /** Ends the stream of a closed local publisher after its last complete message. */
+    void closed(StreamState stream) {
+        if (stream.local && !stream.isEnded()) {
+            end(stream, stream.last, EndCause.CLOSED, null);
+        }
+    }
+
+    /**
+     * Handles a neighbour's notice that a stream has ended. A notice that the stream is lost is rejected if the
+     * publisher is in this node's subtree; such a notice comes from a root that was temporarily out of contact with the
+     * publisher. If a child sent the rejected notice, this node answers with {@link LiveFrame.Resumed}. If the parent
+     * sent it, the parent learns from this node's next report that the publisher is present.
+     */
+    void told(PeerLink from, LiveFrame.Ended ended) {
+        StreamState stream = state.streams.get(ended.stream());
+        if (stream == null || (stream.isEnded() && !isNews(stream, ended))) {
+            return;
+        }
+        if (stream.forgetting && from.isChild()) {
+            // The ancestors have already forgotten the stream, so ignore the notice for now. Once this node has
+            // archived the stream too, it answers the child's next progress report with Ignored. If the publisher is in
+            // the child's subtree, the child responds by announcing the stream once more.
+            return;
+        }
+        if (ended.cause() != EndCause.LOST || !stream.isPublishedBelow()) {
+            boolean isMore = stream.isEnded() && stream.end < ended.last().offset();
+            end(stream, ended.last(), ended.cause(), from);
+            if (stream.forgetting) {
+                // A root had ordered this node to forget the stream while that root considered the stream lost. Cancel
+                // that order: the parent has now sent a new end offset, and waits until this node's subtree has
+                // received the stream up to that offset.
+                stream.forgetting = false;
+                stream.goesOn();
+                announcer.introduceToNeighbours(stream);
+            }
+            if (isMore) {
+                // Subscriptions that stopped at the earlier end have more to read.
+                subscribers.streamBegan(stream);
+            }
+        } else if (from.isChild()) {
+            state.send(from, new LiveFrame.Resumed(stream.id));
+        } else {
+            // Clear the parent's refusal of the stream. This node then announces the stream again with its next report,
+            // and the parent learns that the publisher is present.
+            from.channel(stream).ignored = false;
+        }
+    }
+
+    /**
+     * Whether a notice replaces the known end. The end of a closed stream is final. The end of a lost stream is
+     * provisional: a notice replaces it if the stream was closed after all, or ends at a higher offset.
+     */
+    private static boolean isNews(StreamState stream, LiveFrame.Ended ended) {
+        return stream.endCause == EndCause.LOST
+                && (ended.cause() == EndCause.CLOSED
+                        || stream.end < ended.last().offset());
+    }
+
+    private void end(StreamState stream, StreamPosition last, EndCause cause, @Nullable PeerLink from) {
+        stream.endAt(last, cause);
+        stream.timeline.reached(last.number(), state.elapsedNanos());
+        stream.channels.forEach(reports::excludeIfIgnoring);
+        state.touch(stream);
+        for (Channel channel : stream.channels) {
+            // The notice is normally not sent back to the neighbour that it came from. The exception is a child that
+            // reported the stream as lost. That child may have archived the stream meanwhile, and then reactivated it
+            // because it took this node's announcement as a sign that the publisher had returned.
+            boolean isNews = channel.link != from || (channel.link.isChild() && cause == EndCause.LOST);
+            if (isNews && channel.ownAlias != 0) {
+                state.send(channel.link, new LiveFrame.Ended(stream.id, last, cause));
+            }
+        }
+    }
+
+    /**
+     * At the root: ends a stream whose publisher has been missing for {@code banyan.live.orphan-grace}, at the last
+     * message that any member has. Also resumes a lost stream whose publisher has returned.
+     *
+     * @param calmSinceNanos the last time at which this node was waiting for members to attach, either because they
+     *     were disconnected or because it had recently become the root. No stream is ended until {@code
+     *     LiveSettings.endSettle} after that time
+     */
+    void endIfLost(StreamState stream, long calmSinceNanos) {
+        boolean present = stream.isPublishedBelow();
+        if (present && stream.isEnded() && stream.endCause == EndCause.LOST) {
+            resume(stream);
+        }
+        if (stream.isEnded() || present) {
+            missedSince.remove(stream.id);
+            return;
+        }
+        Long since = missedSince.putIfAbsent(stream.id, state.nowNanos);
+        if (since != null && !stream.appending && state.nowNanos >= endNanos(since, calmSinceNanos)) {
+            missedSince.remove(stream.id);
+            end(stream, reports.extent(stream, 0).most(), EndCause.LOST, null);
+        }
+    }
+
+    /** At the root: calls {@link #endIfLost} for each stream whose publisher is missing. */
+    void endTheMissed(long calmSinceNanos) {
+        for (StreamId id : List.copyOf(missedSince.keySet())) {
+            StreamState stream = state.streams.get(id);
+            if (stream == null) {
+                missedSince.remove(id);
+            } else {
+                endIfLost(stream, calmSinceNanos);
+            }
+        }
+    }
+
+    /**
+     * Handles a parent's notice that a lost stream has resumed. If this node knows that the stream was closed, it
+     * instead notifies the parent again that the stream was closed. The parent may have ignored the first notice,
+     * because it had marked the stream for archiving.
+     */
+    void resumeTold(PeerLink parent, StreamId id) {
+        StreamState stream = state.streams.get(id);
+        if (stream == null || !stream.isEnded()) {
+            return;
+        }
+        if (stream.endCause == EndCause.LOST) {
+            resume(stream);
+        } else {
+            state.send(parent, new LiveFrame.Ended(id, stream.lastOfAll, EndCause.CLOSED));
+        }
+    }
+
+    private void resume(StreamState stream) {
+        stream.end = StreamPosition.UNKNOWN;
+        stream.forgetting = false;
+        state.touch(stream);
+        state.emit(new LiveEffect.StreamResumed(stream.id));
+        subscribers.streamBegan(stream);
+        stream.forEachChildTold(child -> state.send(child, new LiveFrame.Resumed(stream.id)));
+        stream.goesOn();
+        announcer.introduceToNeighbours(stream);
+    }
+
+    private long endNanos(long sinceNanos, long calmSinceNanos) {
+        long grace = state.settings.orphanGrace().toNanos();
+        long settle = state.settings.endSettle().toNanos();
+        return Math.max(sinceNanos + grace, calmSinceNanos + settle);
+    }
+
+    long nextWakeNanos(long calmSinceNanos) {
+        long next = Long.MAX_VALUE;
+        for (long since : missedSince.values()) {
+            next = Math.min(next, endNanos(since, calmSinceNanos));
+        }
+        return next;
+    }
+
+    /**
+     * At the root: forgets an ended stream once all members that want it have received it. Members that the root has
+     * stopped waiting for ({@link Departed}) do not count. If the last messages cannot be obtained, because the
+     * publisher and all members that had them are gone, it is enough that the remaining members have the preceding
+     * messages.
+     *
+     * @param most the end offset of the last message that any member has
+     * @param frozen whether the root is waiting for members to attach, in which case nothing is forgotten
+     */
+    void forgetIfAllHaveIt(StreamState stream, long most, boolean frozen) {
+        if (!stream.isEnded() || frozen || stream.appending) {
+            return;
+        }
+        boolean restIsLost = most < stream.end && stream.floor >= most && !stream.isPublishedBelow();
+        if (stream.floor >= stream.end) {
+            forget(stream);
+        } else if (restIsLost) {
+            abandon(stream);
+        }
+    }
+
+    /**
+     * Forgets a stream that not all members have received completely. If the publisher is still waiting for the
+     * acknowledgement that the members have received its messages, the stream is marked as lost, even if it was closed.
+     * It then resumes when the publisher returns.
+     */
+    private void abandon(StreamState stream) {
+        if (!stream.forgetting && stream.awaited > stream.toldFloor) {
+            setCause(stream, EndCause.LOST);
+        }
+        forget(stream);
+    }
+
+    private void setCause(StreamState stream, EndCause cause) {
+        if (stream.endCause == EndCause.CLOSED && cause == EndCause.LOST && stream.held) {
+            stream.closedForSerial = state.subscriptionSerial;
+        }
+        stream.endCause = cause;
+    }
+
+    /**
+     * Handles the parent's order to forget a stream. The order is ignored if the root considers the stream lost, but
+     * its publisher is in this subtree and has closed it. The publisher's remaining messages must then still be
+     * delivered.
+     */
+    void forgetTold(LiveFrame.Forget order) {
+        StreamState stream = state.streams.get(order.stream());
+        if (stream == null || !stream.isEnded()) {
+            return;
+        }
+        boolean isClosedBelow = stream.endCause == EndCause.CLOSED && stream.isPublishedBelow();
+        if (order.cause() != EndCause.LOST || !isClosedBelow) {
+            setCause(stream, order.cause());
+            forget(stream);
+        }
+    }
+
+    private void forget(StreamState stream) {
+        if (!stream.forgetting) {
+            stream.forgetting = true;
+            state.touch(stream);
+            announcer.forget(stream);
+        }
+    }
+
+    /**
+     * Whether the stream can be archived, because neither this node nor its subtree needs it. This node may grant a new
+     * parent flow-control credit before that parent has announced the stream. Such credit cannot be revoked, so the
+     * result is false until the parent announces or refuses the stream, or its link closes.
+     */
+    boolean isOver(StreamState stream) {
+        return stream.forgetting
+                && stream.ahead == null
+                && (!stream.held || (!stream.appending && (stream.isComplete() || !stream.isAnybodyAhead())))
+                && nobodyIsTaking(stream)
+                && subscribers.releaseToArchive(stream);
+    }
+
+    private static boolean nobodyIsTaking(StreamState stream) {
+        for (Channel channel : stream.channels) {
+            if (channel.out.open && channel.out.offset < Math.min(stream.end, stream.have)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /**
+     * Moves a stream for which {@link #isOver} is true to the archive. If this node is missing messages that local
+     * subscriptions want, those messages are then requested from the archives of other nodes.
+     */
+    void bury(StreamState stream) {
+        state.streams.remove(stream.id);
+        missedSince.remove(stream.id);
+        stream.topic.streams.remove(stream.id);
+        if (stream.topic.streams.isEmpty()) {
+            state.patterns.lastStreamRemoved(stream.topic);
+        }
+        state.touch(stream.topic);
+        for (Channel channel : List.copyOf(stream.channels)) {
+            if (channel.ownAlias != 0 && channel.peerHave < stream.end) {
+                // Notify the neighbour that this node has no more bytes. A neighbour that receives the stream from this
+                // node, or is about to, would otherwise wait forever.
+                HeldRange nothing = new HeldRange(channel.ownAlias, StreamPosition.START, Channel.NOTHING_SAID);
+                state.send(channel.link, new LiveFrame.Positions(List.of(nothing)));
+            }
+            if (stream.endCause == EndCause.LOST && channel.peerAlias > 0) {
+                // If the stream resumes, this node and the neighbour must announce it to each other again. The
+                // neighbour learns only from this frame that this node has discarded the neighbour's announcement.
+                state.send(channel.link, new LiveFrame.Ignored(channel.peerAlias));
+            }
+            if (channel.link.recovers && (channel.peerHave > 0 || channel.most.offset() > 0)) {
+                addSource(stream, channel.link);
+            }
+            channel.link.forget(channel);
+        }
+        reports.forget(stream);
+        if (stream.endCause == EndCause.CLOSED && stream.toldFloor > 0) {
+            stream.acknowledge(new RecoveryMessage.Acknowledged(stream.id, stream.toldFloor, stream.members));
+        }
+        receipts.forget(stream);
+        if (stream.held) {
+            state.memory.ended(stream);
+            state.emit(new LiveEffect.Retire(stream.id));
+        }
+        stream.upstream = null;
+        stream.limit = stream.have;
+        boolean hasMore = stream.lastKnown().offset() > stream.end;
+        if (hasMore) {
+            stream.endAt(stream.lastKnown(), stream.endCause);
+        }
+        state.archive.add(stream, 0);
+        if (!stream.held || hasMore) {
+            subscribers.owe(stream);
+        }
+        announcer.offerToNeighbours(stream, null);
+    }
+
+    /** Handles a neighbour's offer of a stream from its archive. */
+    void retainedTold(PeerLink from, RecoveryMessage.Retained retained) {
+        StreamId id = retained.history().stream();
+        StreamState known = state.stream(id);
+        Channel channel = from.channels.get(id);
+        if (channel != null && !channel.stream.retired) {
+            // The neighbour has archived the stream and grants no more credit for it. Stop sending, because an
+            // unfinished transfer would keep this node from archiving the stream.
+            channel.out.close();
+            state.touch(channel.stream);
+        }
+        if (known != null && known.local && !known.retired) {
+            return;
+        }
+        if (known == null && state.archive.droppedClosed(id)) {
+            // This node has already archived the closed stream and dropped it, so only forward the offer. Archiving the
+            // stream again would evict another archived stream. That stream could be offered next and evict a third,
+            // and so on through the whole archive.
+            state.linksFor(state.patterns.covering(id.topic()), from).forEach(link -> state.send(link, retained));
+            return;
+        }
+        StreamState stream = known == null ? newStream(id, new TopicState(id.topic())) : known;
+        stream.timeline.merge(retained.history(), state.elapsedNanos());
+        if (from.acknowledged != null && from.acknowledged.stream().equals(id)) {
+            stream.acknowledge(from.acknowledged);
+        }
+        boolean isNewSource = addSource(stream, from);
+        LiveFrame.Ended end = new LiveFrame.Ended(id, retained.last(), retained.cause());
+        if (known != null && !known.retired) {
+            stream.heardOf(retained.last());
+            if (retained.cause() == EndCause.CLOSED) {
+                told(from, end);
+                if (from == state.parent) {
+                    forgetTold(new LiveFrame.Forget(id, EndCause.CLOSED));
+                }
+            }
+            return;
+        }
+        if (stream.search != null) {
+            stream.search.tried.remove(from);
+            state.touch(stream);
+        }
+        if (known == null || isNews(stream, end)) {
+            stream.endAt(retained.last(), retained.cause());
+            state.archive.add(stream, retained.ageNanos());
+            subscribers.owe(stream);
+            announcer.offerToNeighbours(stream, from);
+        } else if (isNewSource) {
+            sourceFound(stream);
+        }
+    }
+
+    private void sourceFound(StreamState stream) {
+        state.touch(stream);
+        if (state.parent != null && !stream.isComplete()) {
+            announcer.offer(stream, state.parent);
+        }
+    }
+
+    /**
+     * Forgets a closed stream that the parent has refused and whose publisher is not in this subtree. No order to
+     * forget such a stream would ever arrive.
+     */
+    void forgetIfStranded(StreamState stream) {
+        if (stream.isEnded() && stream.endCause == EndCause.CLOSED && state.parent != null) {
+            Channel up = state.parent.channels.get(stream.id);
+            if (up != null && up.ignored && !stream.isPublishedBelow()) {
+                abandon(stream);
+            }
+        }
+    }
+
+    /**
+     * Records that the stream can be requested from the child on this link. Returns false if the link leads to a
+     * parent, or the child was already recorded.
+     */
+    private boolean addSource(StreamState stream, PeerLink link) {
+        stream.sources.removeIf(number -> !state.links.containsKey(number));
+        return link.isChild() && !stream.sources.contains(link.number) && stream.sources.add(link.number);
+    }
+
+    private StreamState newStream(StreamId id, TopicState topic) {
+        StreamState stream = new StreamState(id, topic, false);
+        if (state.archive.mayHaveDropped(id)) {
+            stream.doubtfulForSerial = state.subscriptionSerial;
+        }
+        return stream;
+    }
+
+    /**
+     * Whether an announced stream has ended permanently, so that the announcement must be refused. The archive drops
+     * old streams, so an unknown stream may have ended earlier ({@link Archive#mayHaveDropped}). If that is possible,
+     * the stream counts as ended, unless {@code lives} is true and its publisher is another node.
+     *
+     * @param lives whether the announcement comes from a parent, or from a child whose subtree contains the publisher.
+     *     Such an announcement shows that the stream is still active, so it can resume a lost stream
+     */
+    boolean staysDead(StreamId id, boolean lives) {
+        StreamState stream = state.archive.get(id);
+        if (stream == null) {
+            return !state.streams.containsKey(id)
+                    && state.archive.mayHaveDropped(id)
+                    && (!lives || id.publisher().equals(state.self));
+        }
+        return stream.endCause != EndCause.LOST || !lives;
+    }
+
+    /**
+     * Moves a lost stream from the archive back into the table of active streams. The stream keeps its stored bytes if
+     * there is memory for them.
+     */
+    void revive(StreamState stream, TopicState topic) {
+        fetches.cancel(stream);
+        if (!stream.pinned && !state.archive.hasRoomFor(stream, stream.have - stream.stored)) {
+            state.archive.discard(stream);
+        }
+        state.archive.remove(stream);
+        stream.reopen(topic);
+        state.add(stream);
+        if (stream.held) {
+            state.memory.began();
+            state.memory.update(stream);
+            subscribers.streamBegan(stream);
+        }
+    }
+
+    boolean isDead(StreamId id) {
+        return state.archive.get(id) != null;
+    }
+
+    /**
+     * Answers the announcement of a stream that has ended permanently. The neighbour is sent the stream's end and, if
+     * it is a child, the order to forget the stream.
+     */
+    void answerForTheDead(PeerLink link, LiveFrame.StreamAnnounced announced) {
+        StreamId id = announced.stream();
+        StreamState stream = state.archive.get(id);
+        EndCause cause = stream == null ? EndCause.LOST : stream.endCause;
+        state.send(link, new LiveFrame.Ended(id, stream == null ? announced.last() : stream.lastOfAll, cause));
+        if (link.isChild()) {
+            if (stream != null) {
+                announcer.tellAcknowledged(stream, link);
+            }
+            state.send(link, new LiveFrame.Forget(id, cause));
+        }
+        if (stream != null && link.recovers && addSource(stream, link)) {
+            sourceFound(stream);
+        }
+    }
+
+    /** Keeps the archive within its limits. */
+    void tick() {
+        state.archive.trim(stream -> fetches.cancel(stream).forEach(subscription -> subscription.interrupt(state)));
+    }
+}

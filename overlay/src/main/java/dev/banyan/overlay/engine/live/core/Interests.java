@@ -1,0 +1,312 @@
+package dev.banyan.overlay.engine.live.core;
+
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Tracks which topics are wanted through which link, so that streams cross only links that lead to a subscriber. A
+ * <em>pattern</em> is a topic name with wildcards. A neighbour's request for a new topic is <em>refused</em> while this
+ * node has reached {@code banyan.live.topic-limit}, and is admitted when there is room again. A child's refused request
+ * for a pattern is not retried.
+ */
+final class Interests {
+    private static final int WISHES_PER_FRAME = 64;
+
+    /**
+     * The maximum number of refused topics that are remembered per link. It equals the largest topic limit that a
+     * neighbour can configure.
+     */
+    private static final int REFUSED_TOPICS_MAX = 100_000;
+
+    /**
+     * The topics that this node keeps receiving on behalf of subscribers that are disconnected from the tree and may
+     * return.
+     */
+    private final LinkedHashSet<TopicState> kept = new LinkedHashSet<>();
+
+    /**
+     * While a child's topic is refused, the subscriptions to it in the child's subtree are notified at this interval
+     * that they may have missed messages.
+     */
+    private static final long REMINDER_NANOS = 10_000_000_000L;
+
+    private long reminderNanos = Long.MAX_VALUE;
+    private boolean anyRefused;
+
+    private final LiveState state;
+    private final Announcer announcer;
+    private final Subscribers subscribers;
+
+    Interests(LiveState state, Announcer announcer, Subscribers subscribers) {
+        this.state = state;
+        this.announcer = announcer;
+        this.subscribers = subscribers;
+    }
+
+    /** Applies a child's report of the number of subscribers to a topic in its subtree. */
+    void childWants(PeerLink child, SubscriberCount audience, boolean anybodyMissing) {
+        boolean wasRefused = child.refusedTopics.remove(audience.topic()) != null;
+        boolean wanted = audience.members() > 0;
+        TopicState topic = wanted ? state.topic(audience.topic()) : state.topics.get(audience.topic());
+        if (topic == null) {
+            TopicFilter pattern = TopicFilter.ofKey(audience.topic());
+            if (wanted && pattern != null) {
+                state.send(
+                        child,
+                        new LiveFrame.PatternRefused(pattern, state.self, LiveFrame.PatternRefused.Cause.TOPIC_LIMIT));
+            } else if (wanted) {
+                // There is no room for the topic. Send the child a confirmation anyway, because the child cannot
+                // withdraw or repeat a request until it has been answered.
+                state.send(child, new LiveFrame.TopicSynced(audience.topic()));
+                retryLater(child, audience);
+                if (!wasRefused) {
+                    interrupt(child, audience.topic());
+                }
+            }
+            return;
+        }
+        if (wanted) {
+            if (topic.children.put(child.number, audience) == null) {
+                offerArchive(topic, child);
+            }
+            if (wasRefused) {
+                interrupt(child, topic.name);
+            }
+        } else {
+            if (state.root && anybodyMissing) {
+                keep(topic);
+            }
+            topic.children.remove(child.number);
+            child.synced.remove(topic.name);
+        }
+        changed(topic);
+    }
+
+    private void offerArchive(TopicState topic, PeerLink child) {
+        state.earlyDrops.offer(topic, child);
+        for (StreamState stream : state.archive.offered()) {
+            if (topic.covers(stream.id.topic())) {
+                announcer.offer(stream, child);
+            }
+        }
+    }
+
+    private void interrupt(PeerLink child, String topic) {
+        state.send(
+                child,
+                new RecoveryMessage.Interrupted(Optional.empty(), Optional.of(topic), LiveFrame.Report.HEIGHT_MAX));
+    }
+
+    private void retryLater(PeerLink link, SubscriberCount audience) {
+        if (link.refusedTopics.size() < REFUSED_TOPICS_MAX) {
+            link.refusedTopics.put(audience.topic(), audience);
+            anyRefused = true;
+            reminderNanos = Math.min(reminderNanos, state.nowNanos + REMINDER_NANOS);
+        }
+    }
+
+    private void keep(TopicState topic) {
+        topic.kept = true;
+        kept.add(topic);
+    }
+
+    /**
+     * Runs the pending work. Releases the {@link #kept} topics once this node is connected to the root and the root
+     * expects no disconnected member to return. Admits refused topics if there is room. Every {@link #REMINDER_NANOS},
+     * notifies the children whose topics remain refused.
+     */
+    void tick() {
+        if (!kept.isEmpty() && !state.partial) {
+            for (TopicState topic : kept) {
+                topic.kept = false;
+                changed(topic);
+            }
+            kept.clear();
+        }
+        if (anyRefused && hasRoom()) {
+            anyRefused = false;
+            state.links.values().forEach(this::admitRefused);
+        }
+        if (state.nowNanos >= reminderNanos) {
+            reminderNanos = Long.MAX_VALUE;
+            state.links.values().forEach(this::remind);
+        }
+    }
+
+    private void remind(PeerLink link) {
+        admitRefused(link);
+        for (String topic : link.refusedTopics.keySet()) {
+            reminderNanos = state.nowNanos + REMINDER_NANOS;
+            if (link.isChild()) {
+                interrupt(link, topic);
+            }
+        }
+    }
+
+    long nextWakeNanos() {
+        return reminderNanos;
+    }
+
+    private boolean hasRoom() {
+        return state.topics.size() < state.settings.topicLimit();
+    }
+
+    private void admitRefused(PeerLink link) {
+        for (SubscriberCount audience : List.copyOf(link.refusedTopics.values())) {
+            if (!hasRoom() && !state.topics.containsKey(audience.topic())) {
+                anyRefused = true;
+            } else if (link.isChild()) {
+                childWants(link, audience, false);
+            } else {
+                parentWants(link, List.of(new TopicInterest(audience.topic(), true)));
+            }
+        }
+    }
+
+    private void changed(TopicState topic) {
+        state.touch(topic);
+        topic.streams.values().forEach(state::touch);
+        topic.matches.forEach(this::changed);
+    }
+
+    /**
+     * Fails the subscriptions to a pattern that an ancestor has refused, here and in the subtree. They would otherwise
+     * miss messages without notice.
+     */
+    void refuse(LiveFrame.PatternRefused refusal) {
+        TopicState pattern = state.topics.get(refusal.pattern().key());
+        if (pattern == null) {
+            return;
+        }
+        subscribers.failAll(pattern, refusal.reason());
+        for (PeerLink link : state.links.values()) {
+            if (pattern.children.remove(link.number) != null) {
+                link.synced.remove(pattern.name);
+                state.send(link, refusal);
+            }
+        }
+        changed(pattern);
+    }
+
+    void parentWants(PeerLink parent, List<TopicInterest> wishes) {
+        for (TopicInterest wish : wishes) {
+            TopicState topic = wish.wanted() ? state.topic(wish.topic()) : state.topics.get(wish.topic());
+            parent.refusedTopics.remove(wish.topic());
+            if (topic == null) {
+                if (wish.wanted()) {
+                    retryLater(parent, new SubscriberCount(wish.topic(), 1, false));
+                }
+                continue;
+            }
+            if (wish.wanted()) {
+                topic.parents.add(parent.number);
+            } else {
+                topic.parents.remove(parent.number);
+            }
+            changed(topic);
+        }
+    }
+
+    void linkOpened(PeerLink link) {
+        if (link.isChild()) {
+            state.topics.values().forEach(state::touch);
+        }
+    }
+
+    void linkClosed(PeerLink link) {
+        for (TopicState topic : state.topics.values()) {
+            if (topic.isWantedThrough(link.number)) {
+                boolean byName = topic.children.containsKey(link.number) || topic.parents.contains(link.number);
+                if (byName && (state.root || !link.isChild())) {
+                    keep(topic);
+                }
+                topic.children.remove(link.number);
+                topic.parents.remove(link.number);
+                changed(topic);
+            }
+        }
+    }
+
+    /**
+     * Marks all topics as {@linkplain TopicState#synced synchronized}, meaning that this node knows all of their
+     * streams. A root needs no confirmation of that, because every stream is announced to it.
+     */
+    void becameRoot() {
+        for (TopicState topic : state.topics.values()) {
+            topic.synced = true;
+            state.touch(topic);
+        }
+    }
+
+    /** Sends neighbours the updates for the topics that have changed, and removes unused topics. */
+    void settle() {
+        if (state.touchedTopics.isEmpty()) {
+            return;
+        }
+        TreeMap<Integer, List<TopicInterest>> news = new TreeMap<>();
+        for (String name : state.touchedTopics) {
+            TopicState topic = state.topics.get(name);
+            if (topic == null) {
+                continue;
+            }
+            for (PeerLink link : state.links.values()) {
+                tellStreams(topic, link);
+                // A child is never sent a pattern. It announces all of its streams to this node anyway, so this node
+                // can do the matching and request each matching topic by name.
+                if (link.isChild() && !topic.isPattern()) {
+                    wishFor(topic, link, news);
+                }
+            }
+            if (topic.synced) {
+                subscribers.synced(topic);
+            }
+            if (topic.isUnused()) {
+                state.topics.remove(name);
+                state.patterns.removed(topic);
+            }
+        }
+        state.touchedTopics.clear();
+        news.forEach(this::send);
+    }
+
+    private void wishFor(TopicState topic, PeerLink child, SortedMap<Integer, List<TopicInterest>> news) {
+        boolean wanted = topic.isWantedBesides(child.number);
+        boolean changed = wanted ? child.wishesTold.add(topic.name) : child.wishesTold.remove(topic.name);
+        if (changed) {
+            news.computeIfAbsent(child.number, n -> new ArrayList<>()).add(new TopicInterest(topic.name, wanted));
+        }
+    }
+
+    private void send(int link, List<TopicInterest> wishes) {
+        PeerLink child = state.links.get(link);
+        for (int from = 0; child != null && from < wishes.size(); from += WISHES_PER_FRAME) {
+            state.send(
+                    child,
+                    new LiveFrame.Interest(wishes.subList(from, Math.min(wishes.size(), from + WISHES_PER_FRAME))));
+        }
+    }
+
+    private void tellStreams(TopicState topic, PeerLink link) {
+        if (!topic.isWantedThrough(link.number)) {
+            return;
+        }
+        for (TopicState covered : topic.covered()) {
+            for (StreamState stream : covered.streams.values()) {
+                announcer.introduce(stream, link);
+            }
+        }
+        if (topic.synced && topic.children.containsKey(link.number) && link.synced.add(topic.name)) {
+            for (TopicState covered : topic.covered()) {
+                covered.streams.values().forEach(stream -> announcer.tellHistory(stream, link));
+            }
+            TopicFilter pattern = topic.filter;
+            state.send(
+                    link,
+                    pattern == null ? new LiveFrame.TopicSynced(topic.name) : new LiveFrame.PatternSynced(pattern));
+        }
+    }
+}

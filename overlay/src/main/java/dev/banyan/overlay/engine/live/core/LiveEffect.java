@@ -1,0 +1,363 @@
+package dev.banyan.overlay.engine.live.core;
+
+import dev.banyan.tree.protocol.NodeId;
+import java.util.List;
+
+/**
+ * An action that a {@link LiveCore}, the publish/subscribe state machine, requests from its caller. That caller, the
+ * <em>shell</em>, performs all I/O and executes the effects in order. A <em>stream</em> is the sequence of messages of
+ * one publisher on a topic. Its <em>log</em> is the buffer in which the shell stores the stream's recent bytes.
+ */
+public sealed interface LiveEffect {
+    /**
+     * Calls the visitor's method for this kind of effect. A new kind does not compile until every visitor handles it.
+     */
+    void accept(Visitor visitor);
+
+    /** Sends a frame on a link. */
+    record SendFrame(int link, LiveFrame frame) implements LiveEffect {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.sendFrame(this);
+        }
+    }
+
+    /**
+     * Sends bytes of the stream's log on a link. The {@code alias} is the number that identifies the stream on that
+     * link.
+     */
+    record SendData(int link, int alias, StreamId stream, long from, int bytes) implements LiveEffect {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.sendData(this);
+        }
+    }
+
+    /**
+     * Appends received bytes to the log, except for the first {@code skip} bytes. The {@code handle} is the shell's
+     * identifier for the received bytes. The shell must call {@link LiveCore#appended} before it passes any other event
+     * to the core.
+     */
+    record Append(StreamId stream, long handle, int skip, int bytes) implements LiveEffect {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.append(this);
+        }
+    }
+
+    /** Releases received bytes without using them. */
+    record Drop(long handle, DropReason reason) implements LiveEffect {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.drop(this);
+        }
+    }
+
+    /**
+     * Restarts the log at a message boundary. Its contents are released, and the next appended byte has the boundary's
+     * offset.
+     */
+    record Restart(StreamId stream, StreamPosition at) implements LiveEffect {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.restart(this);
+        }
+    }
+
+    /** Releases the bytes of the log below an offset. */
+    record Release(StreamId stream, long below) implements LiveEffect {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.release(this);
+        }
+    }
+
+    /** Discards the log. */
+    record Discard(StreamId stream) implements LiveEffect {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.discard(this);
+        }
+    }
+
+    /** Allows the local publisher to write up to an offset, which never decreases. */
+    record PublisherMay(StreamId stream, long until) implements LiveEffect {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.publisherMay(this);
+        }
+    }
+
+    /** Fails the local publisher, which can then write nothing more. */
+    record PublisherFailed(StreamId stream, String reason) implements LiveEffect {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.publisherFailed(this);
+        }
+    }
+
+    /**
+     * Acknowledges a message to its local publisher: every subscribing member has the message, except for the members
+     * in {@code departed}.
+     *
+     * @param members the number of subscribing members
+     * @param departed the members that the acknowledgement did not wait for, for example because they left or were too
+     *     slow; in the order in which the waiting for them ended
+     * @param sameRoot false if the root of the tree may have changed since the message was published, in which case
+     *     {@code departed} may omit members that disappeared together with the former root
+     * @param partitioned whether members that were evicted earlier may still return; they are neither counted nor listed
+     */
+    record ReceiptReady(
+            StreamId stream, long number, int members, List<Departed> departed, boolean sameRoot, boolean partitioned)
+            implements LiveEffect {
+        public ReceiptReady {
+            departed = List.copyOf(departed);
+        }
+
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.receiptReady(this);
+        }
+    }
+
+    /**
+     * Reports the number of members that subscribe to a local publisher's topic, as counted by the root of the tree.
+     */
+    record AudienceChanged(StreamId stream, int members) implements LiveEffect {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.audienceChanged(this);
+        }
+    }
+
+    /**
+     * Fails a subscription, because a limit was reached or an ancestor of this node in the tree has refused the
+     * subscription's wildcard pattern.
+     */
+    record SubscriptionFailed(long subscription, String reason) implements LiveEffect {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.subscriptionFailed(this);
+        }
+    }
+
+    /**
+     * Reports that all existing streams of the topic are known, so every message published from now on will reach the
+     * subscription.
+     */
+    record SubscriptionReady(long subscription) implements LiveEffect {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.subscriptionReady(this);
+        }
+    }
+
+    /**
+     * Reports that the subscription starts reading a stream.
+     *
+     * @param at the message boundary at which the delivered bytes begin
+     * @param fromNumber the number of the first message wanted, or {@link StreamStarted#GO_ON}. The reader skips
+     *     earlier messages. If delivery begins after this message, the messages in between are missing.
+     */
+    record StreamStarted(long subscription, StreamId stream, StreamPosition at, long fromNumber) implements LiveEffect {
+        /**
+         * The value of {@code fromNumber} that stands for the message after the last one delivered from this stream.
+         */
+        public static final long GO_ON = 0;
+
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.streamStarted(this);
+        }
+    }
+
+    /** Delivers bytes of the log to a subscription. */
+    record Deliver(long subscription, StreamId stream, long from, int bytes) implements LiveEffect {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.deliver(this);
+        }
+    }
+
+    /**
+     * Reports a gap: messages before {@code resume} that were not fully delivered are lost, and delivery continues at
+     * {@code resume}.
+     */
+    record GapFound(long subscription, StreamId stream, StreamPosition resume, GapReason reason) implements LiveEffect {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.gapFound(this);
+        }
+    }
+
+    /** Reports that the stream has ended for the subscription. */
+    record StreamEnded(long subscription, StreamId stream, EndCause cause) implements LiveEffect {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.streamEnded(this);
+        }
+    }
+
+    /** Ends a subscription that was too slow and has the policy {@link SlowPolicy#DISCONNECT}. */
+    record SubscriptionCut(long subscription, StreamId stream) implements LiveEffect {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.subscriptionCut(this);
+        }
+    }
+
+    /**
+     * Reports that a stream no longer waits for a neighbour, because that neighbour or a member in its subtree was too
+     * slow.
+     *
+     * @param stalledNanos the time for which the stream was stalled
+     */
+    record NeighbourDemoted(NodeId neighbour, StreamId stream, long stalledNanos) implements LiveEffect {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.neighbourDemoted(this);
+        }
+    }
+
+    /**
+     * Reports that a stream continues because its publisher has returned. The stream had been ended while the publisher
+     * was missing.
+     */
+    record StreamResumed(StreamId stream) implements LiveEffect {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.streamResumed(this);
+        }
+    }
+
+    /** Reports that a stream no longer waits for a local subscription, which was too slow. */
+    record SubscriberDemoted(long subscription, StreamId stream, long stalledNanos) implements LiveEffect {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.subscriberDemoted(this);
+        }
+    }
+
+    /**
+     * Reports that the stream is stalled by a subscription with the policy {@link SlowPolicy#BLOCK}. This effect is
+     * emitted once per stall by the subscription's node, and by each of its ancestors at which the subscription holds
+     * up the stream.
+     *
+     * @param receiver the child whose subtree contains the subscription, or this node if the subscription is local
+     * @param stalledNanos a lower bound of the stall's duration so far
+     */
+    record ReceiverBlocks(NodeId receiver, StreamId stream, long stalledNanos) implements LiveEffect {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.receiverBlocks(this);
+        }
+    }
+
+    /** Reports that a neighbour has found this node too slow, and no longer waits for it to receive the stream. */
+    record DemotedHere(NodeId neighbour, StreamId stream) implements LiveEffect {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.demotedHere(this);
+        }
+    }
+
+    /**
+     * Reports that a stream, topic, member or other item was refused because a configured limit was reached.
+     *
+     * @param what describes the item in a warning to the operator
+     * @param setting the limit's key under {@code banyan.live}
+     */
+    record Refused(String what, String setting) implements LiveEffect {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.refused(this);
+        }
+    }
+
+    /** Closes a link whose peer has violated the protocol. The core has already removed the link. */
+    record FailLink(int link, String detail) implements LiveEffect {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.failLink(this);
+        }
+    }
+
+    /**
+     * Reports that the subscription may have missed messages that cannot be identified, so that no {@link GapFound}
+     * will report them. The subscription continues.
+     */
+    record SubscriptionInterrupted(long subscription) implements LiveEffect {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.subscriptionInterrupted(this);
+        }
+    }
+
+    /**
+     * Reports that an ended stream has been moved from the active streams to the {@link Archive}, so its log will
+     * rarely be read. The log is kept until {@link Discard}.
+     */
+    record Retire(StreamId stream) implements LiveEffect {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.retire(this);
+        }
+    }
+
+    /** Has one method for each kind of effect. */
+    interface Visitor {
+        void sendFrame(SendFrame effect);
+
+        void sendData(SendData effect);
+
+        void append(Append effect);
+
+        void drop(Drop effect);
+
+        void restart(Restart effect);
+
+        void release(Release effect);
+
+        void discard(Discard effect);
+
+        void publisherMay(PublisherMay effect);
+
+        void publisherFailed(PublisherFailed effect);
+
+        void receiptReady(ReceiptReady effect);
+
+        void audienceChanged(AudienceChanged effect);
+
+        void subscriptionFailed(SubscriptionFailed effect);
+
+        void subscriptionReady(SubscriptionReady effect);
+
+        void streamStarted(StreamStarted effect);
+
+        void deliver(Deliver effect);
+
+        void gapFound(GapFound effect);
+
+        void streamEnded(StreamEnded effect);
+
+        void subscriptionCut(SubscriptionCut effect);
+
+        void neighbourDemoted(NeighbourDemoted effect);
+
+        void streamResumed(StreamResumed effect);
+
+        void subscriberDemoted(SubscriberDemoted effect);
+
+        void receiverBlocks(ReceiverBlocks effect);
+
+        void demotedHere(DemotedHere effect);
+
+        void refused(Refused effect);
+
+        void failLink(FailLink effect);
+
+        void subscriptionInterrupted(SubscriptionInterrupted effect);
+
+        void retire(Retire effect);
+    }
+}

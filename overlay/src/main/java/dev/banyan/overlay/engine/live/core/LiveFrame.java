@@ -1,0 +1,383 @@
+package dev.banyan.overlay.engine.live.core;
+
+import dev.banyan.tree.protocol.NodeId;
+import java.util.List;
+
+/**
+ * A control frame about live streams, exchanged over the link between a parent and a child in the tree. A
+ * <em>stream</em> is the sequence of one publisher's messages on a topic. Frames are reliable and ordered while the
+ * link is open. A new link starts with the full state, followed only by changes.
+ *
+ * <p>Most frames identify a stream by an <em>alias</em>: a number from 1 that a node assigns when it announces the
+ * stream on this link ({@link StreamAnnounced}). A <em>pattern</em> is a topic name with wildcards.
+ *
+ * <p>A stream's <em>low watermark</em> is the byte offset up to which all subscribing members have received the stream.
+ * The root computes it, and <em>waits for</em> each of these members: it does not advance the watermark beyond what
+ * that member has received. The root stops waiting for a member that has <em>departed</em> ({@link Departed}): one that
+ * is gone, has had no path to the root for longer than {@code banyan.live.orphan-grace}, or was <em>demoted</em>
+ * because it was too slow or missed messages.
+ */
+public sealed interface LiveFrame {
+    /**
+     * Calls the visitor's method for this kind of frame. A new kind does not compile until every visitor handles it.
+     */
+    void accept(Visitor visitor);
+
+    /**
+     * Announces a stream and the range of its bytes that the sender has. Every stream is announced to the parent. It is
+     * announced to a child if the child's subtree wants its topic, and to any neighbour in answer to that neighbour's
+     * announcement. A later announcement on the same link replaces the earlier one.
+     *
+     * @param low the first message boundary from which the sender can serve the stream; beyond {@code have} if the
+     *     sender has only the middle of a large message
+     * @param last the last message boundary at or below {@code have}
+     * @param have the sender has all bytes from {@code low} up to this offset; -1 if it does not store the stream
+     * @param floor the low watermark, as far as the sender knows
+     * @param publisherBelow whether the publisher is the sender or one of its descendants
+     */
+    record StreamAnnounced(
+            int alias,
+            StreamId stream,
+            StreamPosition low,
+            StreamPosition last,
+            long have,
+            long floor,
+            boolean publisherBelow)
+            implements LiveFrame {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.streamAnnounced(this);
+        }
+    }
+
+    /** Updates the ranges that the sender has of the streams that it has announced. */
+    record Positions(List<HeldRange> held) implements LiveFrame {
+        public Positions {
+            held = List.copyOf(held);
+        }
+
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.positions(this);
+        }
+    }
+
+    /**
+     * Grants the recipient credit to send a stream from {@code from} up to {@code until}. Later grants only extend the
+     * credit: {@code from} applies only to the first grant, and to the first after a {@link Revoke}.
+     *
+     * @param alias the alias under which the recipient announced the stream
+     */
+    record Grant(int alias, long from, long until) implements LiveFrame {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.grant(this);
+        }
+    }
+
+    /**
+     * From child to parent: a {@link Grant} for a stream that the parent has not announced yet, sent by a child that is
+     * not receiving the stream from any neighbour. It saves a round trip after the loss of a parent, and has no effect
+     * if the parent cannot serve from {@code from}. The child either accepts the bytes, or answers the parent's
+     * announcement with {@link Revoke}.
+     *
+     * @param alias the alias under which the sender of this frame announced the stream
+     */
+    record GrantAhead(int alias, long from, long until) implements LiveFrame {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.grantAhead(this);
+        }
+    }
+
+    /**
+     * Withdraws a {@link Grant}: the recipient stops sending the stream on this link until the next grant. Bytes
+     * already in flight are not a protocol error.
+     *
+     * @param alias the alias that the recipient assigned to the stream
+     */
+    record Revoke(int alias) implements LiveFrame {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.revoke(this);
+        }
+    }
+
+    /**
+     * From parent to child: whether any member outside the child's subtree wants these topics. Only changes are sent; a
+     * topic is initially not wanted.
+     */
+    record Interest(List<TopicInterest> wishes) implements LiveFrame {
+        public Interest {
+            wishes = List.copyOf(wishes);
+        }
+
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.interest(this);
+        }
+    }
+
+    /**
+     * From parent to child: confirms the request for a topic that the child made in a {@link Report}. All streams of
+     * the topic that were opened before the request have been announced to the child.
+     */
+    record TopicSynced(String topic) implements LiveFrame {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.topicSynced(this);
+        }
+    }
+
+    /**
+     * From parent to child: confirms the request for a pattern that the child made in a {@link Report}. All matching
+     * streams that were opened before the request have been announced to the child.
+     */
+    record PatternSynced(TopicFilter pattern) implements LiveFrame {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.patternSynced(this);
+        }
+    }
+
+    /**
+     * From parent to child: an ancestor cannot accept the pattern, so the parent has dropped the child's request for
+     * it.
+     *
+     * @param member the ancestor that cannot accept the pattern
+     */
+    record PatternRefused(TopicFilter pattern, NodeId member, Cause cause) implements LiveFrame {
+        /** The reason why a member cannot accept a pattern. */
+        public enum Cause {
+            /** No longer sent; it keeps the code of the next cause in place. */
+            OLDER_VERSION,
+            /** The member has reached its topic limit. */
+            TOPIC_LIMIT
+        }
+
+        /** Returns the error message for the application. */
+        String reason() {
+            String ancestor = "member " + member.name() + ", which is above this node in the group's tree, ";
+            return ancestor
+                    + switch (cause) {
+                        case OLDER_VERSION ->
+                            "runs an older version of Banyan without wildcard subscriptions; upgrade it, or subscribe to each topic by name";
+                        case TOPIC_LIMIT ->
+                            "has reached its limit of topics and patterns; raise banyan.live.topic-limit there";
+                    };
+        }
+
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.patternRefused(this);
+        }
+    }
+
+    /**
+     * From child to parent: the changes in the sender's subtree since its last report on this link. A report is applied
+     * atomically, so that the offsets in {@code extents} always match the set of members for which they were computed.
+     *
+     * @param height the number of links between the sender and its farthest descendant; at most {@link #HEIGHT_MAX}
+     * @param topics the subscriber counts of the subtree, including the sender. A positive count requests the topic or
+     *     pattern, and a count of 0 withdraws the request
+     * @param extents how far the subtree's members have received each stream
+     */
+    record Report(
+            int height,
+            List<LiveMembershipRecord> memberRecords,
+            List<SubscriberCount> topics,
+            List<Extent> extents,
+            List<Departed> departed)
+            implements LiveFrame {
+        /**
+         * The maximum height. The cap is needed because reported heights keep growing while parent links temporarily
+         * form a cycle.
+         */
+        public static final int HEIGHT_MAX = 255;
+
+        public Report {
+            memberRecords = List.copyOf(memberRecords);
+            topics = List.copyOf(topics);
+            extents = List.copyOf(extents);
+            departed = List.copyOf(departed);
+        }
+
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.report(this);
+        }
+    }
+
+    /**
+     * From parent to child: the low watermarks that have changed.
+     *
+     * @param term identifies the root that computed the watermarks
+     */
+    record Floors(RootTerm term, List<Floor> floors) implements LiveFrame {
+        public Floors {
+            floors = List.copyOf(floors);
+        }
+
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.floors(this);
+        }
+    }
+
+    /**
+     * Signals that a publisher is waiting for the stream's low watermark to reach the offset {@code until}. Until then,
+     * nodes send their progress reports more often. The frame is forwarded to every neighbour to which the stream was
+     * announced.
+     *
+     * @param alias the alias under which the sender of this frame announced the stream
+     */
+    record Awaited(int alias, long until) implements LiveFrame {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.awaited(this);
+        }
+    }
+
+    /**
+     * From parent to child: the members that the root no longer waits for, in the order in which it stopped waiting for
+     * them.
+     */
+    record Evicted(List<Departed> departed) implements LiveFrame {
+        public Evicted {
+            departed = List.copyOf(departed);
+        }
+
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.struck(this);
+        }
+    }
+
+    /**
+     * Ends the stream at the same message for all members.
+     *
+     * @param last the end of the last message that any member has
+     */
+    record Ended(StreamId stream, StreamPosition last, EndCause cause) implements LiveFrame {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.ended(this);
+        }
+    }
+
+    /**
+     * From the root down: orders each node to move an ended stream from its active streams to its {@link Archive},
+     * which retains ended streams for a limited time. All subscribing members that have not departed or been demoted
+     * have received all messages of the stream that are still available.
+     *
+     * @param cause the cause of the end as the root knows it. If it is {@link EndCause#LOST}, the publisher's node is
+     *     no longer in the group, and may have more messages
+     */
+    record Forget(StreamId stream, EndCause cause) implements LiveFrame {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.forget(this);
+        }
+    }
+
+    /**
+     * Refuses the announcement of a stream, because the sender of this frame has no room for the stream or considers it
+     * finished. The sender keeps no state for the stream.
+     *
+     * <p>If the sender later announces that stream itself, the recipient repeats its own announcement. A recipient that
+     * knows the stream to be active also repeats its announcement once immediately, and periodically after that,
+     * because the sender may have refused it in the mistaken belief that the publisher is gone.
+     *
+     * @param alias the alias under which the recipient announced the stream
+     */
+    record Ignored(int alias) implements LiveFrame {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.ignored(this);
+        }
+    }
+
+    /**
+     * From the root down: a stream that was ended with {@link EndCause#LOST} continues, because its publisher has
+     * returned.
+     */
+    record Resumed(StreamId stream) implements LiveFrame {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.resumed(this);
+        }
+    }
+
+    /**
+     * Notifies a neighbour that it has been too slow in receiving a stream. The sender no longer waits for that
+     * neighbour, and may free bytes that the neighbour has not received. If {@code on} is false, the neighbour has
+     * caught up and the sender waits for it again.
+     *
+     * @param alias the alias under which the sender of this frame announced the stream
+     */
+    record Demoted(int alias, boolean on) implements LiveFrame {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.demoted(this);
+        }
+    }
+
+    /** From child to parent: the sender is leaving the group permanently. */
+    record Leaving(NodeId node) implements LiveFrame {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.leaving(this);
+        }
+    }
+
+    /** Carries a {@link RecoveryMessage}, with which subscriptions catch up after an outage. */
+    record Recovery(RecoveryMessage message) implements LiveFrame {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.recovery(this);
+        }
+    }
+
+    /** Has one method for each kind of frame. */
+    interface Visitor {
+        void streamAnnounced(StreamAnnounced frame);
+
+        void positions(Positions frame);
+
+        void grant(Grant frame);
+
+        void grantAhead(GrantAhead frame);
+
+        void revoke(Revoke frame);
+
+        void interest(Interest frame);
+
+        void topicSynced(TopicSynced frame);
+
+        void patternSynced(PatternSynced frame);
+
+        void patternRefused(PatternRefused frame);
+
+        void report(Report frame);
+
+        void floors(Floors frame);
+
+        void awaited(Awaited frame);
+
+        void struck(Evicted frame);
+
+        void ended(Ended frame);
+
+        void forget(Forget frame);
+
+        void ignored(Ignored frame);
+
+        void resumed(Resumed frame);
+
+        void demoted(Demoted frame);
+
+        void leaving(Leaving frame);
+
+        void recovery(Recovery frame);
+    }
+}

@@ -1,0 +1,101 @@
+package dev.banyan.overlay.engine.live.core;
+
+import dev.banyan.tree.protocol.NodeId;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A view of a {@link LiveCore} for tests and the simulator's invariants. Production nodes do not use it.
+ *
+ * <p>The root of the group's tree computes each stream's <em>low watermark</em>: the offset up to which all members
+ * have received the stream. The root can stop waiting for a member, for example because it is too slow. The low
+ * watermark then ignores that member.
+ */
+public record LiveInspection(LiveCore core) {
+    /**
+     * Returns the part of {@link #sharedBytes} that streams occupy, or have reserved for bytes that neighbours may
+     * still send.
+     */
+    public long sharedBytesUsed() {
+        return core.state.memory.usedBytes();
+    }
+
+    /** Returns the memory, in bytes, that all streams share beyond the minimum that each is guaranteed. */
+    public long sharedBytes() {
+        return core.state.memory.sharedBytes();
+    }
+
+    /** Returns the root from which this node last received low watermarks; empty before the first one. */
+    public Optional<NodeId> floorsBy() {
+        return Optional.ofNullable(core.state.term).map(RootTerm::root);
+    }
+
+    /** Returns the root of the tree, as the tree builder knows it; empty before this node has been in a tree. */
+    public Optional<NodeId> treeRoot() {
+        return Optional.ofNullable(core.state.treeRoot);
+    }
+
+    /** Whether {@code member} is this node, or is known to be in its subtree. */
+    public boolean counts(NodeId member) {
+        return member.equals(core.state.self) || core.roster.contains(member);
+    }
+
+    /**
+     * Returns the child whose subtree contains the member, according to the children's reports; empty if there is none.
+     */
+    public Optional<NodeId> childTowards(NodeId member) {
+        return Optional.ofNullable(core.roster.via(member))
+                .filter(child -> core.state.links.values().stream().anyMatch(link -> link.peer.equals(child)));
+    }
+
+    /**
+     * Whether the child has reported that its subtree contains a subscriber to the topic, or to a wildcard pattern that
+     * matches the topic.
+     */
+    public boolean wants(String topic, NodeId child) {
+        return core.state.topics.values().stream()
+                .filter(known -> known.name.equals(topic) || known.matches(topic))
+                .anyMatch(known -> core.state.links.values().stream()
+                        .anyMatch(link -> link.peer.equals(child) && known.children.containsKey(link.number)));
+    }
+
+    /**
+     * Returns the stream's status at this node; null if the stream is unknown, or has ended and moved to the {@link
+     * Archive}.
+     */
+    public @Nullable StreamStatus status(StreamId id) {
+        StreamState stream = core.state.streams.get(id);
+        if (stream == null) {
+            return null;
+        }
+        return new StreamStatus(
+                stream.held, stream.low, stream.stored, stream.have, stream.limit, stream.floor, stream.isEnded());
+    }
+
+    /** Whether the stream's low watermark ignores the child's subtree, because that subtree was too slow. */
+    public boolean isExcluded(StreamId id, NodeId child) {
+        StreamState stream = core.state.streams.get(id);
+        if (stream == null) {
+            return false;
+        }
+        for (Channel channel : stream.channels) {
+            if (channel.excluded && channel.link.peer.equals(child)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /**
+     * At the root: whether the stream's low watermark ignores a disconnected member, because it already ignored the
+     * member's subtree as too slow when the member was disconnected.
+     */
+    public boolean isGivenUp(StreamId id, NodeId member) {
+        return core.roster.isGivenUp(member, id);
+    }
+
+    /** Whether the stream has ended and is in this node's archive. */
+    public boolean isDead(StreamId id) {
+        return core.endings.isDead(id);
+    }
+}

@@ -1,0 +1,573 @@
+package dev.banyan.overlay.engine.live.core;
+
+import dev.banyan.tree.protocol.NodeId;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * Reports this node's subtree to the parent: its members, their subscriptions and their progress in each
+ * <em>stream</em> (the output of one publisher on one topic). Also applies the children's reports. A report contains
+ * all changes and is applied atomically, so a subtree's lowest offset always matches the set of members for which it
+ * was computed. The lowest offset at the root is the stream's <em>low watermark</em>. The publisher receives
+ * acknowledgements for its messages up to that offset.
+ *
+ * <p>A node <em>requests</em> a topic by reporting subscribers for it, and <em>withdraws</em> the request by reporting
+ * none. The parent <em>confirms</em> a request after it has announced all streams of the topic. A <em>pattern</em> is a
+ * topic name with wildcards, and is requested in the same way.
+ *
+ * <p>A member is <em>demoted</em> if a stream's low watermark no longer waits for it, and a child is <em>excluded</em>
+ * if its whole subtree is demoted. Acknowledgements <em>omit</em> demoted members from their count of recipients, and
+ * list them by name instead. A <em>departure</em> ({@link Departed}) is the notice of a demotion. An ended stream is
+ * <em>archived</em> when the node moves it out of its table of active streams.
+ */
+final class LiveReports {
+    private static final int ENTRY_BYTES = 40;
+    /**
+     * The minimum number of stream bytes between two reports that counts as steady traffic, under which reports are
+     * sent less often. Fewer bytes are typically a message or two, whose publisher may be waiting for an
+     * acknowledgement.
+     */
+    private static final long FLOW_BYTES_MIN = 65_536;
+
+    private static final int FLOWS_PER_WINDOW = 8;
+
+    /**
+     * The minimum interval between reports whose changes are not urgent. The root uses the same interval for updates of
+     * low watermarks that are not urgent.
+     */
+    static final long CALM_NANOS = 50_000_000;
+
+    private static final long SECOND_NANOS = 1_000_000_000L;
+
+    final Refusals refusals;
+
+    private final LiveState state;
+    private final LiveRoster roster;
+    private final Announcer announcer;
+    private final LinkedHashSet<StreamState> streamNews = new LinkedHashSet<>();
+    private final TreeSet<String> topicNews = new TreeSet<>();
+    private final TreeMap<String, SubscriberCount> audiencesTold = new TreeMap<>();
+    private final LinkedHashMap<StreamState, Extent> extentsTold = new LinkedHashMap<>();
+    private final List<Departed> departed = new ArrayList<>();
+    /**
+     * The most recent demotions in this subtree. They are reported again to a new parent, because the former parent may
+     * not have forwarded them.
+     */
+    private final LinkedHashSet<Departed> lastDemoted = new LinkedHashSet<>();
+
+    private long links;
+    private boolean toldAtAll;
+    private int toldHeight;
+    private long dueNanos;
+    /**
+     * The time of the next report under steady traffic, used instead of {@link #dueNanos} if only offsets have changed.
+     */
+    private long flowDueNanos;
+
+    private long flowBytesTold;
+    /** The time of the next report while no change is urgent, used instead of {@link #dueNanos}. */
+    private long calmDueNanos;
+
+    /** Whether a pending change of a stream is urgent; see {@link StreamState#isNewsUrgent}. */
+    private boolean urgent;
+
+    LiveReports(LiveState state, LiveRoster roster, Announcer announcer) {
+        this.state = state;
+        this.roster = roster;
+        this.announcer = announcer;
+        this.refusals = new Refusals(state, roster);
+    }
+
+    /** Schedules a report of the full state for a new parent link. */
+    void beginAnew() {
+        links++;
+        state.involved |= toldAtAll;
+        PeerLink parent = Objects.requireNonNull(state.parent);
+        state.earlyDrops.offer(null, parent);
+        state.archive.offered().forEach(stream -> announcer.offer(stream, parent));
+        toldAtAll = false;
+        roster.reportAllAnew();
+        audiencesTold.clear();
+        extentsTold.clear();
+        streamNews.addAll(state.streams.values());
+        topicNews.addAll(state.topics.keySet());
+        // Have the patterns checked again, because the new parent may run a version that does not support them.
+        state.patterns.all().forEach(state::touch);
+        dueNanos = state.nowNanos;
+        urgent = true;
+        for (PeerLink link : state.links.values()) {
+            link.channels.values().stream().filter(channel -> channel.excluded).forEach(this::excluded);
+        }
+    }
+
+    void changed(StreamState stream) {
+        if (state.parent != null) {
+            streamNews.add(stream);
+            urgent = urgent || stream.isNewsUrgent() || !extentsTold.containsKey(stream);
+        }
+    }
+
+    void changed(String topic) {
+        refusals.invalidate();
+        if (state.parent != null) {
+            topicNews.add(topic);
+        }
+    }
+
+    /** Handles a parent's confirmation that it has announced all streams of a requested topic or pattern. */
+    void answered(PeerLink parent, String name) {
+        state.hasHeardOfStreams = true;
+        if (audiencesTold.containsKey(name)) {
+            parent.synced.add(name);
+            changed(name);
+        }
+        TopicState topic = state.topics.get(name);
+        if (topic != null) {
+            topic.synced = true;
+            topic.streams.values().forEach(this::changed);
+            state.touch(topic);
+        }
+    }
+
+    /**
+     * Handles a parent's refusal of a pattern. The refusal counts as the answer to this node's request, so this node
+     * may now withdraw the request.
+     *
+     * @return false if the refusal is obsolete: the request was withdrawn, or this node has another parent
+     */
+    boolean refused(PeerLink parent, String key) {
+        if (parent != state.parent || !audiencesTold.containsKey(key)) {
+            return false;
+        }
+        parent.synced.add(key);
+        changed(key);
+        return true;
+    }
+
+    /** Removes the report state of a stream that is being archived. */
+    void forget(StreamState stream) {
+        streamNews.remove(stream);
+        extentsTold.remove(stream);
+        lastDemoted.removeIf(member -> member.stream().equals(Optional.of(stream.id)));
+    }
+
+    /** Reports all members of a child's subtree as demoted, because the low watermark no longer waits for them. */
+    void excluded(Channel child) {
+        roster.coveredBy(child.link.peer).forEach(member -> demoted(member, child.stream));
+    }
+
+    /**
+     * Excludes a child that wants a stream's topic but has refused the stream ({@link LiveFrame.Ignored}), if the
+     * publisher has closed that stream. The low watermark does not wait for that child, so acknowledgements must not
+     * count the members of its subtree.
+     */
+    void excludeIfIgnoring(Channel channel) {
+        StreamState stream = channel.stream;
+        if (channel.ignored
+                && !channel.excluded
+                && channel.link.isChild()
+                && stream.isEnded()
+                && stream.endCause == EndCause.CLOSED
+                && !stream.forgetting
+                && stream.topic.isWantedThrough(channel.link.number)) {
+            channel.excluded = true;
+            excluded(channel);
+        }
+    }
+
+    /** Records the member's demotion, which means that it may have missed some of the stream's messages so far. */
+    void demoted(NodeId member, StreamState stream) {
+        departed(new Departed(member, Optional.of(stream.id), Departed.Cause.DEMOTED));
+    }
+
+    /**
+     * Called at the root. Returns the members that the stream's acknowledgements must list as demoted, at most {@code
+     * departedLimit} of them. They include members whose request for the topic an ancestor has refused.
+     */
+    List<Departed> omitted(StreamState stream) {
+        List<NodeId> refused = refusals.members(stream.id.topic());
+        if (stream.omitted.isEmpty() && refused.isEmpty()) {
+            return List.of();
+        }
+        stream.omitted.removeIf(member -> !mayBeOmitted(member, stream));
+        return Stream.concat(stream.omitted.stream(), refused.stream())
+                .distinct()
+                .limit(state.settings.departedLimit())
+                .map(member -> new Departed(member, Optional.of(stream.id), Departed.Cause.DEMOTED))
+                .toList();
+    }
+
+    /**
+     * Whether acknowledgements may still omit a member that was demoted. A child reports each demotion by name, but not
+     * the end of a demotion; it only reports how many members of its subtree are currently demoted. A member below a
+     * child therefore counts as omitted until that number is zero or, if the child is excluded, until its subtree no
+     * longer subscribes to the topic. If the roster is full and does not contain the member, the member may be below
+     * any child, so all children are checked.
+     *
+     * <p>There are three other cases. This node itself is omitted while a local subscription misses part of the stream.
+     * A member that has moved or restarted is omitted if a child's outdated reports still include it after the timeout
+     * of {@link StaleCounts}. A disconnected member is omitted if its subtree was already excluded when it was
+     * disconnected.
+     */
+    private boolean mayBeOmitted(NodeId member, StreamState stream) {
+        if (roster.staleCounts.isOverdue(member, stream)) {
+            return true;
+        }
+        if (member.equals(state.self)) {
+            return stream.isMissedHere();
+        }
+        NodeId via = roster.via(member);
+        boolean refused = via == null && roster.size() >= state.settings.rosterLimit();
+        for (Channel child : stream.channels) {
+            if (child.link.isChild() && (refused || child.link.peer.equals(via)) && omitsAnybody(child)) {
+                return true;
+            }
+        }
+        return roster.isGivenUp(member, stream.id);
+    }
+
+    private static boolean omitsAnybody(Channel child) {
+        return child.excluded ? child.stream.topic.isWantedThrough(child.link.number) : child.demoted > 0;
+    }
+
+    private <T> void remember(Set<T> latest, T entry) {
+        latest.remove(entry);
+        latest.add(entry);
+        if (latest.size() > state.settings.departedLimit()) {
+            latest.remove(latest.iterator().next());
+        }
+    }
+
+    private void departed(Departed member) {
+        remember(lastDemoted, member);
+        member.stream().map(state.streams::get).ifPresent(stream -> remember(stream.omitted, member.member()));
+        if (departed.size() < state.settings.departedLimit()) {
+            departed.add(member);
+        } else {
+            state.refuse("departed member " + member.member() + " in acknowledgements", "departed-limit");
+        }
+    }
+
+    /** Whether there are departures that the root has yet to broadcast. */
+    boolean hasDeparted() {
+        return !departed.isEmpty();
+    }
+
+    /** Removes and returns the departures that have yet to be reported or broadcast. */
+    List<Departed> takeDeparted() {
+        List<Departed> taken = List.copyOf(departed);
+        departed.clear();
+        return taken;
+    }
+
+    /** Stores the contents of a child's report. Derived state, such as low watermarks, is computed later. */
+    void apply(PeerLink child, LiveFrame.Report report, Interests interests) {
+        child.height = report.height();
+        roster.staleCounts.reported(child, report.memberRecords());
+        roster.apply(child.peer, report.memberRecords());
+        List<Channel> unwanted = report.topics().isEmpty()
+                ? List.of()
+                : child.channels.values().stream()
+                        .filter(channel -> channel.excluded && !omitsAnybody(channel))
+                        .toList();
+        report.topics().forEach(audience -> interests.childWants(child, audience, roster.isAnybodyMissing()));
+        if (!report.topics().isEmpty() || !report.memberRecords().isEmpty()) {
+            refusals.invalidate();
+        }
+        for (Extent extent : report.extents()) {
+            Channel channel = child.byPeerAlias(extent.stream());
+            if (channel != null) {
+                channel.reported = true;
+                channel.least = extent.least();
+                channel.most = extent.most();
+                channel.stream.timeline.reached(extent.most().number(), state.elapsedNanos());
+                channel.demoted = extent.demoted();
+                channel.stream.publisherSaidBelow(channel, extent.published());
+                channel.excluded &= !isAbreast(channel);
+                state.touch(channel.stream);
+            } else if (child.hasGiven(extent.stream())) {
+                // This node has archived or refused the stream, but it is active at the child. This node may have
+                // wrongly concluded that the publisher is gone, so send Ignored, which makes the child announce the
+                // stream again.
+                state.send(child, new LiveFrame.Ignored(extent.stream()));
+            }
+        }
+        // If an excluded child's subtree has subscribed again, report its members as demoted again. The root stopped
+        // listing them in acknowledgements when they unsubscribed.
+        unwanted.stream()
+                .filter(channel -> channel.excluded && omitsAnybody(channel))
+                .forEach(this::excluded);
+        report.departed().forEach(this::departed);
+        if (report.topics().stream().anyMatch(audience -> child.refusedTopics.containsKey(audience.topic()))) {
+            roster.coveredBy(child.peer)
+                    .forEach(member -> departed(new Departed(member, Optional.empty(), Departed.Cause.DEMOTED)));
+        }
+        nameNewcomersThatDoNotCount(child, report.memberRecords());
+    }
+
+    private void nameNewcomersThatDoNotCount(PeerLink child, List<LiveMembershipRecord> memberRecords) {
+        if (memberRecords.isEmpty()) {
+            return;
+        }
+        for (Channel channel : child.channels.values()) {
+            for (LiveMembershipRecord memberRecord : memberRecords) {
+                if (channel.excluded && memberRecord.parent().isPresent()) {
+                    demoted(memberRecord.node(), channel.stream);
+                }
+            }
+        }
+    }
+
+    /**
+     * Whether an excluded child has nearly caught up with this node, so that the low watermark should wait for that
+     * child again.
+     */
+    private boolean isAbreast(Channel child) {
+        return child.least != Extent.NOBODY && child.least + state.settings.slowProgressBytes() >= child.stream.have;
+    }
+
+    /** Returns the progress of this node's subtree in the stream. */
+    Extent extent(StreamState stream, int alias) {
+        long least = Extent.NOBODY;
+        StreamPosition most = stream.held ? stream.last : StreamPosition.START;
+        int demoted = (stream.isMissedHere() ? 1 : 0) + roster.staleCounts.overdueCount(stream);
+        // Include this node's own offset only if this node subscribes to the stream, publishes it, or is the root and
+        // receives it on behalf of disconnected members. A node that only relays the stream must not lower the minimum,
+        // because it may stop receiving the stream.
+        if (stream.topic.isWantedHere() || stream.local || (state.root && stream.topic.isKept())) {
+            least = stream.held ? stream.have : 0;
+        }
+        for (int i = 0; i < stream.subscribers.size(); i++) {
+            Cursor cursor = stream.subscribers.get(i);
+            if (((SubscriptionState) cursor.outlet).holdsBack()) {
+                least = Math.min(least, cursor.offset);
+            }
+        }
+        for (int i = 0; i < stream.channels.size(); i++) {
+            Channel child = stream.channels.get(i);
+            if (!child.link.isChild()) {
+                continue;
+            }
+            demoted = Math.min(SubscriberCount.MEMBERS_MAX, demoted + demotedBelow(child));
+            if (child.reported) {
+                most = most.compareTo(child.most) < 0 ? child.most : most;
+                least = child.excluded ? least : Math.min(least, child.least);
+            }
+        }
+        boolean unsettled =
+                roster.staleCounts.holdsBack(stream) || awaitsWithdrawal(stream.topic) || whoHasNotSpoken(stream);
+        return new Extent(alias, unsettled ? 0 : least, most, stream.isPublishedBelow(), demoted);
+    }
+
+    /**
+     * Whether the parent still counts subscribers in this subtree that have unsubscribed. This node cannot withdraw its
+     * request for the topic yet, because the parent has not confirmed that request.
+     */
+    private boolean awaitsWithdrawal(TopicState topic) {
+        PeerLink parent = state.parent;
+        return parent != null
+                && !state.root
+                && !parent.synced.contains(topic.name)
+                && audiencesTold.containsKey(topic.name)
+                && topic.audience().members() == 0;
+    }
+
+    private int demotedBelow(Channel child) {
+        if (!child.excluded) {
+            return child.demoted;
+        }
+        SubscriberCount audience = child.stream.topic.children.get(child.link.number);
+        if (audience != null) {
+            return audience.members();
+        }
+        // The child has requested only a matching pattern, so there is no subscriber count for the topic. A node below
+        // the root still reports one omitted member, because the root lists a subtree's demoted members only while that
+        // number is positive.
+        return !state.root && omitsAnybody(child) ? 1 : 0;
+    }
+
+    /**
+     * Whether a child that is not excluded wants the topic, by name or through a pattern, but has not yet reported its
+     * offset in the stream. A child that has refused an ended stream is not considered, because it will never report an
+     * offset.
+     */
+    private boolean whoHasNotSpoken(StreamState stream) {
+        List<TopicState> patterns = stream.topic.patterns;
+        for (int i = 0; i < patterns.size(); i++) {
+            if (whoHasNotSpoken(stream, patterns.get(i))) {
+                return true;
+            }
+        }
+        return whoHasNotSpoken(stream, stream.topic);
+    }
+
+    private boolean whoHasNotSpoken(StreamState stream, TopicState wanted) {
+        for (int link : wanted.children.keySet()) {
+            PeerLink child = state.links.get(link);
+            Channel channel = child == null ? null : child.channels.get(stream.id);
+            boolean isOver = channel != null && channel.ignored && stream.isEnded();
+            if (child != null && !isOver && (channel == null || (!channel.reported && !channel.excluded))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    void tick() {
+        PeerLink parent = state.parent;
+        if (parent == null || state.nowNanos < nextDueNanos() || !hasNews() || isAnyAppending()) {
+            return;
+        }
+        List<LiveMembershipRecord> memberRecords = new ArrayList<>();
+        if (!toldAtAll) {
+            memberRecords.add(new LiveMembershipRecord(state.self, links, Optional.of(parent.peer), false));
+        }
+        memberRecords.addAll(roster.takeNews(Integer.MAX_VALUE));
+        List<SubscriberCount> topics = takeTopics(parent);
+        List<Extent> extents = takeExtents(parent);
+        List<Departed> latest = takeDeparted();
+        // The first report to a parent repeats all recent demotions. The parent may not know them: for example,
+        // demotions that happened while this node was the root were sent only to its children.
+        List<Departed> gone = toldAtAll ? latest : List.copyOf(lastDemoted);
+        toldAtAll = true;
+        toldHeight = height();
+        refusals.sendWith(new LiveFrame.Report(toldHeight, memberRecords, topics, extents, gone), parent);
+        pace((long) ENTRY_BYTES * (1 + memberRecords.size() + topics.size() + extents.size()));
+    }
+
+    /**
+     * Whether a stream to be reported has received bytes whose message boundaries are not known yet. The report is
+     * delayed until the boundaries are known, so that its byte offsets and message numbers are consistent.
+     */
+    private boolean isAnyAppending() {
+        for (StreamState stream : streamNews) {
+            if (stream.appending) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private void pace(long bytes) {
+        long byRate = bytes * SECOND_NANOS / state.settings.reportBytesPerSecond();
+        long most = state.settings.reportIntervalMax().toNanos();
+        dueNanos = state.nowNanos + Math.max(state.settings.reportInterval().toNanos(), Math.min(byRate, most));
+        flowDueNanos = Math.max(
+                dueNanos, state.nowNanos + state.settings.reportIntervalFlow().toNanos());
+        flowBytesTold = state.flowBytes;
+        calmDueNanos = Math.max(dueNanos, state.nowNanos + CALM_NANOS);
+        urgent = false;
+    }
+
+    private long nextDueNanos() {
+        if (!toldAtAll || !topicNews.isEmpty() || roster.hasNews() || !departed.isEmpty()) {
+            return dueNanos;
+        }
+        return !urgent ? calmDueNanos : isFlow() ? flowDueNanos : dueNanos;
+    }
+
+    /**
+     * Whether the stream bytes since the last report count as steady traffic: at least {@link #FLOW_BYTES_MIN}, but
+     * less than an eighth of a stream's flow-control window. More traffic could fill the window before the next report.
+     */
+    private boolean isFlow() {
+        long bytes = state.flowBytes - flowBytesTold;
+        return bytes >= FLOW_BYTES_MIN && bytes < state.settings.windowBytes() / FLOWS_PER_WINDOW;
+    }
+
+    private List<SubscriberCount> takeTopics(PeerLink parent) {
+        List<SubscriberCount> topics = new ArrayList<>();
+        for (String name : topicNews) {
+            TopicState topic = state.topics.get(name);
+            SubscriberCount none = new SubscriberCount(name, 0, false);
+            SubscriberCount now = topic == null ? none : topic.audience();
+            if (topic != null && !topic.synced && parent.synced.remove(name)) {
+                // The topic became unused, and is wanted again before the old request was withdrawn. New subscriptions
+                // need a new confirmation, and the parent confirms only new requests, so withdraw the old request
+                // first.
+                topics.add(none);
+                audiencesTold.remove(name);
+            }
+            SubscriberCount told = audiencesTold.getOrDefault(name, none);
+            // Withdraw a request only after the parent has confirmed it. A late confirmation could otherwise be
+            // mistaken for that of the next request.
+            boolean waitsForAnswer = now.members() == 0 && !parent.synced.contains(name);
+            if (!now.equals(told) && !waitsForAnswer) {
+                topics.add(now);
+                if (now.members() == 0) {
+                    parent.synced.remove(name);
+                    audiencesTold.remove(name);
+                    if (topic != null && !state.root) {
+                        // After the withdrawal, the parent stops announcing the topic's new streams. A later
+                        // subscription must therefore wait for a new confirmation.
+                        topic.synced = false;
+                    }
+                } else {
+                    audiencesTold.put(name, now);
+                }
+            }
+        }
+        topicNews.clear();
+        return topics;
+    }
+
+    private List<Extent> takeExtents(PeerLink parent) {
+        List<Extent> extents = new ArrayList<>();
+        for (StreamState stream : streamNews) {
+            announcer.introduce(stream, parent);
+            Extent now = extent(stream, parent.channel(stream).ownAlias);
+            if (now.stream() != 0 && !now.equals(extentsTold.put(stream, now))) {
+                extents.add(now);
+            }
+        }
+        streamNews.clear();
+        return extents;
+    }
+
+    private int height() {
+        int height = 0;
+        for (PeerLink link : state.links.values()) {
+            height = link.isChild() ? Math.max(height, link.height + 1) : height;
+        }
+        return Math.min(height, LiveFrame.Report.HEIGHT_MAX);
+    }
+
+    /**
+     * Whether this node or its subtree has been involved in any stream or subscription. Until that is the case, this
+     * node sends no reports, so the root does not wait for it.
+     */
+    private boolean isConcerned() {
+        return toldAtAll
+                || state.involved
+                || !state.streams.isEmpty()
+                || !state.subscriptions.isEmpty()
+                || roster.size() > 0
+                || roster.hasNews();
+    }
+
+    private boolean hasNews() {
+        return isConcerned() && isAnythingNew();
+    }
+
+    private boolean isAnythingNew() {
+        return !toldAtAll
+                || !streamNews.isEmpty()
+                || !topicNews.isEmpty()
+                || roster.hasNews()
+                || !departed.isEmpty()
+                || refusals.hasNews()
+                || height() != toldHeight;
+    }
+
+    long nextWakeNanos() {
+        return state.parent != null && hasNews() ? nextDueNanos() : Long.MAX_VALUE;
+    }
+}

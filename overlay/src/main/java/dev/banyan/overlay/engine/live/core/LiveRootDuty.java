@@ -1,0 +1,283 @@
+package dev.banyan.overlay.engine.live.core;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashSet;
+import java.util.List;
+
+/**
+ * Performs the tasks of the tree's root for publish/subscribe streams. The root advances low watermarks, evicts members
+ * that have been unreachable for too long, and ends the streams whose publishers are gone. It also tells the members
+ * when to remove an ended stream from their tables of active streams. On other nodes, this class forwards the root's
+ * decisions to the children.
+ *
+ * <p>A stream's <em>low watermark</em> ("floor" in identifiers) is the offset up to which all subscribing members,
+ * except those that have departed, have received the stream. The messages below it are acknowledged to the publisher. A
+ * <em>departure</em> ({@link Departed}) states that watermarks no longer wait for a member: it has left, was evicted as
+ * unreachable, or was <em>demoted</em> because it was too slow or missed messages for another reason. An
+ * acknowledgement lists the departed members that may have missed its message.
+ */
+final class LiveRootDuty {
+    private final LiveState state;
+    private final LiveRoster roster;
+    private final LiveReports reports;
+    private final Announcer announcer;
+    private final Endings endings;
+    private final Receipts receipts;
+    private final Absences absences;
+    private final LinkedHashSet<StreamState> moved = new LinkedHashSet<>();
+    /** The most recent departures, kept for children that attach later. */
+    private final Deque<Departed> departed = new ArrayDeque<>();
+
+    private long rootSinceNanos;
+    private long calmSinceNanos;
+    private long floorsDueNanos;
+    /**
+     * The earliest time of the next watermark update while no change is urgent (see {@link #changed}). Urgent changes
+     * use {@link #floorsDueNanos} instead.
+     */
+    private long calmFloorsDueNanos;
+
+    private boolean urgent;
+    private boolean frozen;
+
+    LiveRootDuty(
+            LiveState state,
+            LiveRoster roster,
+            LiveReports reports,
+            Announcer announcer,
+            Endings endings,
+            Receipts receipts,
+            Absences absences) {
+        this.absences = absences;
+        this.state = state;
+        this.roster = roster;
+        this.reports = reports;
+        this.announcer = announcer;
+        this.endings = endings;
+        this.receipts = receipts;
+    }
+
+    void began() {
+        rootSinceNanos = state.nowNanos;
+        calmSinceNanos = state.nowNanos;
+        frozen = true;
+        newTerm();
+        allMoved();
+    }
+
+    private void allMoved() {
+        moved.addAll(state.streams.values());
+        urgent = true;
+    }
+
+    /**
+     * Handles a low watermark that another root has advanced. That root may have stopped waiting for members without
+     * this node's knowledge. If this node is the root, it therefore starts a new {@link RootTerm}. The new term tells
+     * the publishers' nodes that their pending acknowledgements may not list all departures.
+     */
+    void floorMovedByAnother() {
+        if (state.root) {
+            newTerm();
+        }
+    }
+
+    private void newTerm() {
+        receipts.termChanged(state.newTerm());
+        announcer.allFloorsChanged();
+    }
+
+    void changed(StreamState stream) {
+        if (state.root) {
+            moved.add(stream);
+            // A changed subscriber count is urgent too, because a publisher may be waiting for subscribers.
+            urgent = urgent
+                    || stream.isNewsUrgent()
+                    || stream.members != stream.topic.audience().members();
+        }
+    }
+
+    /** Records members that are no longer waited for, and forwards them to the children. */
+    void departed(List<Departed> members) {
+        if (members.isEmpty()) {
+            return;
+        }
+        List<Departed> news = new ArrayList<>();
+        List<Departed> repeated = new ArrayList<>();
+        for (Departed member : members) {
+            // Deduplicate only demotions. A member receives the whole list from every new parent, and detects that it
+            // was evicted again only if the list names it more often than before.
+            boolean known = member.cause() == Departed.Cause.DEMOTED && departed.remove(member);
+            (known && member.stream().isPresent() ? repeated : news).add(member);
+            departed.addLast(member);
+            if (departed.size() > state.settings.departedLimit()) {
+                departed.removeFirst();
+            }
+        }
+        tell(news, repeated);
+    }
+
+    /**
+     * Sends departures to the children.
+     *
+     * @param news the departures that every child receives
+     * @param repeated demotions that were sent before. A child receives one again only if {@link
+     *     Channel#leadsToReceipts} indicates that the stream's publisher, which needs them for its acknowledgements, is
+     *     in that child's subtree
+     */
+    private void tell(List<Departed> news, List<Departed> repeated) {
+        receipts.departed(news);
+        receipts.departed(repeated);
+        for (PeerLink link : state.links.values()) {
+            if (!link.isChild()) {
+                continue;
+            }
+            List<Departed> told = new ArrayList<>(news);
+            for (Departed member : repeated) {
+                Channel channel = link.channels.get(member.stream().orElseThrow());
+                if (channel != null && channel.leadsToReceipts()) {
+                    told.add(member);
+                }
+            }
+            if (!told.isEmpty()) {
+                state.send(link, new LiveFrame.Evicted(told));
+            }
+        }
+    }
+
+    /** Sends a new child the recent departures, which it may have missed. */
+    void greet(PeerLink child) {
+        if (!departed.isEmpty()) {
+            state.send(child, new LiveFrame.Evicted(List.copyOf(departed)));
+        }
+    }
+
+    /**
+     * Applies the low watermark that a parent has sent. The offset of a former parent remains valid because watermarks
+     * never decrease. Its subscriber count is used only with a new offset, whose acknowledgements must report that count.
+     */
+    void adoptFloor(Channel channel) {
+        Floor told = channel.floorTold;
+        if (told == null) {
+            return;
+        }
+        StreamState stream = channel.stream;
+        if (channel.link == state.parent || told.offset() > stream.toldFloor) {
+            stream.members = told.members();
+        }
+        stream.toldFloor = Math.max(stream.toldFloor, told.offset());
+        stream.floor = Math.max(stream.floor, told.offset());
+        if (channel.link == state.parent) {
+            stream.frozen = told.frozen();
+        }
+        receipts.floorChanged(stream);
+        announcer.floorChanged(stream);
+        state.touch(stream);
+    }
+
+    void tick() {
+        roster.strikeOverdue();
+        if (!state.root) {
+            return;
+        }
+        if (state.parent == null) {
+            roster.dropNews();
+        }
+        if (roster.hasDeparted() || reports.hasDeparted()) {
+            List<Departed> gone = new ArrayList<>(roster.takeDeparted());
+            gone.addAll(reports.takeDeparted());
+            absences.evicted(gone);
+            departed(gone);
+            if (frozen) {
+                // Some low watermarks may have been waiting only for these members.
+                allMoved();
+            }
+        }
+        thaw();
+        if (state.nowNanos >= nextFloorsNanos() && !moved.isEmpty()) {
+            floorsDueNanos = state.nowNanos + state.settings.reportInterval().toNanos();
+            calmFloorsDueNanos = Math.max(floorsDueNanos, state.nowNanos + LiveReports.CALM_NANOS);
+            urgent = false;
+            moveFloors();
+        }
+        if (state.nowNanos >= endings.nextWakeNanos(calmSinceNanos)) {
+            endings.endTheMissed(calmSinceNanos);
+        }
+    }
+
+    private void thaw() {
+        boolean now = roster.isAnybodyMissing() || isNew();
+        if (now) {
+            calmSinceNanos = state.nowNanos;
+        }
+        if (now != frozen) {
+            frozen = now;
+            allMoved();
+        }
+    }
+
+    /** Whether this root is so new that some members may not have attached to it yet. */
+    private boolean isNew() {
+        return state.nowNanos < settledNanos();
+    }
+
+    private long settledNanos() {
+        return rootSinceNanos + state.settings.orphanGrace().toNanos();
+    }
+
+    private void moveFloors() {
+        List<StreamState> all = List.copyOf(moved);
+        moved.clear();
+        for (StreamState stream : all) {
+            if (state.streams.get(stream.id) != stream) {
+                continue;
+            }
+            Extent extent = reports.extent(stream, 0);
+            long most = extent.most().offset();
+            long least = extent.least() == Extent.NOBODY ? most : extent.least();
+            boolean waits = frozen && (isNew() || roster.awaitsMissing(stream.id));
+            long floor = waits ? stream.floor : Math.max(stream.floor, least);
+            int members = Math.max(0, stream.topic.audience().members() - extent.demoted());
+            if (roster.staleCounts.holdsBack(stream) || (least == 0 && floor > 0)) {
+                // The subscriber count is unreliable: a child still counts a member that has moved or restarted, or a
+                // member has not reported its progress yet. Do not raise the count, because acknowledgements present it
+                // as the number of members that have the bytes below the watermark.
+                members = Math.min(members, stream.members);
+            }
+            boolean moves = !waits && floor != stream.toldFloor;
+            List<Departed> omitted = moves ? reports.omitted(stream) : List.of();
+            if (!omitted.isEmpty()) {
+                // Before the new watermark, send the list of the members that the root did not wait for. The watermark
+                // triggers acknowledgements to the publisher, and each of them must include the list.
+                tell(List.of(), omitted);
+            }
+            if (moves || members != stream.members || waits != stream.frozen) {
+                stream.floor = floor;
+                stream.toldFloor = floor;
+                stream.members = members;
+                stream.frozen = waits;
+                announcer.floorChanged(stream);
+                receipts.floorChanged(stream);
+                state.touch(stream);
+            }
+            endings.endIfLost(stream, calmSinceNanos);
+            endings.forgetIfAllHaveIt(stream, most, frozen);
+        }
+    }
+
+    private long nextFloorsNanos() {
+        return urgent ? floorsDueNanos : calmFloorsDueNanos;
+    }
+
+    long nextWakeNanos() {
+        if (!state.root) {
+            return roster.nextStrikeNanos();
+        }
+        long next = Math.min(roster.nextStrikeNanos(), endings.nextWakeNanos(calmSinceNanos));
+        if (frozen && isNew()) {
+            next = Math.min(next, settledNanos());
+        }
+        return moved.isEmpty() ? next : Math.min(next, nextFloorsNanos());
+    }
+}

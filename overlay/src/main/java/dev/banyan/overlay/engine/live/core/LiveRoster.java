@@ -1,0 +1,142 @@
+package dev.banyan.overlay.engine.live.core;
+
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.roster.SubtreeRoster;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The members of this node's subtree. This node reports to its parent how far these members have received each
+ * <em>stream</em> (the sequence of one publisher's messages); see {@link Extent}. A member is <em>missing</em> if its
+ * path to this node has broken and it may still return.
+ *
+ * <p>The root computes each stream's <em>low watermark</em>, the offset up to which all members have received the
+ * stream. A member that is too slow can be <em>excluded</em> from that computation. The low watermark waits for a
+ * missing member, unless the member was already excluded when it was disconnected.
+ */
+final class LiveRoster extends SubtreeRoster<LiveMembershipRecord> {
+    final StaleCounts staleCounts;
+
+    private final LiveState state;
+    /**
+     * At the root: for each missing member, the streams whose low watermarks had already excluded the member when it
+     * was disconnected.
+     */
+    private final TreeMap<NodeId, SortedSet<StreamId>> givenUp = new TreeMap<>();
+
+    private final List<Departed> departed = new ArrayList<>();
+
+    LiveRoster(LiveState state) {
+        super(state.self, state.settings.rosterLimit(), state.settings.orphanGrace());
+        this.state = state;
+        this.staleCounts = new StaleCounts(state, this);
+    }
+
+    /** At the root: whether the stream's low watermark waits for a missing member to return. */
+    boolean awaitsMissing(StreamId stream) {
+        for (NodeId top : missing()) {
+            if (!isGivenUp(top, stream) || below(top).stream().anyMatch(member -> !isGivenUp(member, stream))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /**
+     * At the root: whether the stream's low watermark does not wait for a missing member, because the member was
+     * already excluded when it was disconnected.
+     */
+    boolean isGivenUp(NodeId member, StreamId stream) {
+        SortedSet<StreamId> streams = givenUp.get(member);
+        return streams != null && streams.contains(stream);
+    }
+
+    boolean isPresent(NodeId member) {
+        return contains(member) && !isMissing(member);
+    }
+
+    List<NodeId> missingMembers() {
+        return memberRecords().stream()
+                .map(LiveMembershipRecord::node)
+                .filter(this::isMissing)
+                .toList();
+    }
+
+    /** Returns the members of the child's subtree, including the child. */
+    List<NodeId> coveredBy(NodeId child) {
+        return memberRecords().stream()
+                .map(LiveMembershipRecord::node)
+                .filter(node -> child.equals(via(node)))
+                .toList();
+    }
+
+    /**
+     * Handles the closed link of a child.
+     *
+     * @param gone whether the child's process has exited, or the child is leaving the group
+     * @param tooSlowFor the streams whose low watermarks had excluded the child's subtree
+     */
+    void childGone(NodeId child, boolean gone, SortedSet<StreamId> tooSlowFor) {
+        Optional<LiveMembershipRecord> known = memberRecord(child).filter(c -> child.equals(via(child)));
+        if (known.isEmpty()) {
+            return;
+        }
+        // Skip the members below the child that were already missing before its link closed. The closed link does not
+        // change whether low watermarks wait for them.
+        List<NodeId> below = state.root && !tooSlowFor.isEmpty()
+                ? coveredBy(child).stream().filter(node -> !isMissing(node)).toList()
+                : List.of();
+        apply(child, List.of(new LiveMembershipRecord(child, known.get().number(), Optional.empty(), gone)));
+        below.stream().filter(this::isMissing).forEach(node -> givenUp.put(node, tooSlowFor));
+    }
+
+    /**
+     * Whether any member has left or was evicted since the last {@link #takeDeparted}. The root evicts a member that
+     * has been missing for longer than {@code banyan.live.orphan-grace}.
+     */
+    boolean hasDeparted() {
+        return !departed.isEmpty();
+    }
+
+    /** Removes and returns the members that have left or were evicted since the last call. */
+    List<Departed> takeDeparted() {
+        List<Departed> taken = List.copyOf(departed);
+        departed.clear();
+        return taken;
+    }
+
+    @Override
+    protected long nowNanos() {
+        return state.nowNanos;
+    }
+
+    @Override
+    protected boolean isRoot() {
+        return state.root;
+    }
+
+    @Override
+    protected void attached(LiveMembershipRecord now, @Nullable LiveMembershipRecord before) {
+        givenUp.remove(now.node());
+        staleCounts.rosterChanged(now.node());
+    }
+
+    @Override
+    protected void forgotten(LiveMembershipRecord last, Loss loss) {
+        givenUp.remove(last.node());
+        staleCounts.rosterChanged(last.node());
+        if (loss != Loss.DETACHED) {
+            Departed.Cause cause = loss == Loss.GONE ? Departed.Cause.GONE : Departed.Cause.STRUCK;
+            departed.add(new Departed(last.node(), Optional.empty(), cause));
+        }
+    }
+
+    @Override
+    protected void refused(LiveMembershipRecord memberRecord) {
+        state.refuse("member " + memberRecord.node(), "roster-limit");
+    }
+}

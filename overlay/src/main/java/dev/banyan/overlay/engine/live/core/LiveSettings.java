@@ -1,0 +1,160 @@
+package dev.banyan.overlay.engine.live.core;
+
+import dev.banyan.tree.config.Durations;
+import dev.banyan.tree.config.Section;
+import java.time.Duration;
+
+/**
+ * The settings of live (publish/subscribe) streams at one node, from {@code banyan.live}. A <em>report</em> is a node's
+ * message to its parent about the members of its subtree and their progress. A <em>reader</em> of a stream is a
+ * neighbour in the tree or a local subscription.
+ *
+ * @param windowBytes the flow-control window: the maximum bytes of one stream that a node keeps because a member may
+ *     still need them; 64 KiB..1 GiB
+ * @param frozenWindowBytes the window that applies while the root waits for disconnected members, or is so new that
+ *     some members may not have attached to it yet; at least {@code windowBytes}, at most 1 GiB
+ * @param minimumWindowBytes the bytes that every stream may keep even if memory is short; 4 KiB..1 MiB
+ * @param replayBytes the additional bytes of a stream that are kept for late members and subscribers; 0..1 GiB
+ * @param memoryBytes the maximum bytes of all streams; at least twice the sum of their minimum windows
+ * @param streamLimit the maximum number of streams; 1..100000
+ * @param topicLimit the maximum number of topics; 1..100000
+ * @param subscriptionLimit the maximum number of local subscriptions; 1..100000
+ * @param receiptLimit the maximum number of delivery acknowledgements that one publisher may wait for at a time;
+ *     1..1000000
+ * @param rosterLimit the maximum number of members that a node tracks in its subtree; positive
+ * @param departedLimit the maximum number of members that are remembered as having left, been evicted or been too slow;
+ *     1..10000
+ * @param tombstoneLimit the maximum number of ended streams that are remembered; 1..1000000
+ * @param tombstoneKeep how long an ended stream is remembered
+ * @param retain how long the messages of an ended stream remain available to subscribers that have not received them;
+ *     positive
+ * @param slowGrace how long a slow reader may hold up a stream. A child gets this time once more for each level of the
+ *     tree below it; positive
+ * @param slowProgressBytes a reader that is behind and reads fewer bytes than this within {@code slowGrace} counts as
+ *     slow; 1..1 GiB
+ * @param orphanGrace how long the root waits for a member that has no path to it; positive
+ * @param endSettle how long the root waits for further reports before it ends the stream of a publisher that is gone.
+ *     The time starts when the root stops waiting for disconnected members
+ * @param reportInterval the minimum time between two reports; positive
+ * @param reportIntervalFlow the minimum time between two reports under steady traffic; at least {@code reportInterval}
+ * @param reportBytesPerSecond the maximum rate of reports on a link; positive
+ * @param reportIntervalMax the maximum delay of a report due to {@code reportBytesPerSecond}; at least {@code
+ *     reportInterval}
+ * @param positionInterval how long a node batches the updates that notify a neighbour of the byte ranges that the node
+ *     stores
+ * @param upstreamIdle how long the neighbour from which a stream is received may be idle before a neighbour with more
+ *     data replaces it
+ * @param dataFrameBytes the maximum stream bytes in one frame
+ * @param quantumBytes the bytes that one stream may send on a link before the next stream's turn
+ * @param unsentLimitBytes the number of unsent bytes at which a link is given no more data; positive
+ */
+public record LiveSettings(
+        long windowBytes,
+        long frozenWindowBytes,
+        long minimumWindowBytes,
+        long replayBytes,
+        long memoryBytes,
+        int streamLimit,
+        int topicLimit,
+        int subscriptionLimit,
+        int receiptLimit,
+        int rosterLimit,
+        int departedLimit,
+        int tombstoneLimit,
+        Duration tombstoneKeep,
+        Duration retain,
+        Duration slowGrace,
+        long slowProgressBytes,
+        Duration orphanGrace,
+        Duration endSettle,
+        Duration reportInterval,
+        // A shorter interval speeds up acknowledgements under steady traffic; a longer one spends less CPU on small
+        // frames.
+        Duration reportIntervalFlow,
+        long reportBytesPerSecond,
+        Duration reportIntervalMax,
+        Duration positionInterval,
+        Duration upstreamIdle,
+        int dataFrameBytes,
+        int quantumBytes,
+        int unsentLimitBytes) {
+    private static final long KIB = 1L << 10;
+    private static final long MIB = 1L << 20;
+    private static final long GIB = 1L << 30;
+
+    private static final Duration TOMBSTONE_KEEP = Duration.ofHours(24);
+    private static final Duration END_SETTLE = Duration.ofSeconds(1);
+    private static final Duration POSITION_INTERVAL = Duration.ofMillis(100);
+    private static final Duration UPSTREAM_IDLE = Duration.ofMillis(200);
+    private static final int QUANTUM_BYTES = 16 << 10;
+
+    /** Equals the default of banyan.link.unsent-limit, so that a single frame can fill a link's send queue. */
+    private static final int DATA_FRAME_BYTES = 128 << 10;
+
+    /** The rate limit delays a report by at most this time at each hop on its path to the root. */
+    private static final Duration REPORT_INTERVAL_MAX = Duration.ofMillis(200);
+
+    /**
+     * Reads {@code banyan.live}; errors name the full key.
+     *
+     * @param orphanGrace {@code banyan.tree.attach.orphan-grace}, the default for {@code banyan.live.orphan-grace}
+     * @param unsentLimitBytes {@code banyan.link.unsent-limit}
+     */
+    public static LiveSettings from(Section live, Duration orphanGrace, int unsentLimitBytes) {
+        long window = live.bytesBetween(64 * KIB, GIB, "window");
+        Duration reportInterval = live.positiveDuration("report-interval", Duration.ofMillis(5));
+        Duration reportIntervalFlow = live.positiveDuration("report-interval-flow", Duration.ofMillis(20));
+        if (reportIntervalFlow.compareTo(reportInterval) < 0) {
+            throw live.bad(
+                    "report-interval-flow", "must not be less than report-interval, " + Durations.text(reportInterval));
+        }
+        return new LiveSettings(
+                window,
+                live.bytesBetween(window, GIB, "frozen-window", Math.max(window, 64 * MIB)),
+                minimumWindow(live),
+                live.bytesBetween(0, GIB, "replay"),
+                live.bytesBetween(leastMemoryBytes(live), Long.MAX_VALUE / 2, "memory"),
+                streamLimit(live),
+                live.intBetween(1, 100_000, "topic-limit"),
+                live.intBetween(1, 100_000, "subscription-limit"),
+                live.intBetween(1, 1_000_000, "receipt-limit"),
+                live.intBetween(1, Integer.MAX_VALUE, "roster-limit", 100_000),
+                live.intBetween(1, 10_000, "departed-limit", 256),
+                live.intBetween(1, 1_000_000, "tombstone-limit", 10_000),
+                TOMBSTONE_KEEP,
+                live.positiveDuration("retain", Duration.ofMinutes(3)),
+                live.positiveDuration("slow-grace"),
+                live.bytesBetween(1, GIB, "slow-progress", 64 * KIB),
+                live.positiveDuration("orphan-grace", orphanGrace),
+                END_SETTLE,
+                reportInterval,
+                reportIntervalFlow,
+                live.bytesBetween(KIB, GIB, "report-bytes-per-second", 64 * KIB),
+                reportInterval.compareTo(REPORT_INTERVAL_MAX) > 0 ? reportInterval : REPORT_INTERVAL_MAX,
+                POSITION_INTERVAL,
+                UPSTREAM_IDLE,
+                DATA_FRAME_BYTES,
+                QUANTUM_BYTES,
+                unsentLimitBytes);
+    }
+
+    /**
+     * Returns the minimum of {@code banyan.live.memory}, in bytes: twice the sum of the minimum windows of all streams.
+     */
+    public static long leastMemoryBytes(Section live) {
+        return 2L * streamLimit(live) * minimumWindow(live);
+    }
+
+    private static int streamLimit(Section live) {
+        return live.intBetween(1, 100_000, "stream-limit");
+    }
+
+    private static long minimumWindow(Section live) {
+        return live.bytesBetween(4 * KIB, MIB, "minimum-window", 16 * KIB);
+    }
+
+    /** Returns the memory, in bytes, that all streams share beyond their minimum windows. */
+    public long sharedBytes() {
+        return memoryBytes - streamLimit * minimumWindowBytes;
+    }
+}

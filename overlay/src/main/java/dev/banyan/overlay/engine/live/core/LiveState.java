@@ -1,0 +1,340 @@
+package dev.banyan.overlay.engine.live.core;
+
+import dev.banyan.tree.protocol.Effects;
+import dev.banyan.tree.protocol.NodeId;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state that the components of one {@link LiveCore}, the state machine for publish/subscribe streams, share: links,
+ * topics, streams, and pending <em>effects</em>. Effects are the actions, such as sending a frame, that the current
+ * call of {@code LiveCore} returns to its caller. A component <em>touches</em> a stream or topic that it changes, which
+ * queues it for {@link LiveCore} to <em>settle</em> (bring up to date).
+ *
+ * <p>A <em>stream</em> is the output of one publisher on one topic. Streams are in the <em>stream table</em> until they
+ * move to the {@link Archive}, some time after they have ended. A stream's <em>low watermark</em> is the offset up to
+ * which all subscribing members, except those that have departed or were demoted as too slow, have received it. A
+ * <em>pattern</em> is a topic name with wildcards.
+ */
+final class LiveState {
+    /** A time before all others. */
+    static final long NEVER = Long.MIN_VALUE;
+
+    /**
+     * The last {@code 1 / RESERVE} of the stream table is reserved. A topic whose ended streams already fill more than
+     * half of the table may not use that part for new streams from this node or its children.
+     */
+    private static final int RESERVE = 4;
+
+    /** Running totals behind {@link LiveStats}. */
+    static final class Counters {
+        long duplicateBytes;
+        long strayBytes;
+        long protocolErrors;
+        long refused;
+        long demotions;
+        long upstreamChanges;
+    }
+
+    /** The total stream bytes that this node has received or published. */
+    long flowBytes;
+
+    final NodeId self;
+    final LiveSettings settings;
+    final Memory memory;
+    final LinkedHashMap<Integer, PeerLink> links = new LinkedHashMap<>();
+
+    /** Topics by name, and patterns by {@link TopicFilter#key}. */
+    final TreeMap<String, TopicState> topics = new TreeMap<>();
+
+    final Patterns patterns = new Patterns(this);
+    /**
+     * The stream table: all known streams that are not archived. Like the other maps of streams on the data path, it
+     * keeps insertion order instead of sorted order, because comparing stream IDs is slow.
+     */
+    final LinkedHashMap<StreamId, StreamState> streams = new LinkedHashMap<>();
+    /** The streams with a pending timer, such as the timer that detects a slow subscriber. */
+    final LinkedHashSet<StreamState> timed = new LinkedHashSet<>();
+    /** The links and subscriptions for which there are bytes to send or deliver. */
+    final ArrayDeque<Outlet> offered = new ArrayDeque<>();
+    /** A lower bound of the earliest timer in {@link #timed}. */
+    long timedNanos = Long.MAX_VALUE;
+
+    final TreeMap<Long, SubscriptionState> subscriptions = new TreeMap<>();
+    /** The streams that have changed since they were last settled. */
+    private final ArrayDeque<StreamState> touched = new ArrayDeque<>();
+    /** The topics whose subscribers or streams have changed since they were last settled. */
+    final TreeSet<String> touchedTopics = new TreeSet<>();
+
+    final Counters counters = new Counters();
+    /** The link to the current parent, to which this node reports its subtree's progress; null if there is none. */
+    @Nullable
+    PeerLink parent;
+
+    boolean root;
+
+    /** Whether this node is cut off from the root, or the root expects a disconnected member to return. */
+    boolean partial;
+
+    /** When {@link #partial} last became true. */
+    long partialSinceNanos;
+
+    /** Whether this node has ever known that no member is disconnected. */
+    boolean wasComplete;
+
+    /**
+     * Whether this node is not the root, and either has no parent or is still waiting for the first {@link
+     * RecoveryMessage.Coverage} message from a new parent.
+     */
+    boolean detached;
+
+    /**
+     * Until this time, members that have reconnected after a partition may still be catching up, so streams keep
+     * additional old bytes in memory.
+     */
+    long catchUpUntilNanos = NEVER;
+
+    /**
+     * Whether this node has sent a progress report to a former parent, or has recorded itself as absent in {@link
+     * Absences}. If so, this node reports to every new parent, even while it has no streams or subscriptions, because
+     * other members may be waiting for its reports.
+     */
+    boolean involved;
+
+    /** The serial number of the latest subscription. */
+    long subscriptionSerial;
+
+    final Archive archive = new Archive(this);
+    final EarlyDrops earlyDrops = new EarlyDrops(this);
+
+    /**
+     * The subscriptions that must be checked for streams that they can now start reading. These are archived streams,
+     * and streams that were postponed because the subscription was not yet ready or its application had fallen behind.
+     */
+    final LinkedHashSet<SubscriptionState> catchingUp = new LinkedHashSet<>();
+
+    /**
+     * Whether a parent has ever confirmed that it has announced all streams of a topic or pattern that this node
+     * requested. If this node is the root and this is false, it does not know which streams its group had before this
+     * node started.
+     */
+    boolean hasHeardOfStreams;
+    /**
+     * Identifies the root that computed the current low watermarks, and its <em>term</em> (a period in which it is the
+     * root); null before the first watermark.
+     */
+    @Nullable
+    RootTerm term;
+    /**
+     * The root of the tree, as the protocol that maintains the tree reports it; null before this node has been in a
+     * tree.
+     */
+    @Nullable
+    NodeId treeRoot;
+
+    /** The number of {@link RootTerm}s that this node has started as the root. */
+    private long ownTerms;
+
+    /** The current time on the node's clock, which stands still while the process is paused. Use it for timeouts. */
+    long nowNanos;
+
+    /** The total duration of this process's pauses, which {@link #nowNanos} omits. */
+    long pausedNanos;
+
+    /**
+     * The time for which neighbours can request an archived stream from this node. It is never less than the root's
+     * {@code banyan.live.retain}: the root assumes that a returning member can still obtain every stream that is
+     * available in the root's own archive.
+     */
+    long retainNanos;
+
+    private final Effects<LiveEffect> effects = new Effects<>();
+
+    LiveState(NodeId self, LiveSettings settings) {
+        this.self = self;
+        this.settings = settings;
+        this.retainNanos = settings.retain().toNanos();
+        this.memory = new Memory(settings);
+    }
+
+    void emit(LiveEffect effect) {
+        effects.add(effect);
+    }
+
+    void send(PeerLink link, LiveFrame frame) {
+        effects.add(new LiveEffect.SendFrame(link.number, frame));
+    }
+
+    void send(PeerLink link, RecoveryMessage message) {
+        send(link, new LiveFrame.Recovery(message));
+    }
+
+    /**
+     * Returns the link to the parent, and the links to those children that want one of these topics or patterns. Omits
+     * the link {@code except}.
+     */
+    List<PeerLink> linksFor(Collection<TopicState> wanted, @Nullable PeerLink except) {
+        return links.values().stream()
+                .filter(link -> link != except
+                        && (link == parent
+                                || wanted.stream().anyMatch(topic -> topic.children.containsKey(link.number))))
+                .toList();
+    }
+
+    /**
+     * Returns the known topic of that name and the patterns that match it. If {@code topic} is empty, returns all
+     * topics and patterns.
+     */
+    Collection<TopicState> covering(Optional<String> topic) {
+        return topic.isPresent() ? patterns.covering(topic.get()) : topics.values();
+    }
+
+    boolean isOpen(PeerLink link) {
+        return links.containsKey(link.number);
+    }
+
+    /**
+     * Returns monotonic time including process pauses. Use it for every time that is sent to a peer as an age, or
+     * compared with such a time.
+     */
+    long elapsedNanos() {
+        return nowNanos + pausedNanos;
+    }
+
+    long age(long thenNanos) {
+        return age(thenNanos, elapsedNanos());
+    }
+
+    static long age(long thenNanos, long nowNanos) {
+        long most = RecoveryMessage.AGE_NANOS_MAX;
+        return thenNanos == NEVER ? most : Math.max(0, Math.min(most, nowNanos - thenNanos));
+    }
+
+    /** Returns the stream from the stream table or the archive; null if it is in neither. */
+    @Nullable
+    StreamState stream(StreamId id) {
+        StreamState stream = streams.get(id);
+        return stream == null ? archive.get(id) : stream;
+    }
+
+    List<LiveEffect> takeEffects() {
+        return effects.take();
+    }
+
+    void touch(StreamState stream) {
+        if (!stream.touched) {
+            stream.touched = true;
+            touched.add(stream);
+        }
+    }
+
+    /** Starts a new term with this node as the root. */
+    RootTerm newTerm() {
+        term = new RootTerm(self, ++ownTerms);
+        return term;
+    }
+
+    boolean isAnythingTouched() {
+        return !touched.isEmpty() || !catchingUp.isEmpty();
+    }
+
+    /** Removes and returns the next touched stream that is still known; null if there is none. */
+    @Nullable
+    StreamState pollTouched() {
+        while (!touched.isEmpty()) {
+            StreamState stream = touched.poll();
+            stream.touched = false;
+            if (stream.retired || streams.get(stream.id) == stream) {
+                return stream;
+            }
+        }
+        return null;
+    }
+
+    void touch(TopicState topic) {
+        touchedTopics.add(topic.name);
+    }
+
+    /** Counts and reports an item that was refused because the limit named by {@code setting} was reached. */
+    void refuse(String what, String setting) {
+        counters.refused++;
+        emit(new LiveEffect.Refused(what, setting));
+    }
+
+    /**
+     * Checks that there is room for a stream, which the caller then passes to {@link #add}.
+     *
+     * @param fromBelow whether the stream comes from this node or a child, so that its publisher can be made to wait.
+     *     Only then does {@link #RESERVE} apply.
+     * @return the stream's topic; null if there is no room
+     */
+    @Nullable
+    TopicState admit(StreamId id, boolean fromBelow) {
+        if (streams.size() >= settings.streamLimit() || (fromBelow && crowdsOutOthers(id.topic()))) {
+            refuse("stream " + id, "stream-limit");
+            return null;
+        }
+        return topic(id.topic());
+    }
+
+    /**
+     * Whether a new stream of the topic must be refused to leave room for other topics; see {@link #RESERVE}. Ended
+     * streams accumulate in the table when a slow subscriber with the policy {@link SlowPolicy#BLOCK} has not read
+     * them. Ended streams that are waiting for disconnected members do not count against the topic.
+     */
+    private boolean crowdsOutOthers(String name) {
+        int limit = settings.streamLimit();
+        TopicState topic = topics.get(name);
+        return topic != null
+                && streams.size() >= limit - limit / RESERVE
+                && topic.streams.values().stream()
+                                .filter(stream -> stream.isEnded() && !stream.frozen)
+                                .count()
+                        > limit / 2;
+    }
+
+    void add(StreamState stream) {
+        if (stream.topic.streams.isEmpty()) {
+            patterns.firstStreamAdded(stream.topic);
+        }
+        streams.put(stream.id, stream);
+        stream.topic.streams.put(stream.id, stream);
+    }
+
+    /**
+     * Returns the topic with that name or the pattern with that key, creating it if necessary; null if there is no room
+     * for it.
+     */
+    @Nullable
+    TopicState topic(String name) {
+        TopicState known = topics.get(name);
+        if (known == null && topics.size() >= settings.topicLimit()) {
+            refuse("topic " + TopicFilter.display(name), "topic-limit");
+            return null;
+        }
+        if (known == null) {
+            known = new TopicState(name);
+            known.synced = root;
+            topics.put(name, known);
+            if (known.isPattern()) {
+                patterns.added(known);
+            }
+        }
+        return known;
+    }
+
+    /** Whether members are cut off for longer than a change of parent takes, so that acknowledgements no longer wait for them. */
+    boolean isPartitioned() {
+        return partial
+                && (!wasComplete
+                        || nowNanos - partialSinceNanos
+                                >= settings.orphanGrace().toNanos());
+    }
+}

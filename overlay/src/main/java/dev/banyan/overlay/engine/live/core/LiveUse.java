@@ -1,0 +1,29 @@
+package dev.banyan.overlay.engine.live.core;
+
+/**
+ * The current resource usage and the counters of a {@link LiveCore}, the publish/subscribe state machine of one node. A
+ * <em>stream</em> is the sequence of one publisher's messages on a topic.
+ *
+ * @param topics the number of known topics, including wildcard patterns
+ * @param streams the number of known streams, including those that are only relayed. Streams that have ended and have
+ *     been moved to the {@link Archive} are not counted
+ * @param publishers the number of those streams that are published by this node
+ * @param subscriptions the number of local subscriptions
+ * @param sharedBytes the memory that streams occupy or have reserved for incoming bytes, beyond the minimum that each
+ *     is guaranteed ({@code banyan.live.minimum-window})
+ * @param sharedBytesMax the limit of {@code sharedBytes}
+ * @param totals the counters since the {@code LiveCore} was created
+ */
+public record LiveUse(
+        int topics,
+        int streams,
+        int publishers,
+        int subscriptions,
+        long sharedBytes,
+        long sharedBytesMax,
+        LiveStats totals) {
+    /** Returns the usage of a node on which no topic has been used yet. */
+    public static LiveUse none(LiveSettings settings) {
+        return new LiveUse(0, 0, 0, 0, 0, settings.sharedBytes(), new LiveStats(0, 0, 0, 0, 0, 0));
+    }
+}

@@ -1,0 +1,112 @@
+package dev.banyan.overlay.engine.live.core;
+
+/**
+ * Divides a node's memory among its streams. A <em>stream</em> is the output of one publisher on one topic, and the
+ * node buffers its bytes in a <em>log</em>. Every open stream is guaranteed {@code banyan.live.minimum-window} bytes
+ * (the <em>minimum window</em>), so streams keep moving even between two nodes whose memory is full. The rest, the
+ * <em>shared memory</em>, is allocated on demand, up to an equal share per stream.
+ */
+final class Memory {
+    private final LiveSettings settings;
+    private final long sharedBytes;
+    private long usedBytes;
+    private int streams;
+
+    /**
+     * The memory of the logs of ended streams that cannot be evicted, because a local subscriber is reading them or
+     * they are being transferred to or from a neighbour. The logs of other ended streams are evicted when open streams
+     * need their memory.
+     */
+    long pinnedBytes;
+    /** Whether a stream wants more memory than is available. */
+    boolean isShort;
+
+    private long sharedAnewNanos;
+
+    Memory(LiveSettings settings) {
+        this.settings = settings;
+        this.sharedBytes = settings.sharedBytes();
+    }
+
+    void began() {
+        streams++;
+    }
+
+    void ended(StreamState stream) {
+        streams--;
+        usedBytes -= stream.sharedBytes;
+        stream.sharedBytes = 0;
+    }
+
+    /**
+     * Whether it is time to redistribute the shared memory among the streams, which happens periodically while memory
+     * is short.
+     */
+    boolean isDue(long nowNanos) {
+        return isShort && nowNanos >= dueNanos();
+    }
+
+    /** Records that the shared memory is being redistributed now. */
+    void sharesAnew(long nowNanos) {
+        isShort = false;
+        sharedAnewNanos = nowNanos;
+    }
+
+    /** Returns the time of the next redistribution, or {@link Long#MAX_VALUE} if memory is not short. */
+    long nextWakeNanos() {
+        return isShort ? dueNanos() : Long.MAX_VALUE;
+    }
+
+    private long dueNanos() {
+        return sharedAnewNanos + settings.upstreamIdle().toNanos();
+    }
+
+    /** Returns the maximum memory of one stream: the minimum window plus an equal share of the rest. */
+    long shareBytes() {
+        return settings.minimumWindowBytes() + sharedBytes / Math.max(1, streams);
+    }
+
+    /** Returns the highest offset up to which memory allows the stream's log to grow without freeing older bytes. */
+    long reach(StreamState stream) {
+        return stream.stored + settings.minimumWindowBytes() + stream.sharedBytes + freeBytes();
+    }
+
+    long freeBytes() {
+        return Math.max(0, sharedBytes - usedBytes - pinnedBytes);
+    }
+
+    /**
+     * Frees the memory that is reserved for bytes that have not arrived yet. Called for a stream that is no longer
+     * being received. Bytes still in flight are dropped on arrival, unless memory has been reserved for them again by
+     * then. Does nothing for a locally published stream. Also does nothing if this node has granted a parent
+     * flow-control credit for a stream that the parent has not announced yet, because such credit cannot be revoked
+     * ({@link StreamState#ahead}).
+     */
+    void giveBack(StreamState stream) {
+        if (!stream.local && stream.ahead == null) {
+            stream.limit = stream.have;
+            update(stream);
+        }
+    }
+
+    /** Recomputes the shared memory that the stream occupies or has reserved. */
+    void update(StreamState stream) {
+        long now = stream.held
+                ? Math.max(0, Math.max(stream.limit, stream.have) - stream.stored - settings.minimumWindowBytes())
+                : 0;
+        usedBytes += now - stream.sharedBytes;
+        stream.sharedBytes = now;
+    }
+
+    /**
+     * Returns the shared memory that is allocated to open streams, which never exceeds {@link #sharedBytes()}. It does
+     * not include {@link #pinnedBytes}.
+     */
+    long usedBytes() {
+        return usedBytes;
+    }
+
+    long sharedBytes() {
+        return sharedBytes;
+    }
+}

@@ -1,0 +1,113 @@
+package dev.banyan.overlay.engine.live.core;
+
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Limits the number of partially delivered messages of a subscription, so that all of them fit into the subscriber's
+ * reassembly buffer. The subscription has one cursor (read position) per stream, that is, per publisher and topic. A
+ * cursor may deliver part of a message only while it holds one of a limited number of <em>turns</em>. Only {@link
+ * #next} and {@link #admitLowest} can exceed the limit. No turns are needed while the subscription reads no more
+ * streams than there are turns, and no cursor holds one.
+ */
+final class MessageTurns {
+    /** The assumed size of the reassembly buffer, which is {@code TopicSettings.unfinishedLimitBytes}. */
+    private static final long UNFINISHED_BYTES = 64L << 20;
+
+    private static final int MESSAGES_PER_WINDOW = 4;
+
+    private final int limit;
+
+    /**
+     * The cursors that hold a turn. Each maps to the offset of the message boundary at which its turn ends, or to
+     * {@link StreamPosition#UNKNOWN}.
+     */
+    private final LinkedHashMap<Cursor, Long> begun = new LinkedHashMap<>();
+
+    private final LinkedHashSet<Cursor> waiting = new LinkedHashSet<>();
+
+    MessageTurns(LiveSettings settings) {
+        // The buffer holds 'fit' messages of the maximum size, which is a quarter of banyan.live.window. It must hold 2
+        // * limit + 1 of them. Up to 'limit' messages hold a turn, and up to 'limit' more were begun before the
+        // subscription had enough streams to need turns. One more message, which has been received completely, may be
+        // delivered while no turn is free; see next().
+        long fit = UNFINISHED_BYTES * MESSAGES_PER_WINDOW / settings.windowBytes();
+        this.limit = (int) Math.max(1, (fit - 1) / 2);
+    }
+
+    /**
+     * Returns how many of its next {@code bytes} bytes the cursor may deliver now. If the result is 0, the cursor waits
+     * until {@link #next} or {@link #admitLowest} gives it a turn.
+     */
+    int take(Cursor cursor, int bytes, int streamCount) {
+        if (streamCount <= limit && begun.isEmpty()) {
+            return bytes;
+        }
+        if (cursor.offset + bytes == cursor.stream.last.offset()) {
+            remove(cursor);
+            return bytes;
+        }
+        if (!begun.containsKey(cursor) && (begun.size() >= limit || !waiting.isEmpty())) {
+            waiting.add(cursor);
+            return 0;
+        }
+        long end = begun.getOrDefault(cursor, StreamPosition.UNKNOWN);
+        if (end <= cursor.offset) {
+            end = cursor.stream.boundaryAfter(cursor.offset);
+        }
+        if (end > cursor.offset && end <= cursor.offset + bytes) {
+            begun.remove(cursor);
+            return (int) (end - cursor.offset);
+        }
+        begun.put(cursor, end);
+        return bytes;
+    }
+
+    /**
+     * Gives a turn to a waiting cursor and returns that cursor; null if no cursor can get one. If no turn is free, a
+     * cursor gets an extra turn only if the subscription has nothing else to deliver ({@code idle}) and the cursor's
+     * next message has been received completely.
+     */
+    @Nullable
+    Cursor next(boolean idle) {
+        if (waiting.isEmpty() || (begun.size() >= limit && !idle)) {
+            return null;
+        }
+        for (Cursor cursor : waiting) {
+            if (begun.size() < limit || cursor.stream.last.offset() > cursor.offset) {
+                admit(cursor);
+                return cursor;
+            }
+        }
+        return null;
+    }
+
+    boolean isWaiting(Cursor cursor) {
+        return waiting.contains(cursor);
+    }
+
+    /**
+     * Gives a turn to the waiting cursor with the lowest stream ID, even if no turn is free. This resolves a deadlock
+     * between two subscriptions: each holds its turns for messages that cannot be completed, because flow control has
+     * stopped their streams until the other subscription reads them. Choosing by stream ID makes all subscriptions
+     * continue the streams in the same order.
+     */
+    Cursor admitLowest() {
+        Cursor lowest = Collections.min(waiting, Comparator.comparing(cursor -> cursor.stream.id));
+        admit(lowest);
+        return lowest;
+    }
+
+    private void admit(Cursor cursor) {
+        waiting.remove(cursor);
+        begun.put(cursor, StreamPosition.UNKNOWN);
+    }
+
+    void remove(Cursor cursor) {
+        waiting.remove(cursor);
+        begun.remove(cursor);
+    }
+}

@@ -1,0 +1,75 @@
+package dev.banyan.overlay.engine.live.core;
+
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Links the patterns (topic names with wildcards) that this node knows to the topics that they match.
+ *
+ * <p>A topic is linked only while it has streams at this node. During that time, the local subscriptions to the
+ * matching patterns are also registered as subscriptions to the topic. The node therefore counts as one subscriber of
+ * the topic, however many of its patterns match. Names are compared only when a pattern or a topic's first stream
+ * appears, not for each message.
+ */
+final class Patterns {
+    private final LiveState state;
+
+    /** The known patterns. They are also in {@link LiveState#topics}, so the topic limit bounds their number. */
+    private final LinkedHashSet<TopicState> known = new LinkedHashSet<>();
+
+    Patterns(LiveState state) {
+        this.state = state;
+    }
+
+    /** Returns a copy of the known patterns. */
+    List<TopicState> all() {
+        return List.copyOf(known);
+    }
+
+    /**
+     * Returns the topic of that name, if it is known, and the patterns that match the name. The topic need not have
+     * streams.
+     */
+    List<TopicState> covering(String name) {
+        return Stream.concat(Stream.ofNullable(state.topics.get(name)), known.stream())
+                .filter(topic -> topic.covers(name))
+                .toList();
+    }
+
+    void added(TopicState pattern) {
+        known.add(pattern);
+        for (TopicState topic : state.topics.values()) {
+            if (!topic.streams.isEmpty()) {
+                linkIfMatching(pattern, topic);
+            }
+        }
+    }
+
+    /** Removes a pattern that no longer has subscribers, and unlinks it from the topics that it matches. */
+    void removed(TopicState pattern) {
+        known.remove(pattern);
+        pattern.matches.forEach(topic -> topic.patterns.remove(pattern));
+    }
+
+    void firstStreamAdded(TopicState topic) {
+        known.forEach(pattern -> linkIfMatching(pattern, topic));
+    }
+
+    void lastStreamRemoved(TopicState topic) {
+        for (TopicState pattern : topic.patterns) {
+            pattern.matches.remove(topic);
+            pattern.subscriptions.keySet().forEach(topic.subscriptions::remove);
+        }
+        topic.patterns.clear();
+    }
+
+    private void linkIfMatching(TopicState pattern, TopicState topic) {
+        if (pattern.matches(topic.name)) {
+            pattern.matches.add(topic);
+            topic.patterns.add(pattern);
+            topic.subscriptions.putAll(pattern.subscriptions);
+            state.touch(topic);
+        }
+    }
+}

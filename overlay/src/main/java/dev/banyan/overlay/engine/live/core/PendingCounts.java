@@ -1,0 +1,88 @@
+package dev.banyan.overlay.engine.live.core;
+
+import dev.banyan.tree.protocol.TreeProtocol;
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Keeps this node among a topic's subscribers until the messages that arrived for a cancelled subscription are
+ * acknowledged. An acknowledgement counts the subscribers at the time when the low watermark passes its message. It
+ * would otherwise omit a subscriber that ends as soon as it has the message, and a publisher that requires this
+ * subscriber would fail.
+ *
+ * <p>The count applies to the whole topic. It therefore ends early if another message arrives, which the subscription
+ * will never receive.
+ */
+final class PendingCounts {
+    /** Limits the wait for a stalled watermark. By default, the publisher has given up after this time. */
+    private static final Duration WAIT_MAX = Duration.ofSeconds(30);
+
+    /** @param offsets the offset up to which this node had each stream at the cancellation */
+    private record Pending(Map<StreamId, Long> offsets, long untilNanos) {
+        boolean holds(TopicState topic, long nowNanos) {
+            boolean isAwaited = false;
+            for (StreamState stream : topic.streams.values()) {
+                if (stream.have > offsets.getOrDefault(stream.id, 0L)) {
+                    return false;
+                }
+                isAwaited |= Math.min(stream.have, stream.awaited) > stream.toldFloor;
+            }
+            return isAwaited && nowNanos < untilNanos;
+        }
+    }
+
+    private final LiveState state;
+    private final Map<TopicState, Pending> pending = new LinkedHashMap<>();
+
+    PendingCounts(LiveState state) {
+        this.state = state;
+    }
+
+    /** Called before the subscription is removed. */
+    void cancelled(SubscriptionState subscription) {
+        for (TopicState topic : subscription.topic.covered()) {
+            // The removal would erase the evidence that the subscription has missed messages.
+            if (topic.streams.values().stream().anyMatch(StreamState::isMissedHere)) {
+                pending.remove(topic);
+                topic.isCountPending = false;
+                continue;
+            }
+            Map<StreamId, Long> offsets = new TreeMap<>();
+            topic.streams.forEach((id, stream) -> offsets.put(id, stream.have));
+            Pending count = new Pending(offsets, state.nowNanos + WAIT_MAX.toNanos());
+            if (count.holds(topic, state.nowNanos)) {
+                pending.put(topic, count);
+                topic.isCountPending = true;
+            }
+        }
+    }
+
+    /** Ends the counts that no longer hold. Must run before a new message is reported or acknowledged. */
+    void tick() {
+        if (pending.isEmpty()) {
+            return;
+        }
+        Iterator<Map.Entry<TopicState, Pending>> entries = pending.entrySet().iterator();
+        while (entries.hasNext()) {
+            Map.Entry<TopicState, Pending> entry = entries.next();
+            TopicState topic = entry.getKey();
+            if (!entry.getValue().holds(topic, state.nowNanos)) {
+                entries.remove();
+                topic.isCountPending = false;
+                state.touch(topic);
+                topic.streams.values().forEach(state::touch);
+            }
+        }
+    }
+
+    long nextWakeNanos() {
+        long next = TreeProtocol.NEVER;
+        for (Pending count : pending.values()) {
+            next = Math.min(next, count.untilNanos());
+        }
+        return next;
+    }
+}

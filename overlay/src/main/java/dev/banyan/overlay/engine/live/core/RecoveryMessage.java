@@ -1,0 +1,225 @@
+package dev.banyan.overlay.engine.live.core;
+
+import dev.banyan.tree.protocol.NodeId;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A message that neighbours in the group's tree exchange so that subscriptions catch up after an outage. Times are sent
+ * as ages, so clocks need not agree.
+ *
+ * <p>A <em>stream</em> is a numbered sequence of messages from one publisher on one topic. A node keeps ended streams
+ * in its <em>archive</em> for the duration of the setting {@code banyan.live.retain}, and neighbours can request them
+ * from there. To <em>interrupt</em> a subscription is to notify it that it may have missed messages.
+ */
+public sealed interface RecoveryMessage {
+    /** The largest age, which stands for "never". */
+    long AGE_NANOS_MAX = 1L << 60;
+
+    /** The maximum number of marks in a {@link History}. */
+    int MARKS_MAX = 64;
+
+    /** Calls the visitor's method for this kind of message. */
+    void accept(Visitor visitor);
+
+    /** States that the message with this number was published at least {@code ageNanos} ago. */
+    record Mark(long number, long ageNanos) {}
+
+    /**
+     * The publication times of a stream's messages. A node sends this message before it announces the stream to a
+     * neighbour. It also sends it before the {@link LiveFrame.TopicSynced} or {@link LiveFrame.PatternSynced} that
+     * confirms a child's request for the stream's topic.
+     *
+     * @param dated whether the marks originate from the publisher; if false, they only state when a relaying node saw
+     *     the messages
+     */
+    record History(StreamId stream, boolean dated, List<Mark> marks) implements RecoveryMessage {
+        public History {
+            marks = List.copyOf(marks);
+        }
+
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.history(this);
+        }
+    }
+
+    /**
+     * Notifies a neighbour that an ended stream has been archived and can be requested with {@link Fetch}. Sent to the
+     * parent, and to children that want the topic.
+     *
+     * @param ageNanos the time since the stream was archived
+     */
+    record Retained(History history, StreamPosition last, EndCause cause, long ageNanos) implements RecoveryMessage {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.retained(this);
+        }
+    }
+
+    /**
+     * Tells a publisher how much of its closed stream the subscribing members have received. The root normally
+     * announces this offset, but a publisher that was disconnected may have missed the last announcement. The message
+     * is sent before {@link Retained} and {@link LiveFrame.Forget}.
+     *
+     * @param offset a byte offset in the stream
+     * @param members the number of subscribing members that had the bytes below {@code offset}
+     */
+    record Acknowledged(StreamId stream, long offset, int members) implements RecoveryMessage {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.acknowledged(this);
+        }
+    }
+
+    /**
+     * Requests the messages of an archived stream, starting at {@code fromNumber}. Answered by {@link Supply} or {@link
+     * Unavailable}.
+     */
+    record Fetch(StreamId stream, long fromNumber) implements RecoveryMessage {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.fetch(this);
+        }
+    }
+
+    /**
+     * Answers {@link Fetch} with the range of the stream that the sender can serve. The receiver may start the transfer
+     * with {@link LiveFrame.Grant}. Whether it does so or not, it must send {@link LiveFrame.Revoke} when it is done.
+     *
+     * @param alias the number that identifies the stream in later frames on this link; the sender assigns these numbers
+     *     in sequence
+     * @param low the message boundary at which the range starts
+     * @param until the byte offset at which the range ends
+     */
+    record Supply(StreamId stream, int alias, StreamPosition low, long until) implements RecoveryMessage {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.supply(this);
+        }
+    }
+
+    /** Answers {@link Fetch} if no member on the sender's side of the link has the requested messages. */
+    record Unavailable(StreamId stream) implements RecoveryMessage {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.unavailable(this);
+        }
+    }
+
+    /**
+     * States whether the tree contains all members of the group. Sent from the root down the tree.
+     *
+     * @param partial whether a member is cut off from the tree and may return
+     * @param ended whether the root is leaving or its process has ended, so that it publishes nothing more; the root's
+     *     children confirm this by sending the message back
+     * @param losses the number of times that this root has interrupted all subscriptions
+     * @param lossAgeNanos the time since the last such interruption
+     * @param retainNanos the root's {@code banyan.live.retain}
+     */
+    record Coverage(NodeId root, boolean partial, boolean ended, long losses, long lossAgeNanos, long retainNanos)
+            implements RecoveryMessage {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.coverage(this);
+        }
+    }
+
+    /**
+     * Towards the root: a member is or was cut off from this tree, and may have published or missed messages meanwhile.
+     *
+     * @param ageNanos the time since the member was cut off
+     * @param forgottenAgeNanos if streams that the member archived while it was cut off have already expired, the time
+     *     since the newest of them was archived; otherwise {@link #AGE_NANOS_MAX}. The root uses this time to decide
+     *     whether to interrupt all subscriptions.
+     */
+    record Absent(NodeId member, long ageNanos, long forgottenAgeNanos) implements RecoveryMessage {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.absent(this);
+        }
+    }
+
+    /**
+     * From parent to child: orders the recipient to interrupt the subscriptions in its subtree.
+     *
+     * @param member if present, limits the interruption to this member's subtree
+     * @param topic if present, limits the interruption to this topic
+     * @param hops the number of links that the message may still cross, so that it does not circulate forever while
+     *     parent links temporarily form a cycle
+     */
+    record Interrupted(Optional<NodeId> member, Optional<String> topic, int hops) implements RecoveryMessage {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.interrupted(this);
+        }
+    }
+
+    /**
+     * Sent to a new neighbour instead of {@link Retained} for streams that were dropped from the archive before their
+     * retention time ended.
+     *
+     * @param topic the topic of these streams; empty if any topic may be affected
+     * @param ageNanos the time since the newest of these streams was archived
+     */
+    record Dropped(Optional<String> topic, long ageNanos) implements RecoveryMessage {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.dropped(this);
+        }
+    }
+
+    /**
+     * Reports the latest time, as far as the sender knows, at which a root interrupted all subscriptions. Sent both up
+     * and down the tree. Unlike {@link Coverage}, this message is passed on even after that root has been replaced. It
+     * therefore also reaches members that were in a separate tree at the time.
+     *
+     * @param losses the root's count of such interruptions, which identifies this interruption
+     */
+    record Lost(NodeId root, long losses, long ageNanos) implements RecoveryMessage {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.lost(this);
+        }
+    }
+
+    /**
+     * Towards the root: a member may be subscribed to a topic that one of its ancestors has refused, because the
+     * ancestor has reached {@code banyan.live.topic-limit}.
+     *
+     * @param on true to report the refusal, false to withdraw it; closing the link also withdraws it
+     */
+    record Refused(String topic, NodeId member, boolean on) implements RecoveryMessage {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.refused(this);
+        }
+    }
+
+    /** Has one method for each kind of message. */
+    interface Visitor {
+        void history(History message);
+
+        void retained(Retained message);
+
+        void acknowledged(Acknowledged message);
+
+        void fetch(Fetch message);
+
+        void supply(Supply message);
+
+        void unavailable(Unavailable message);
+
+        void coverage(Coverage message);
+
+        void absent(Absent message);
+
+        void interrupted(Interrupted message);
+
+        void dropped(Dropped message);
+
+        void lost(Lost message);
+
+        void refused(Refused message);
+    }
+}

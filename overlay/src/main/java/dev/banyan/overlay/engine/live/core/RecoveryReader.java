@@ -1,0 +1,93 @@
+package dev.banyan.overlay.engine.live.core;
+
+/**
+ * Dispatches a neighbour's {@link RecoveryMessage}s to the components of {@link LiveCore}, the state machine for
+ * publish/subscribe streams.
+ */
+record RecoveryReader(LiveState state, LiveFrames.Parts parts, PeerLink link) implements RecoveryMessage.Visitor {
+    @Override
+    public void history(RecoveryMessage.History message) {
+        StreamState stream = state.streams.get(message.stream());
+        if (stream == null) {
+            link.history = message;
+        } else if (!stream.local) {
+            stream.timeline.merge(message, state.elapsedNanos());
+        }
+    }
+
+    @Override
+    public void retained(RecoveryMessage.Retained message) {
+        StreamId id = message.history().stream();
+        link.refusedStreams.remove(id);
+        parts.endings().retainedTold(link, message);
+    }
+
+    @Override
+    public void acknowledged(RecoveryMessage.Acknowledged message) {
+        StreamState stream = state.stream(message.stream());
+        if (stream == null) {
+            link.acknowledged = message;
+        } else {
+            stream.acknowledge(message);
+        }
+    }
+
+    @Override
+    public void fetch(RecoveryMessage.Fetch message) {
+        parts.fetches().requested(link, message);
+    }
+
+    @Override
+    public void supply(RecoveryMessage.Supply message) {
+        if (link.isNextPeerAlias(message.alias())) {
+            parts.fetches().supplied(link, message);
+        } else {
+            parts.neighbours()
+                    .fail(
+                            link,
+                            "stream " + message.stream() + " was supplied with the invalid alias " + message.alias());
+        }
+    }
+
+    @Override
+    public void unavailable(RecoveryMessage.Unavailable message) {
+        parts.fetches().unavailable(link, message.stream());
+    }
+
+    @Override
+    public void coverage(RecoveryMessage.Coverage message) {
+        parts.absences().told(link, message);
+    }
+
+    @Override
+    public void absent(RecoveryMessage.Absent message) {
+        if (link.isChild()) {
+            parts.absences().told(message);
+        }
+    }
+
+    @Override
+    public void interrupted(RecoveryMessage.Interrupted message) {
+        if (!link.isChild()) {
+            parts.absences().interrupt(message);
+        }
+    }
+
+    @Override
+    public void dropped(RecoveryMessage.Dropped message) {
+        state.earlyDrops.told(link, message);
+        parts.absences().told(link, message);
+    }
+
+    @Override
+    public void lost(RecoveryMessage.Lost message) {
+        parts.absences().told(link, message);
+    }
+
+    @Override
+    public void refused(RecoveryMessage.Refused message) {
+        if (link.isChild()) {
+            parts.reports().refusals.told(link, message);
+        }
+    }
+}

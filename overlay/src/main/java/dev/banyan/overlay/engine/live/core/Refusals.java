@@ -1,0 +1,131 @@
+package dev.banyan.overlay.engine.live.core;
+
+import dev.banyan.tree.protocol.NodeId;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Tracks the refusals in this node's subtree. A <em>refusal</em> is a pair of a topic and a member. It states that the
+ * member may be subscribed to the topic, but that one of its ancestors has refused the topic because that ancestor had
+ * reached {@code banyan.live.topic-limit}.
+ *
+ * <p>The root never learns of such a subscription, so each node reports the refusals to its parent instead. The
+ * acknowledgements that the topic's publishers receive for their messages then list the member as one that may have
+ * missed messages. If there are more than {@link #REFUSALS_MAX} refusals, at most that many members are reported, and
+ * they are listed in the acknowledgements of all topics.
+ */
+final class Refusals {
+    private static final int REFUSALS_MAX = 1024;
+
+    /**
+     * Stands for every topic. Applications cannot use this name, but it passes the validation of topic names in frames.
+     */
+    private static final String ANY_TOPIC = TopicFilter.INTERNAL_PREFIX + ">";
+
+    record Refusal(String topic, NodeId member) {}
+
+    private final LiveState state;
+    private final LiveRoster roster;
+    private Set<Refusal> current = new LinkedHashSet<>();
+    private boolean stale;
+    private boolean news;
+
+    Refusals(LiveState state, LiveRoster roster) {
+        this.state = state;
+        this.roster = roster;
+    }
+
+    /** Marks the refusals for recomputation after links, members or topics have changed. */
+    void invalidate() {
+        stale = true;
+    }
+
+    void told(PeerLink child, RecoveryMessage.Refused message) {
+        Refusal refusal = new Refusal(message.topic(), message.member());
+        if (!message.on()) {
+            child.refusals.remove(refusal);
+        } else if (child.refusals.size() < 2 * REFUSALS_MAX) {
+            // Allow twice the limit. A child sends additions before withdrawals, so its set can briefly exceed the
+            // limit.
+            child.refusals.add(refusal);
+        }
+        invalidate();
+    }
+
+    List<NodeId> members(String topic) {
+        refresh();
+        if (current.isEmpty()) {
+            return List.of();
+        }
+        return current.stream()
+                .filter(refusal ->
+                        refusal.topic().equals(topic) || refusal.topic().equals(ANY_TOPIC))
+                .map(Refusal::member)
+                .toList();
+    }
+
+    boolean hasNews() {
+        refresh();
+        return news;
+    }
+
+    /**
+     * Sends the parent a report, which includes the subscriber counts of this node's subtree. New refusals are sent
+     * before the report, and withdrawals of refusals after it. This order ensures that the root always either knows of
+     * a member's refusal or counts the member as a subscriber.
+     */
+    void sendWith(LiveFrame.Report report, PeerLink parent) {
+        refresh();
+        news = false;
+        for (Refusal refusal : current) {
+            if (parent.refusals.add(refusal)) {
+                state.send(parent, new RecoveryMessage.Refused(refusal.topic(), refusal.member(), true));
+            }
+        }
+        state.send(parent, report);
+        for (Refusal refusal : parent.refusals) {
+            if (!current.contains(refusal)) {
+                state.send(parent, new RecoveryMessage.Refused(refusal.topic(), refusal.member(), false));
+            }
+        }
+        parent.refusals.retainAll(current);
+    }
+
+    private void refresh() {
+        if (!stale) {
+            return;
+        }
+        stale = false;
+        Set<Refusal> next = collect(false, REFUSALS_MAX + 1);
+        if (next.size() > REFUSALS_MAX) {
+            next = collect(true, REFUSALS_MAX);
+        }
+        news |= !next.equals(current);
+        current = next;
+    }
+
+    private Set<Refusal> collect(boolean anyTopic, int max) {
+        Set<Refusal> found = new LinkedHashSet<>();
+        for (PeerLink link : state.links.values()) {
+            if (link.isChild() && !(link.refusals.isEmpty() && link.refusedTopics.isEmpty())) {
+                below(link, anyTopic).takeWhile(refusal -> found.size() < max).forEach(found::add);
+            }
+        }
+        return found;
+    }
+
+    /**
+     * Returns the refusals in a child's subtree. A child reports how many members subscribe, not which, so a topic that
+     * this node refuses applies to all members of that subtree.
+     */
+    private Stream<Refusal> below(PeerLink child, boolean anyTopic) {
+        List<NodeId> members = child.refusedTopics.isEmpty() ? List.of() : roster.coveredBy(child.peer);
+        Collection<String> topics = anyTopic ? List.of(ANY_TOPIC) : child.refusedTopics.keySet();
+        return Stream.concat(
+                child.refusals.stream().map(told -> anyTopic ? new Refusal(ANY_TOPIC, told.member()) : told),
+                members.stream().flatMap(member -> topics.stream().map(topic -> new Refusal(topic, member))));
+    }
+}

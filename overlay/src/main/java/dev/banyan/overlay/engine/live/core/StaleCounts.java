@@ -1,0 +1,236 @@
+package dev.banyan.overlay.engine.live.core;
+
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.roster.SubtreeRoster;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the members that a child's subscriber counts still include although they have moved or restarted. The
+ * acknowledgement that a publisher receives states how many members have its message, and would count such members
+ * twice.
+ *
+ * <p>Counts are sums, so they cannot be deduplicated. Instead, this class tracks separately which members each child
+ * reports. A <em>claim</em> is a child's statement that a member is in its subtree. The <em>roster</em> ({@link
+ * LiveRoster}) is this node's merged view of all children's reports. A claim is <em>current</em> if the roster
+ * attributes the member to that child, or if the roster is full and does not know the member. At most one claim per
+ * node name is current, and none for this node's own name. All other claims are <em>stale</em>, until they become
+ * current, the child withdraws them, or its link closes.
+ *
+ * <p>The <em>low watermark</em> of a stream (one publisher's output on one topic) is the offset up to which its
+ * messages are acknowledged to the publisher. For at most {@link #HOLD_NANOS_MAX}, a stale claim keeps the low
+ * watermark from advancing in the streams that the child's subtree subscribes to. A stream is not affected if its
+ * watermark already ignores that subtree ({@link Channel#excluded}).
+ */
+final class StaleCounts {
+    /**
+     * The maximum time for which a stale claim holds low watermarks back. Afterwards the claim is <em>overdue</em>, and
+     * the watermarks advance again. Acknowledgements then subtract the member from their subscriber count, and list it
+     * as a member that may have missed messages.
+     */
+    private static final long HOLD_NANOS_MAX = 30_000_000_000L;
+
+    /**
+     * A placeholder for this node's ID in each {@link Claims}. The real ID cannot be used, because a {@link
+     * SubtreeRoster} never lists the node that owns it as a member. A child may nevertheless claim this node, for
+     * example after parent and child have swapped places, and that claim must be recorded.
+     */
+    private static final NodeId ANCHOR = new NodeId("anchor", 0, "anchor:0");
+
+    private record Claim(int link, NodeId child, NodeId member) {}
+
+    private final LiveState state;
+    private final LiveRoster roster;
+    private final TreeMap<Integer, Claims> byLink = new TreeMap<>();
+    private final LinkedHashMap<String, List<Claim>> byName = new LinkedHashMap<>();
+    private final LinkedHashSet<String> changedNames = new LinkedHashSet<>();
+
+    /** Stale claims with their deadlines, earliest first. */
+    private final LinkedHashMap<Claim, Long> holding = new LinkedHashMap<>();
+
+    private final LinkedHashSet<Claim> overdue = new LinkedHashSet<>();
+    private boolean changed;
+
+    StaleCounts(LiveState state, LiveRoster roster) {
+        this.state = state;
+        this.roster = roster;
+    }
+
+    void reported(PeerLink child, List<LiveMembershipRecord> memberRecords) {
+        if (!memberRecords.isEmpty()) {
+            byLink.computeIfAbsent(child.number, link -> new Claims(child)).update(memberRecords);
+        }
+    }
+
+    void linkClosed(PeerLink child) {
+        Claims claims = byLink.remove(child.number);
+        if (claims != null) {
+            claims.memberRecords().forEach(last -> withdraw(claims.claim(last)));
+        }
+    }
+
+    /** Notes that the roster has added, moved or removed the member. */
+    void rosterChanged(NodeId member) {
+        changedNames.add(member.name());
+    }
+
+    /** Whether the stream's watermark must wait for a child to withdraw a claim. */
+    boolean holdsBack(StreamState stream) {
+        for (Claim claim : holding.keySet()) {
+            if (isCounted(claim, stream)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns an upper bound of the number of members that overdue claims add to the stream's subscriber count. */
+    int overdueCount(StreamState stream) {
+        int count = 0;
+        for (Claim claim : overdue) {
+            count += isCounted(claim, stream) ? 1 : 0;
+        }
+        return count;
+    }
+
+    /** Whether an overdue claim to the member is subtracted from the stream's subscriber count. */
+    boolean isOverdue(NodeId member, StreamState stream) {
+        return byName.getOrDefault(member.name(), List.of()).stream()
+                .anyMatch(
+                        claim -> claim.member().equals(member) && overdue.contains(claim) && isCounted(claim, stream));
+    }
+
+    private boolean isCounted(Claim claim, StreamState stream) {
+        PeerLink child = state.links.get(claim.link());
+        Channel channel = child == null ? null : child.channels.get(stream.id);
+        return stream.topic.children.containsKey(claim.link()) && (channel == null || !channel.excluded);
+    }
+
+    /**
+     * Re-evaluates the claims that have changed, and marks the claims that have been stale for too long as overdue.
+     * Must run before this node reports its subscriber counts.
+     *
+     * @param uncounted called when a claim becomes overdue, with the claimed member and each stream from whose
+     *     subscriber count that member is now subtracted
+     */
+    void tick(BiConsumer<NodeId, StreamState> uncounted) {
+        if (!changedNames.isEmpty()) {
+            changedNames.forEach(this::evaluate);
+            changedNames.clear();
+        }
+        while (state.nowNanos >= nextWakeNanos()) {
+            Claim claim = holding.keySet().iterator().next();
+            holding.remove(claim);
+            overdue.add(claim);
+            changed = true;
+            state.streams.values().stream()
+                    .filter(stream -> isCounted(claim, stream))
+                    .forEach(stream -> uncounted.accept(claim.member(), stream));
+        }
+        if (changed) {
+            changed = false;
+            state.streams.values().forEach(state::touch);
+        }
+    }
+
+    long nextWakeNanos() {
+        return holding.isEmpty() ? Long.MAX_VALUE : holding.values().iterator().next();
+    }
+
+    private void evaluate(String name) {
+        List<Claim> claims = byName.getOrDefault(name, List.of());
+        Claim current = null;
+        for (Claim claim : claims) {
+            NodeId via = roster.via(claim.member());
+            boolean refused = via == null && roster.size() >= state.settings.rosterLimit();
+            if ((claim.child().equals(via) || refused) && !name.equals(state.self.name())) {
+                current = claim;
+            }
+        }
+        for (Claim claim : claims) {
+            if (claim.equals(current)) {
+                release(claim);
+            } else if (!overdue.contains(claim)) {
+                changed |= holding.putIfAbsent(claim, state.nowNanos + HOLD_NANOS_MAX) == null;
+            }
+        }
+    }
+
+    private void release(Claim claim) {
+        changed |= holding.remove(claim) != null || overdue.remove(claim);
+    }
+
+    private void withdraw(Claim claim) {
+        release(claim);
+        changedNames.add(claim.member().name());
+        byName.computeIfPresent(claim.member().name(), (name, claims) -> {
+            claims.remove(claim);
+            return claims.isEmpty() ? null : claims;
+        });
+    }
+
+    /**
+     * One child's subtree according to that child alone. The child's reports are complete, so a member that is no
+     * longer connected to the child is removed at once, without a grace period.
+     */
+    private final class Claims extends SubtreeRoster<LiveMembershipRecord> {
+        private final PeerLink child;
+
+        Claims(PeerLink child) {
+            super(ANCHOR, state.settings.rosterLimit(), Duration.ZERO);
+            this.child = child;
+        }
+
+        void update(List<LiveMembershipRecord> memberRecords) {
+            apply(child.peer, memberRecords.stream().map(this::anchored).toList());
+            strikeOverdue();
+            dropNews();
+        }
+
+        private LiveMembershipRecord anchored(LiveMembershipRecord next) {
+            return next.node().equals(child.peer) && next.parent().isPresent()
+                    ? new LiveMembershipRecord(child.peer, next.number(), Optional.of(ANCHOR), false)
+                    : next;
+        }
+
+        Claim claim(LiveMembershipRecord memberRecord) {
+            return new Claim(child.number, child.peer, memberRecord.node());
+        }
+
+        @Override
+        protected long nowNanos() {
+            return state.nowNanos;
+        }
+
+        @Override
+        protected boolean isRoot() {
+            return false;
+        }
+
+        @Override
+        protected void attached(LiveMembershipRecord now, @Nullable LiveMembershipRecord before) {
+            if (before == null) {
+                byName.computeIfAbsent(now.node().name(), name -> new ArrayList<>(1))
+                        .add(claim(now));
+                changedNames.add(now.node().name());
+            }
+        }
+
+        @Override
+        protected void forgotten(LiveMembershipRecord last, Loss loss) {
+            withdraw(claim(last));
+        }
+
+        @Override
+        protected void refused(LiveMembershipRecord memberRecord) {
+            // Nothing to do: LiveRoster has the same size limit, and already reports when that limit is reached.
+        }
+    }
+}

@@ -1,0 +1,39 @@
+package dev.banyan.overlay.engine.live.core;
+
+/**
+ * The position at which a subscription starts in the existing streams of its topic. Each publisher has its own stream,
+ * and numbers its messages from 1. Streams that are opened later are read from their beginning.
+ *
+ * <p>A specific message number applies to each existing stream that has reached message {@code number - 1}. A shorter
+ * stream is read from its beginning, because the number is assumed to be meant for another stream. The number does
+ * apply to a shorter stream if this node cannot tell how long the stream was when the subscription started, or if the
+ * stream has ended and has no message that was published after that time.
+ *
+ * @param number the number of the first message wanted, or the special value of {@link #EARLIEST} or {@link #LATEST}
+ */
+public record StartAt(long number) {
+    private static final long EARLIEST_NUMBER = 0;
+    private static final long LATEST_NUMBER = Long.MAX_VALUE;
+
+    /** Starts at the oldest message that is still available. */
+    public static final StartAt EARLIEST = new StartAt(EARLIEST_NUMBER);
+
+    /** Starts with the messages that are published from now on. */
+    public static final StartAt LATEST = new StartAt(LATEST_NUMBER);
+
+    public StartAt {
+        if (number < 0) {
+            throw new IllegalArgumentException("the first message number must not be negative, was " + number);
+        }
+    }
+
+    /** Whether this is a specific message number. */
+    boolean isNumber() {
+        return number != EARLIEST_NUMBER && number != LATEST_NUMBER;
+    }
+
+    /** Whether this is {@link #LATEST}. */
+    public boolean isLatest() {
+        return number == LATEST_NUMBER;
+    }
+}

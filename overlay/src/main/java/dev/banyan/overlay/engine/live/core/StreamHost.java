@@ -1,0 +1,18 @@
+package dev.banyan.overlay.engine.live.core;
+
+/**
+ * Executes the effects of a {@link LiveCore}, the state machine of a group's publish/subscribe streams. An
+ * <em>input</em> is a call of that state machine, and an <em>effect</em> is an action that the call requests, such as
+ * sending a frame. While it executes an effect, the host may queue further inputs in the {@link LiveFeed}.
+ */
+public interface StreamHost extends LiveEffect.Visitor {
+    /** Called when all queued inputs and their effects have been processed. */
+    void settled();
+
+    /**
+     * Returns the total time for which this process has been paused. {@code nowNanos} is a reading of the node's clock,
+     * which stands still during pauses; the result is how far that reading is behind a monotonic clock that keeps
+     * running.
+     */
+    long pausedNanos(long nowNanos);
+}

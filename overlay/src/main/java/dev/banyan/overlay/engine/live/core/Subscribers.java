@@ -1,0 +1,298 @@
+package dev.banyan.overlay.engine.live.core;
+
+import java.util.Iterator;
+import java.util.List;
+import java.util.function.Predicate;
+
+/**
+ * Manages the local subscriptions, and starts and ends their reading of each <em>stream</em> (the messages of one
+ * publisher on one topic). A subscription reads from the stream's <em>log</em>, the bytes that this node stores. Ended
+ * streams move to the {@link Archive}; messages that are missing there are requested from neighbours in a
+ * <em>search</em> ({@link Fetches}).
+ *
+ * <p>A subscription is <em>ready</em> once all existing streams of its topic are known. It then receives every message
+ * that is published later.
+ */
+final class Subscribers {
+    /** The maximum number of searches that run for one subscription at a time. */
+    private static final int FETCHES_MAX = 32;
+
+    final PendingCounts pendingCounts;
+
+    private final LiveState state;
+    private final LiveReports reports;
+
+    Subscribers(LiveState state, LiveReports reports) {
+        this.reports = reports;
+        this.state = state;
+        this.pendingCounts = new PendingCounts(state);
+    }
+
+    void subscribed(long number, String name, StartAt start, SlowPolicy policy, Predicate<StreamId> refuses) {
+        if (state.subscriptions.size() >= state.settings.subscriptionLimit()) {
+            state.refuse("subscription to " + TopicFilter.display(name), "subscription-limit");
+            fail(
+                    number,
+                    "this node has reached its limit of " + state.settings.subscriptionLimit()
+                            + " subscriptions (banyan.live.subscription-limit)");
+            return;
+        }
+        TopicState topic = state.topic(name);
+        if (topic == null) {
+            fail(
+                    number,
+                    "this node has reached its limit of " + state.settings.topicLimit()
+                            + " topics (banyan.live.topic-limit)");
+            return;
+        }
+        SubscriptionState subscription = new SubscriptionState(state, number, topic, start, policy);
+        subscription.refuses = refuses;
+        state.subscriptions.put(subscription.number, subscription);
+        topic.subscriptions.put(subscription.number, subscription);
+        state.touch(topic);
+        for (TopicState covered : topic.covered()) {
+            attach(subscription, covered);
+        }
+        if (!start.isLatest()) {
+            for (StreamState stream : state.archive.offered()) {
+                if (topic.covers(stream.id.topic())) {
+                    owe(subscription, stream);
+                }
+            }
+        }
+    }
+
+    private void attach(SubscriptionState subscription, TopicState topic) {
+        topic.subscriptions.put(subscription.number, subscription);
+        state.touch(topic);
+        for (StreamState stream : topic.streams.values()) {
+            if (stream.held) {
+                begin(subscription, stream);
+            }
+            state.touch(stream);
+        }
+    }
+
+    /** Fails the local subscriptions to a wildcard pattern. */
+    void failAll(TopicState pattern, String reason) {
+        for (long number : List.copyOf(pattern.subscriptions.keySet())) {
+            unsubscribed(number);
+            fail(number, reason);
+        }
+    }
+
+    private void fail(long subscription, String reason) {
+        state.emit(new LiveEffect.SubscriptionFailed(subscription, reason));
+    }
+
+    void unsubscribed(long number) {
+        SubscriptionState subscription = state.subscriptions.remove(number);
+        if (subscription == null) {
+            return;
+        }
+        pendingCounts.cancelled(subscription);
+        subscription.topic.subscriptions.remove(number);
+        state.touch(subscription.topic);
+        for (TopicState match : subscription.topic.matches) {
+            match.subscriptions.remove(number);
+            state.touch(match);
+            match.streams.values().forEach(state::touch);
+        }
+        for (Cursor cursor : subscription.cursors.values()) {
+            cursor.close();
+            cursor.stream.subscribers.remove(cursor);
+            state.touch(cursor.stream);
+        }
+        subscription.cursors.clear();
+        state.catchingUp.remove(subscription);
+    }
+
+    void granted(long number, long bytes) {
+        SubscriptionState subscription = state.subscriptions.get(number);
+        if (subscription != null) {
+            subscription.granted(state, bytes);
+            subscription.pump(state);
+        }
+    }
+
+    /**
+     * Makes the topic's subscriptions start reading a stream. Called when this node has created a log for the stream,
+     * or when an ended stream continues, for example because its publisher's node has returned to the group.
+     */
+    void streamBegan(StreamState stream) {
+        if (stream.held) {
+            stream.topic.subscriptions.values().forEach(subscription -> begin(subscription, stream));
+        }
+    }
+
+    private void begin(SubscriptionState subscription, StreamState stream) {
+        if (subscription.hasStarted(stream)) {
+            return;
+        }
+        if (subscription.refuses.test(stream.id)) {
+            stream.refusedHere = true;
+            reports.demoted(state.self, stream);
+        }
+        if (subscription.needsReadinessFor(stream)) {
+            subscription.deferred.add(stream);
+        } else if (subscription.isFlooded()) {
+            subscription.deferred.add(stream);
+            stream.skippedHere = true;
+            reports.demoted(state.self, stream);
+        } else {
+            Cursor cursor = subscription.open(state, stream);
+            if (subscription.policy != SlowPolicy.BLOCK && subscription.isOverdue(state.nowNanos)) {
+                subscription.demote(state, cursor);
+                reports.demoted(state.self, stream);
+            }
+        }
+    }
+
+    /**
+     * Queues an archived stream for the subscriptions that want some of its messages and are not reading it; {@link
+     * #catchUp} later starts the search for those messages. If this node cannot tell whether a ready subscription has
+     * already read the stream ({@link StreamState#doubtfulForSerial}), the stream is not queued for that subscription.
+     * The subscription is instead notified that it may have missed messages.
+     */
+    void owe(StreamState stream) {
+        for (TopicState topic : state.patterns.covering(stream.id.topic())) {
+            topic.subscriptions.values().forEach(subscription -> owe(subscription, stream));
+        }
+    }
+
+    private void owe(SubscriptionState subscription, StreamState stream) {
+        if (!subscription.lacks(stream)
+                || (stream.search != null && stream.search.subscriptions.contains(subscription))) {
+            return;
+        }
+        if (subscription.serial <= stream.doubtfulForSerial && subscription.ready) {
+            subscription.interrupt(state);
+        } else {
+            subscription.owed.add(stream);
+            state.catchingUp.add(subscription);
+        }
+    }
+
+    /**
+     * Starts the streams that {@link #begin} postponed, for each subscription that is now ready. They stay postponed if
+     * the subscription has reached its limit on streams started without flow-control credit ({@link
+     * SubscriptionState#isFlooded}). For each subscription that has credit, also starts searches for its queued
+     * archived streams.
+     */
+    void catchUp() {
+        while (!state.catchingUp.isEmpty()) {
+            SubscriptionState subscription = state.catchingUp.iterator().next();
+            state.catchingUp.remove(subscription);
+            subscription.pump(state);
+            if (subscription.ready && !subscription.isFlooded()) {
+                beginDeferred(subscription);
+            }
+            Iterator<StreamState> owed = subscription.owed.iterator();
+            while (owed.hasNext() && subscription.roomBytes() > 0 && subscription.fetching.size() < FETCHES_MAX) {
+                StreamState stream = owed.next();
+                owed.remove();
+                subscription.fetching.add(stream);
+                stream.search().subscriptions.add(subscription);
+                state.touch(stream);
+            }
+        }
+    }
+
+    private void beginDeferred(SubscriptionState subscription) {
+        List<StreamState> deferred = List.copyOf(subscription.deferred);
+        subscription.deferred.clear();
+        for (StreamState stream : deferred) {
+            stream.skippedHere = stream.topic.subscriptions.values().stream()
+                    .anyMatch(other -> other.ready && other.deferred.contains(stream));
+            begin(subscription, stream);
+            state.touch(stream);
+        }
+    }
+
+    /**
+     * Starts a subscription on an archived stream whose search has ended. If this node has no log of the stream,
+     * starting it only notifies the subscription of the missing messages. That is done only if the subscription was
+     * {@linkplain SubscriptionState#isPromised guaranteed} these messages, or asked to start at a specific message
+     * number.
+     */
+    void beginArchived(SubscriptionState subscription, StreamState stream) {
+        boolean wantsGap = subscription.isPromised(stream) || subscription.start.isNumber();
+        if (subscription.lacks(stream) && (stream.held || wantsGap)) {
+            subscription.open(state, stream);
+        }
+    }
+
+    /**
+     * Prepares the subscriptions that are reading an ended stream to continue from the {@link Archive}. Returns false
+     * if a subscription still needs the log and the archive has no room to protect the log from eviction. The stream
+     * must then not be archived yet.
+     */
+    boolean releaseToArchive(StreamState stream) {
+        if (!stream.subscribers.isEmpty() && !state.archive.canPin(stream) && !releaseReaders(stream)) {
+            return false;
+        }
+        for (Cursor cursor : stream.subscribers) {
+            ((SubscriptionState) cursor.outlet).addToBacklog(state, cursor);
+        }
+        for (SubscriptionState subscription : stream.topic.subscriptions.values()) {
+            if (subscription.deferred.remove(stream)) {
+                owe(subscription, stream);
+            }
+        }
+        return true;
+    }
+
+    /**
+     * Returns true if no subscription needs the stream's log any more. Each subscription that still needs the log is
+     * marked as having too many unread ended streams, so that its {@link SlowPolicy} (what happens to a subscriber that
+     * reads too slowly) applies.
+     */
+    private boolean releaseReaders(StreamState stream) {
+        boolean free = true;
+        for (Cursor cursor : stream.subscribers) {
+            SubscriptionState subscription = (SubscriptionState) cursor.outlet;
+            if (cursor.available() <= 0) {
+                // This reader has read all bytes that this node has, so it must not prevent the stream from being
+                // archived.
+                cursor.demoted = true;
+            } else if (cursor.gates()) {
+                subscription.addToBacklog(state, cursor);
+                subscription.congest(state);
+                free = false;
+            }
+        }
+        return free;
+    }
+
+    /** Ends the stream for each subscription that has read up to its end. */
+    void endWhoIsDone(StreamState stream) {
+        if (!stream.isEnded()) {
+            return;
+        }
+        for (int i = stream.subscribers.size() - 1; i >= 0; i--) {
+            Cursor cursor = stream.subscribers.get(i);
+            if (cursor.offset >= stream.end) {
+                ((SubscriptionState) cursor.outlet).ended(state, cursor);
+            }
+        }
+    }
+
+    /**
+     * Marks the topic's subscriptions as ready and notifies them, because all existing streams of the topic are now
+     * known.
+     */
+    void synced(TopicState topic) {
+        topic.synced = true;
+        for (SubscriptionState subscription : topic.subscriptions.values()) {
+            // A subscription to a wildcard pattern becomes ready only when this method is called for the pattern, not
+            // when it is called for a topic that the pattern matches.
+            if (!subscription.ready && subscription.topic == topic) {
+                subscription.becomeReady(state);
+                state.emit(new LiveEffect.SubscriptionReady(subscription.number));
+                if (state.earlyDrops.affects(subscription)) {
+                    subscription.interrupt(state);
+                }
+            }
+        }
+    }
+}

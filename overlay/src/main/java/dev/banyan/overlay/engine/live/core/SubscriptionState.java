@@ -1,0 +1,438 @@
+package dev.banyan.overlay.engine.live.core;
+
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A local subscription to a topic or a wildcard pattern. It has one {@link Cursor} (read position) per <em>stream</em>,
+ * the sequence of one publisher's messages. It is given bytes as far as the application has granted flow-control
+ * credit.
+ *
+ * <p>The subscription is <em>ready</em> once all existing streams of its topic are known. A <em>gap</em> is a
+ * notification of a range of missing messages. A stream is <em>archived</em> once it has ended and has moved from the
+ * table of active streams to the {@link Archive}. The <em>backlog</em> consists of the ended streams that stay in
+ * memory because this subscription has yet to read them. It becomes <em>full</em> when it reaches its limit on streams
+ * or exceeds its limit on bytes, or when the archive has no room for one of its streams.
+ */
+final class SubscriptionState extends Outlet {
+    /** The backlog may occupy {@code 1 / BACKLOG_SHARE} of the memory that all streams share. */
+    private static final int BACKLOG_SHARE = 4;
+
+    final long number;
+    final TopicState topic;
+    final StartAt start;
+    final SlowPolicy policy;
+    final LinkedHashMap<StreamId, Cursor> cursors = new LinkedHashMap<>();
+    /**
+     * Whether the subscription is ready. The application has then been notified that it will miss no message published
+     * from now on.
+     */
+    boolean ready;
+
+    /**
+     * Selects the streams whose messages the application will reject. These streams are still delivered, but the
+     * acknowledgements that their publishers receive do not count this member as a recipient.
+     */
+    Predicate<StreamId> refuses = stream -> false;
+
+    /** For each stream, the latest gap that has not been reported yet. */
+    private final LinkedHashMap<StreamId, LiveEffect.GapFound> gaps = new LinkedHashMap<>();
+
+    /**
+     * For each stream that was not yet being read when the subscription became ready, the last message known at that
+     * time.
+     */
+    private final LinkedHashMap<StreamId, Long> lastThen = new LinkedHashMap<>();
+
+    /**
+     * For each stream that was reported as ended because its publisher's node was no longer in the group ({@link
+     * EndCause#LOST}), the position of that end. Reading resumes there if the stream continues. The size of the map is
+     * bounded by {@code banyan.live.tombstone-limit}.
+     */
+    private final LinkedHashMap<StreamId, StreamPosition> lostAt = new LinkedHashMap<>();
+
+    /** The unarchived streams to start once the subscription is ready and not {@linkplain #isFlooded flooded}. */
+    final LinkedHashSet<StreamState> deferred = new LinkedHashSet<>();
+
+    /**
+     * The archived streams that are still to be read. They move to {@link #fetching} when this node starts to look for
+     * their messages, in its own archive or those of its neighbours.
+     */
+    final LinkedHashSet<StreamState> owed = new LinkedHashSet<>();
+
+    final LinkedHashSet<StreamState> fetching = new LinkedHashSet<>();
+
+    /** Orders the subscriptions of this node by age. */
+    final long serial;
+
+    /** The time at which the subscription became ready, in {@link LiveState#elapsedNanos}. */
+    long readyNanos;
+
+    /**
+     * Whether the subscription became ready while this node was the root. A parent normally sends the topic's {@link
+     * EarlyDrops} (notices of streams that were dropped from an archive early) before a subscription becomes ready. The
+     * root has no parent, so it may learn of such a drop only later. The subscription is then {@linkplain #interrupt
+     * notified} that it may have missed messages, and this flag is cleared.
+     */
+    boolean readyAtRoot;
+
+    private final LiveSettings settings;
+    private final MessageTurns turns;
+    private long grantedBytes;
+    private long deliveredBytes;
+    private long deliveredNanos;
+
+    /** The number of streams in the backlog. */
+    private int backlogCount;
+
+    private long backlogBytes;
+    private long congestedNanos = LiveState.NEVER;
+    private boolean demotionTold;
+    private int startsWithoutCredit;
+    private long interruptedNanos = LiveState.NEVER;
+    private boolean interruptionPending;
+
+    SubscriptionState(LiveState state, long number, TopicState topic, StartAt start, SlowPolicy policy) {
+        this.number = number;
+        this.topic = topic;
+        this.start = start;
+        this.policy = policy;
+        this.serial = ++state.subscriptionSerial;
+        this.settings = state.settings;
+        this.turns = new MessageTurns(settings);
+    }
+
+    // ---- start position
+
+    void becomeReady(LiveState state) {
+        ready = true;
+        readyAtRoot = state.root;
+        readyNanos = state.elapsedNanos();
+        for (TopicState covered : topic.covered()) {
+            for (StreamState stream : covered.streams.values()) {
+                if (!cursors.containsKey(stream.id)) {
+                    lastThen.put(stream.id, stream.lastNumber());
+                }
+            }
+        }
+        state.catchingUp.add(this);
+    }
+
+    /**
+     * Whether the stream cannot be started before the subscription is ready. This is the case if the publisher is on
+     * another node, and the subscription starts at a message number beyond the next one that this node expects. The
+     * start position then depends on how far the publisher has really got, which the parent reports just before the
+     * subscription becomes ready. A stream whose publication times are unknown ({@link Timeline#dated}) is started
+     * without waiting.
+     */
+    boolean needsReadinessFor(StreamState stream) {
+        return !ready && !stream.local && stream.timeline.dated && start.number() > stream.lastNumber() + 1;
+    }
+
+    boolean hasStarted(StreamState stream) {
+        return cursors.containsKey(stream.id) || (serial <= stream.closedForSerial && !lostAt.containsKey(stream.id));
+    }
+
+    /** Whether the subscription has not started to read this ended stream, but wants some of its messages. */
+    boolean lacks(StreamState stream) {
+        return !hasStarted(stream) && firstWanted(stream) <= stream.lastOfAll.number();
+    }
+
+    /**
+     * Whether the subscription must be given either the messages of this ended stream or a gap. This is the case if
+     * some of the messages were published after the subscription became ready, or if the subscription was reading the
+     * stream when it ended with {@link EndCause#LOST}.
+     */
+    boolean isPromised(StreamState stream) {
+        return lostAt.containsKey(stream.id) || lastBeforeReady(stream) < stream.lastOfAll.number();
+    }
+
+    private long lastBeforeReady(StreamState stream) {
+        return ready
+                ? Math.max(lastThen.getOrDefault(stream.id, 0L), stream.timeline.numberBefore(readyNanos))
+                : stream.lastNumber();
+    }
+
+    /**
+     * Whether this node cannot tell which of the stream's messages predate the subscription. This happens if the stream
+     * existed before the subscription became ready, and its publication times are unknown. The last message number that
+     * a neighbour has announced for the stream does not help, because a node of an older version announces none for a
+     * stream that it does not store.
+     */
+    private boolean isOfUnknownAge(StreamState stream) {
+        return !stream.timeline.dated && (!ready || lastThen.containsKey(stream.id));
+    }
+
+    /** Returns the number of the first message that the subscription wants. */
+    long firstWanted(StreamState stream) {
+        StreamPosition lost = lostAt.get(stream.id);
+        if (lost != null) {
+            return lost.number() + 1;
+        }
+        long before = lastBeforeReady(stream);
+        if (!start.isNumber()) {
+            return start.isLatest() ? before + 1 : 1;
+        }
+        if (stream.inherited && !stream.timeline.dated) {
+            before = stream.lastNumber();
+        }
+        // If this publisher had not reached the start number when the subscription became ready, assume that the number
+        // refers to another publisher, and read this stream from its first message. Use the start number anyway if the
+        // publisher's progress at that time is unknown, or if the stream is archived and has no message that was
+        // published after that time.
+        boolean applies =
+                start.number() <= before + 1 || isOfUnknownAge(stream) || (stream.retired && !isPromised(stream));
+        return applies ? start.number() : 1;
+    }
+
+    /**
+     * Starts reading a stream. If the stream has ended and this node stores none of its bytes, all wanted messages
+     * become a gap.
+     */
+    Cursor open(LiveState state, StreamState stream) {
+        long from = firstWanted(stream);
+        StreamPosition at = stream.held ? stream.boundaryBefore(from) : stream.lastOfAll;
+        StreamPosition lost = lostAt.remove(stream.id);
+        if (lost != null) {
+            at = lost.compareTo(at) > 0 ? lost : at;
+            from = LiveEffect.StreamStarted.GO_ON;
+        } else if (!start.isNumber()) {
+            long skipped = isOfUnknownAge(stream) ? at.number() : Math.min(at.number(), lastBeforeReady(stream));
+            from = Math.max(from, skipped + 1);
+        }
+        lastThen.remove(stream.id);
+        Cursor cursor = new Cursor(stream, this, null);
+        cursor.openAt(at.offset(), Long.MAX_VALUE);
+        cursors.put(stream.id, cursor);
+        stream.subscribers.add(cursor);
+        startsWithoutCredit = roomBytes() > 0 ? 0 : startsWithoutCredit + 1;
+        state.emit(new LiveEffect.StreamStarted(number, stream.id, at, from));
+        return cursor;
+    }
+
+    void fetched(LiveState state, StreamState stream) {
+        if (fetching.remove(stream)) {
+            state.catchingUp.add(this);
+        }
+    }
+
+    // ---- slow readers
+
+    void addToBacklog(LiveState state, Cursor cursor) {
+        if (cursor.backlogBytes == 0 && cursor.gates() && cursor.available() > 0) {
+            cursor.backlogBytes = Archive.cost(cursor.stream, cursor.stream.have - cursor.stream.stored);
+            backlogBytes += cursor.backlogBytes;
+            backlogCount++;
+            if (exceedsQuota()) {
+                congest(state);
+            }
+        }
+    }
+
+    private boolean exceedsQuota() {
+        return backlogCount >= settings.streamLimit() || backlogBytes > settings.sharedBytes() / BACKLOG_SHARE;
+    }
+
+    void congest(LiveState state) {
+        if (congestedNanos == LiveState.NEVER) {
+            congestedNanos = state.nowNanos;
+        }
+    }
+
+    /**
+     * Whether the policy is {@link SlowPolicy#BLOCK} and the backlog is full. In its progress reports towards the root,
+     * this node then counts only the bytes that the subscription has read, instead of all the bytes that the node has
+     * received. This delays the acknowledgements to the publishers.
+     */
+    boolean holdsBack() {
+        return policy == SlowPolicy.BLOCK && congestedNanos != LiveState.NEVER;
+    }
+
+    /**
+     * Whether the backlog is full, and {@code banyan.live.slow-grace} has passed since it became full or since the last
+     * delivery, whichever was earlier.
+     */
+    boolean isOverdue(long nowNanos) {
+        return congestedNanos != LiveState.NEVER
+                && nowNanos - Math.min(congestedNanos, deliveredNanos)
+                        >= settings.slowGrace().toNanos();
+    }
+
+    /**
+     * Whether the start of further streams must be postponed. Each start queues a notification for the application, so
+     * the number of starts is limited while the subscription has no credit. Never true under {@link SlowPolicy#BLOCK}.
+     */
+    boolean isFlooded() {
+        return policy != SlowPolicy.BLOCK && roomBytes() <= 0 && startsWithoutCredit >= settings.tombstoneLimit();
+    }
+
+    /**
+     * Applies the {@link SlowPolicy} to a stream that starts while the subscription {@linkplain #isOverdue is overdue}:
+     * the stream does not wait for this subscription.
+     */
+    void demote(LiveState state, Cursor cursor) {
+        cursor.demoted = true;
+        if (!demotionTold) {
+            demotionTold = true;
+            tellTooSlow(state, cursor.stream, state.nowNanos - Math.min(congestedNanos, deliveredNanos));
+        }
+    }
+
+    void tellTooSlow(LiveState state, StreamState stream, long stalledNanos) {
+        state.counters.demotions++;
+        state.emit(
+                policy == SlowPolicy.DISCONNECT
+                        ? new LiveEffect.SubscriptionCut(number, stream.id)
+                        : new LiveEffect.SubscriberDemoted(number, stream.id, stalledNanos));
+    }
+
+    /**
+     * Returns whether a cursor that stalls its stream is <em>excused</em>, which means that it must not be treated as
+     * slow. A cursor can be excused only while it waits for permission from {@link MessageTurns}, which limits the
+     * number of partially delivered messages.
+     *
+     * <p>If the subscription has been given nothing for half of {@code banyan.live.slow-grace}, the cursor is excused
+     * only if the subscription has credit. This method then also lets one waiting cursor proceed, which resolves the
+     * following deadlock. Two subscriptions have begun messages of the same streams in a different order, and each
+     * stalls the streams whose messages the other needs to finish.
+     */
+    boolean excuse(LiveState state, Cursor cursor) {
+        if (!turns.isWaiting(cursor)) {
+            return false;
+        }
+        boolean idle = state.nowNanos - deliveredNanos >= settings.slowGrace().toNanos() / 2;
+        if (idle && roomBytes() > 0) {
+            state.touch(turns.admitLowest().stream);
+            deliveredNanos = state.nowNanos;
+            return true;
+        }
+        return !idle;
+    }
+
+    // ---- notifications
+
+    /**
+     * Notifies the application that it may have missed messages, unless the subscription is not ready yet. These
+     * notifications are coalesced while the subscription has no credit.
+     */
+    void interrupt(LiveState state) {
+        if (ready && interruptedNanos != state.nowNanos) {
+            interruptedNanos = state.nowNanos;
+            interruptionPending = true;
+            tellGaps(state);
+        }
+    }
+
+    void granted(LiveState state, long bytes) {
+        grantedBytes = Math.max(grantedBytes, bytes);
+        if (!owed.isEmpty() || !deferred.isEmpty()) {
+            state.catchingUp.add(this);
+        }
+        tellGaps(state);
+        for (Cursor cursor : cursors.values()) {
+            // A cursor is demoted if it was so slow that its stream no longer waits for it. A delivery normally ends
+            // the demotion. If a gap has moved the cursor to the end of the available bytes, there is nothing to
+            // deliver, so end the demotion here.
+            if (cursor.demoted && roomBytes() > 0 && cursor.offset >= cursor.stream.have) {
+                cursor.demoted = false;
+                state.touch(cursor.stream);
+            }
+        }
+    }
+
+    /**
+     * Reports a gap. A stream's gaps are coalesced while the subscription has no credit, so that they do not accumulate
+     * for a stuck reader.
+     */
+    void missed(LiveState state, LiveEffect.GapFound gap) {
+        gaps.put(gap.stream(), gap);
+        tellGaps(state);
+    }
+
+    private void tellGaps(LiveState state) {
+        if (roomBytes() > 0) {
+            gaps.values().forEach(state::emit);
+            gaps.clear();
+            if (interruptionPending) {
+                interruptionPending = false;
+                state.emit(new LiveEffect.SubscriptionInterrupted(number));
+            }
+        }
+    }
+
+    /** Reports the unread rest of an ended stream as a gap, and ends the stream. */
+    void abandon(LiveState state, Cursor cursor, GapReason reason) {
+        StreamState stream = cursor.stream;
+        if (cursor.offset < stream.end) {
+            missed(state, new LiveEffect.GapFound(number, stream.id, stream.lastOfAll, reason));
+        }
+        ended(state, cursor);
+    }
+
+    /** Ends a stream that the subscription has read or skipped to its end. */
+    void ended(LiveState state, Cursor cursor) {
+        ended(state, cursor, cursor.stream.lastOfAll, cursor.stream.endCause);
+    }
+
+    void ended(LiveState state, Cursor cursor, StreamPosition last, EndCause cause) {
+        StreamState stream = cursor.stream;
+        stream.subscribers.remove(cursor);
+        cursor.close();
+        dequeue(cursor);
+        turns.remove(cursor);
+        state.catchingUp.add(this);
+        if (cursor.backlogBytes > 0) {
+            backlogBytes -= cursor.backlogBytes;
+            backlogCount--;
+            if (!exceedsQuota()) {
+                congestedNanos = LiveState.NEVER;
+                demotionTold = false;
+            }
+        }
+        if (cause == EndCause.LOST) {
+            lostAt.put(stream.id, last);
+            if (lostAt.size() > settings.tombstoneLimit()) {
+                lostAt.remove(lostAt.keySet().iterator().next());
+            }
+        }
+        LiveEffect gap = gaps.remove(stream.id);
+        if (gap != null) {
+            state.emit(gap);
+        }
+        cursors.remove(stream.id);
+        state.emit(new LiveEffect.StreamEnded(number, stream.id, cause));
+    }
+
+    @Override
+    long roomBytes() {
+        return grantedBytes - deliveredBytes;
+    }
+
+    @Override
+    int allow(Cursor cursor, int bytes) {
+        return turns.take(cursor, bytes, cursors.size());
+    }
+
+    @Override
+    @Nullable
+    Cursor admitNext(boolean idle) {
+        return turns.next(idle);
+    }
+
+    @Override
+    boolean mayOverrun() {
+        return false;
+    }
+
+    @Override
+    void take(LiveState state, Cursor cursor, int bytes) {
+        deliveredBytes += bytes;
+        deliveredNanos = state.nowNanos;
+        if (cursor.demoted) {
+            cursor.forgive(bytes, state.nowNanos, state.settings);
+        }
+        state.emit(new LiveEffect.Deliver(number, cursor.stream.id, cursor.offset, bytes));
+    }
+}

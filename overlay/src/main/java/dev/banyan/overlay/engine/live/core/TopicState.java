@@ -1,0 +1,168 @@
+package dev.banyan.overlay.engine.live.core;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state of one topic at this node: its streams (one sequence of messages per publisher), and the subscriptions and
+ * neighbours that want it. A pattern (a topic name with wildcards) is tracked by the same class, under its {@link
+ * TopicFilter#key}. For a pattern, {@link #streams} and {@link #parents} are always empty. A neighbour is identified by
+ * its <em>link number</em>, the {@link PeerLink#number} of the connection to it.
+ */
+final class TopicState {
+    final String name;
+
+    /** The parsed pattern; null for a topic. */
+    final @Nullable TopicFilter filter;
+
+    /** For a topic that has streams, the patterns that match it. */
+    final List<TopicState> patterns = new ArrayList<>(0);
+
+    /** For a pattern, the matching topics that have streams. */
+    final LinkedHashSet<TopicState> matches = new LinkedHashSet<>();
+
+    final TreeMap<StreamId, StreamState> streams = new TreeMap<>();
+
+    /** The local subscriptions by number, including those to the matching {@link #patterns}. */
+    final TreeMap<Long, SubscriptionState> subscriptions = new TreeMap<>();
+    /** The subscriber count that each child has reported for its subtree, by link number. */
+    final TreeMap<Integer, SubscriberCount> children = new TreeMap<>();
+    /**
+     * The link numbers of the parents that have requested the topic for members outside this subtree. There can be
+     * several, because a former parent stays in the set until its link closes.
+     */
+    final TreeSet<Integer> parents = new TreeSet<>();
+    /**
+     * Whether this node knows all streams of the topic that existed when the node began to want the topic. Only then
+     * does it notify subscriptions that they will receive every message published from now on.
+     */
+    boolean synced;
+
+    /**
+     * Whether this node keeps receiving the topic on behalf of subscribers that are cut off from the tree and may
+     * return.
+     */
+    boolean kept;
+
+    /** Whether this node still counts as a subscriber after a cancellation; see {@link PendingCounts}. */
+    boolean isCountPending;
+
+    TopicState(String name) {
+        this.name = name;
+        this.filter = TopicFilter.ofKey(name);
+    }
+
+    boolean isPattern() {
+        return filter != null;
+    }
+
+    /** Whether this is a pattern that matches the name. */
+    boolean matches(String topic) {
+        return filter != null && filter.matches(topic);
+    }
+
+    /** Returns the topics whose streams a subscriber of this topic or pattern receives. */
+    Collection<TopicState> covered() {
+        return isPattern() ? matches : List.of(this);
+    }
+
+    /** Whether a subscriber of this topic or pattern receives the topic with the given name. */
+    boolean covers(String topic) {
+        return name.equals(topic) || matches(topic);
+    }
+
+    /** Whether this topic, or a pattern that matches it, is {@link #kept}. */
+    boolean isKept() {
+        for (int i = 0; i < patterns.size(); i++) {
+            if (patterns.get(i).kept) {
+                return true;
+            }
+        }
+        return kept;
+    }
+
+    boolean isWantedHere() {
+        return !subscriptions.isEmpty() || isCountPending;
+    }
+
+    /** Whether this node, or a neighbour other than the one on the given link, wants the topic. */
+    boolean isWantedBesides(int link) {
+        if (kept || isWantedHere() || anyOther(children.keySet(), link) || anyOther(parents, link)) {
+            return true;
+        }
+        for (int i = 0; i < patterns.size(); i++) {
+            if (patterns.get(i).isWantedBesides(link)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Whether anybody wants the topic, as far as this node knows. */
+    boolean isWanted() {
+        if (kept || isWantedHere() || !children.isEmpty() || !parents.isEmpty()) {
+            return true;
+        }
+        for (int i = 0; i < patterns.size(); i++) {
+            if (patterns.get(i).isWanted()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    boolean isWantedThrough(int link) {
+        if (children.containsKey(link) || parents.contains(link)) {
+            return true;
+        }
+        for (int i = 0; i < patterns.size(); i++) {
+            if (patterns.get(i).isWantedThrough(link)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /**
+     * Whether the subtree of the child on the given link contains a subscription with the policy {@link
+     * SlowPolicy#BLOCK}, for which publishers wait however slow it is.
+     */
+    boolean isBlockedThrough(int link) {
+        SubscriberCount audience = children.get(link);
+        return (audience != null && audience.blocking())
+                || patterns.stream().anyMatch(pattern -> pattern.isBlockedThrough(link));
+    }
+
+    private static boolean anyOther(Set<Integer> links, int link) {
+        return links.size() > (links.contains(link) ? 1 : 0);
+    }
+
+    /**
+     * Returns the number of subscribing members in this node's subtree. The children's counts for matching patterns are
+     * not added, because a member with overlapping patterns would be counted twice. Instead, a member that subscribes
+     * to a matching pattern also reports itself as a subscriber of the topic, as soon as it knows one of the topic's
+     * streams.
+     */
+    SubscriberCount audience() {
+        int members = isWantedHere() ? 1 : 0;
+        boolean blocking = false;
+        for (SubscriptionState own : subscriptions.values()) {
+            blocking |= own.policy == SlowPolicy.BLOCK;
+        }
+        for (SubscriberCount child : children.values()) {
+            members = Math.min(SubscriberCount.MEMBERS_MAX, members + child.members());
+            blocking |= child.blocking();
+        }
+        return new SubscriberCount(name, members, blocking);
+    }
+
+    boolean isUnused() {
+        return streams.isEmpty() && !isWanted();
+    }
+}

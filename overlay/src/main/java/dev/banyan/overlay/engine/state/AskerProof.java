@@ -1,0 +1,67 @@
+package dev.banyan.overlay.engine.state;
+
+import dev.banyan.overlay.base.digest.FieldReader;
+import dev.banyan.overlay.base.digest.FieldWriter;
+import dev.banyan.overlay.base.digest.Sha256;
+import dev.banyan.overlay.engine.state.core.StateMessage;
+import dev.banyan.overlay.engine.state.core.Value;
+import dev.banyan.overlay.net.security.MessageSignatures.Kind;
+import dev.banyan.overlay.net.security.MessageSignatures.Verdict;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * An asker's signature of an earlier query and of the challenges that it has received for it. It is the content of a query of its own, whose
+ * responses are those of the challenging responders.
+ *
+ * @param queryId of the earlier query
+ * @param tokens one {@link #token} for each responder
+ */
+record AskerProof(long queryId, String asker, List<Value> tokens, Value proof) {
+    static final String TOPIC = QueryService.RESERVED + "asker-proof";
+
+    /** So that a proof and its recipients fit into a message. */
+    static final int TOKENS_MAX = 512;
+
+    private static final int TOKEN_BYTES = 16;
+
+    /** Includes the member, so that one cannot obtain a signature of another's challenge. */
+    static Value token(String member, Value challenge) {
+        byte[] both = new FieldWriter().text(member).bytes(challenge.bytes()).toBytes();
+        return new Value(Arrays.copyOf(Sha256.create().digest(both), TOKEN_BYTES));
+    }
+
+    /** @param carrierId the ID of the query that carries the proof */
+    static AskerProof sign(QuerySignatures signatures, StateMessage.Asked query, long carrierId, List<Value> tokens) {
+        byte[] proof = signatures.sign(Kind.QUERY, statement(query, carrierId, tokens));
+        return new AskerProof(query.id(), signatures.self(), tokens, new Value(proof));
+    }
+
+    Verdict verify(QuerySignatures signatures, StateMessage.Asked query, long carrierId) {
+        return signatures.verify(Kind.QUERY, asker, statement(query, carrierId, tokens), proof);
+    }
+
+    private static byte[] statement(StateMessage.Asked query, long carrierId, List<Value> tokens) {
+        return new FieldWriter()
+                .bytes(QuerySignatures.digest(query))
+                .number(carrierId)
+                .list(tokens, (out, token) -> out.bytes(token.bytes()))
+                .toBytes();
+    }
+
+    Value encode() {
+        return new Value(new FieldWriter()
+                .number(queryId)
+                .text(asker)
+                .list(tokens, (out, token) -> out.bytes(token.bytes()))
+                .bytes(proof.bytes())
+                .toBytes());
+    }
+
+    /** @throws IllegalArgumentException if the content is malformed */
+    static AskerProof decode(Value content) {
+        FieldReader in = new FieldReader(content.bytes());
+        return new AskerProof(
+                in.number(), in.text(), in.list(TOKENS_MAX, one -> new Value(one.bytes())), new Value(in.bytes()));
+    }
+}

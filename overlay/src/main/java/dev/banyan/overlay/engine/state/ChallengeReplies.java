@@ -1,0 +1,85 @@
+package dev.banyan.overlay.engine.state;
+
+import dev.banyan.overlay.engine.state.core.StateMessage;
+import dev.banyan.overlay.engine.state.core.Value;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/**
+ * Signs one query of this node for the responders that challenge it. Each {@link AskerProof} travels over the whole tree, so challenges are
+ * gathered, for twice as long each time. They do not wait for the end of the query, which one silent member delays until the timeout. Thread-safe.
+ */
+final class ChallengeReplies {
+    private static final long FIRST_PAUSE_MILLIS = 10;
+
+    private final QuerySignatures signatures;
+    private final StateMessage.Asked query;
+    private final Executor executor;
+    private final Function<StateMessage.Asked, CompletableFuture<?>> send;
+    private final long startNanos = System.nanoTime();
+    private final List<CompletableFuture<?>> batches = new ArrayList<>();
+    private SortedMap<String, Value> tokens = new TreeMap<>();
+    private CompletableFuture<Boolean> due = new CompletableFuture<>();
+    private long pauseMillis = FIRST_PAUSE_MILLIS;
+
+    /** @param send sends a query; its result completes when that has ended */
+    ChallengeReplies(
+            QuerySignatures signatures,
+            StateMessage.Asked query,
+            Executor executor,
+            Function<StateMessage.Asked, CompletableFuture<?>> send) {
+        this.signatures = signatures;
+        this.query = query;
+        this.executor = executor;
+        this.send = send;
+    }
+
+    synchronized void add(String member, Value challenge) {
+        boolean isFirst = tokens.isEmpty();
+        tokens.put(member, AskerProof.token(member, challenge));
+        if (isFirst) {
+            due = new CompletableFuture<Boolean>().completeOnTimeout(true, pauseMillis, TimeUnit.MILLISECONDS);
+            pauseMillis = Math.min(
+                    2 * pauseMillis,
+                    Math.max(
+                            FIRST_PAUSE_MILLIS,
+                            Math.min(query.atMostMillis(), PermittedAskers.CHALLENGE_LIFETIME.toMillis()) / 8));
+            batches.add(due.thenComposeAsync(any -> reply(take()), executor));
+        }
+    }
+
+    /** Sends what has been gathered, because no further challenge will arrive. The result completes when all replies have ended. */
+    synchronized CompletableFuture<Void> finish() {
+        due.complete(true);
+        return CompletableFuture.allOf(batches.toArray(CompletableFuture<?>[]::new));
+    }
+
+    private synchronized Map<String, Value> take() {
+        SortedMap<String, Value> taken = tokens;
+        tokens = new TreeMap<>();
+        return taken;
+    }
+
+    private CompletableFuture<Void> reply(Map<String, Value> batch) {
+        long leftMillis = query.atMostMillis() - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+        List<CompletableFuture<?>> sent = new ArrayList<>();
+        List<String> members = List.copyOf(batch.keySet());
+        for (int from = 0; from < members.size() && leftMillis > 0; from += AskerProof.TOKENS_MAX) {
+            for (List<String> part :
+                    QueryService.split(members.subList(from, Math.min(members.size(), from + AskerProof.TOKENS_MAX)))) {
+                long id = QuerySignatures.nonce();
+                AskerProof proof = AskerProof.sign(
+                        signatures, query, id, part.stream().map(batch::get).toList());
+                sent.add(send.apply(StateMessage.Asked.signed(id, AskerProof.TOPIC, proof.encode(), leftMillis, part)));
+            }
+        }
+        return CompletableFuture.allOf(sent.toArray(CompletableFuture<?>[]::new));
+    }
+}

@@ -1,0 +1,132 @@
+package dev.banyan.overlay.engine.state;
+
+import dev.banyan.overlay.base.digest.FieldWriter;
+import dev.banyan.overlay.base.digest.Sha256;
+import dev.banyan.overlay.engine.state.core.Author;
+import dev.banyan.overlay.engine.state.core.Entry;
+import dev.banyan.overlay.engine.state.core.Seal;
+import dev.banyan.overlay.engine.state.core.Value;
+import dev.banyan.overlay.net.security.Certificates;
+import dev.banyan.overlay.net.security.MessageSignatures;
+import dev.banyan.overlay.net.security.MessageSignatures.Kind;
+import dev.banyan.overlay.net.security.MessageSignatures.Verdict;
+import dev.banyan.overlay.net.security.PeerTrust;
+import dev.banyan.overlay.net.security.Proof;
+import java.nio.ByteBuffer;
+import java.security.cert.X509Certificate;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Creates and verifies the seals of one group's entries. A signature covers the digests of the entries and the certificate chain. Thread-safe. */
+public final class EntrySeals {
+    private static final int DIGEST_BYTES = 32;
+
+    private record Signed(String owner, Seal seal) {}
+
+    private final String group;
+    private final MessageSignatures signatures;
+
+    /** @param signatures of a node with certificates */
+    public EntrySeals(String group, MessageSignatures signatures) {
+        this.group = group;
+        this.signatures = signatures;
+    }
+
+    /** Signs entries of one owner with this node's key. */
+    public Seal sign(List<Entry> entries) {
+        ByteBuffer all = ByteBuffer.allocate(DIGEST_BYTES * entries.size());
+        entries.forEach(entry -> all.put(digestOf(entry)));
+        Value digests = new Value(all.array());
+        List<X509Certificate> chain = signatures.tls().signer().chain();
+        Value certificates = new Value(new FieldWriter()
+                .list(chain, (out, one) -> out.bytes(Certificates.encode(one)))
+                .toBytes());
+        Proof proof = signatures.sign(Kind.STATE, group, entries.get(0).owner(), content(certificates, digests));
+        // The certificate may have been renewed in between.
+        return proof.chain().equals(chain)
+                ? new Seal(certificates, digests, new Value(proof.signature()))
+                : sign(entries);
+    }
+
+    /** Returns the verdict on each of some signed entries. A seal that several of them share is verified once. */
+    public List<Verdict> verify(List<Entry> entries) {
+        Map<Signed, Verdict> verdicts = new HashMap<>();
+        return entries.stream()
+                .map(entry -> {
+                    Seal seal = entry.seal().orElseThrow();
+                    return lists(seal, entry)
+                            ? verdicts.computeIfAbsent(new Signed(entry.owner(), seal), this::verify)
+                            : Verdict.FORGED;
+                })
+                .toList();
+    }
+
+    private Verdict verify(Signed signed) {
+        Seal seal = signed.seal();
+        try {
+            Proof proof = proof(seal.certificates(), seal.signature().bytes());
+            return signatures.verify(
+                    Kind.STATE, group, signed.owner(), content(seal.certificates(), seal.digests()), proof);
+        } catch (IllegalArgumentException e) {
+            return Verdict.FORGED;
+        }
+    }
+
+    /**
+     * Whether a chain that has passed verification is no longer accepted.
+     *
+     * @param hasLostAuthority whether a CA has been removed since, which makes the check expensive
+     */
+    public boolean isDistrusted(Author author, boolean hasLostAuthority) {
+        PeerTrust trust = signatures.tls().trust();
+        if (!hasLostAuthority && trust.revocationsOf(author.owner()).isEmpty()) {
+            return false;
+        }
+        Proof proof = proof(author.certificates(), new byte[0]);
+        return !trust.covering(proof.signer()).isEmpty() || !trust.isAnchored(proof.chain());
+    }
+
+    private static Proof proof(Value certificates, byte[] signature) {
+        byte[] tail = new FieldWriter().bytes(signature).toBytes();
+        return Proof.decode(ByteBuffer.allocate(certificates.bytes().length + tail.length)
+                .put(certificates.bytes())
+                .put(tail)
+                .array());
+    }
+
+    private static byte[] content(Value certificates, Value digests) {
+        return new FieldWriter()
+                .bytes(certificates.bytes())
+                .bytes(digests.bytes())
+                .toBytes();
+    }
+
+    private static boolean lists(Seal seal, Entry entry) {
+        byte[] digest = digestOf(entry);
+        byte[] all = seal.digests().bytes();
+        for (int at = 0; at + DIGEST_BYTES <= all.length; at += DIGEST_BYTES) {
+            if (Arrays.equals(all, at, at + DIGEST_BYTES, digest, 0, DIGEST_BYTES)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Encodes the table's name as UTF-16, because UTF-8 maps all unpaired surrogates to one character. */
+    private static byte[] digestOf(Entry entry) {
+        ByteBuffer table = ByteBuffer.allocate(Character.BYTES * entry.table().length());
+        table.asCharBuffer().put(entry.table());
+        return Sha256.create()
+                .digest(new FieldWriter()
+                        .text(entry.owner())
+                        .bytes(table.array())
+                        .number(entry.life())
+                        .number(entry.number())
+                        .number(entry.writtenMillis())
+                        .flag(entry.value().isPresent())
+                        .bytes(entry.value().map(Value::bytes).orElse(new byte[0]))
+                        .toBytes());
+    }
+}

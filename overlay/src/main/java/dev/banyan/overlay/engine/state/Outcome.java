@@ -1,0 +1,55 @@
+package dev.banyan.overlay.engine.state;
+
+import dev.banyan.overlay.base.digest.FieldReader;
+import dev.banyan.overlay.base.digest.FieldWriter;
+import dev.banyan.overlay.engine.state.core.StateMessage;
+import dev.banyan.overlay.engine.state.core.Value;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+
+/** A member's response to a query. The member signs all of it, so a relay cannot turn one type into another. */
+record Outcome(Type type, Value content) {
+    /** The names are part of the wire format. */
+    enum Type {
+        /** The member has no responder. */
+        NONE,
+        VALUE,
+        /** The content is the reason. */
+        FAILURE,
+        /** The responder runs only once the asker has signed the content; see {@link PermittedAskers}. */
+        CHALLENGE
+    }
+
+    static final Outcome NONE = new Outcome(Type.NONE, new Value(new byte[0]));
+
+    static Outcome of(Optional<Value> value) {
+        return value.map(content -> new Outcome(Type.VALUE, content)).orElse(NONE);
+    }
+
+    static Outcome failure(String reason) {
+        return new Outcome(Type.FAILURE, new Value(reason.getBytes(StandardCharsets.UTF_8)));
+    }
+
+    /** @throws IllegalArgumentException if the input is malformed */
+    static Outcome read(FieldReader in) {
+        return new Outcome(Type.valueOf(in.text()), new Value(in.bytes()));
+    }
+
+    FieldWriter write(FieldWriter out) {
+        return out.text(type.name()).bytes(content.bytes());
+    }
+
+    Optional<Value> value() {
+        return Optional.of(content).filter(any -> type == Type.VALUE);
+    }
+
+    Optional<String> failure() {
+        return type == Type.FAILURE
+                ? Optional.of(new String(content.bytes(), StandardCharsets.UTF_8))
+                : Optional.empty();
+    }
+
+    StateMessage.Answer answerOf(String member) {
+        return new StateMessage.Answer(member, value(), failure());
+    }
+}

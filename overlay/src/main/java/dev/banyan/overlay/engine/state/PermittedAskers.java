@@ -1,0 +1,103 @@
+package dev.banyan.overlay.engine.state;
+
+import dev.banyan.overlay.base.digest.FieldWriter;
+import dev.banyan.overlay.engine.state.core.StateMessage;
+import dev.banyan.overlay.engine.state.core.Value;
+import dev.banyan.overlay.net.security.MessageSignatures.Kind;
+import dev.banyan.overlay.net.security.MessageSignatures.Verdict;
+import dev.banyan.overlay.net.security.NodeNames;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.LongSupplier;
+
+/**
+ * Holds back the queries for responders that list their askers, until a listed node has signed the query and a challenge. A challenge is random,
+ * exists only in memory and is valid once, so replays fail without a synchronized clock or a file. Thread-safe.
+ */
+final class PermittedAskers {
+    /** Bounds how long a relay can delay an authentic query. */
+    static final Duration CHALLENGE_LIFETIME = Duration.ofMinutes(1);
+
+    /** A further query displaces the oldest. */
+    static final int HELD_MAX = 1000;
+
+    /** The message is for the asker. */
+    static final class RefusedException extends Exception {
+        private static final long serialVersionUID = 1;
+
+        private RefusedException(String reason) {
+            super("the query was refused: " + reason, null, false, false);
+        }
+    }
+
+    /** A query that waits for its asker's signature. */
+    record Held(StateMessage.Asked query, NodeNames askers, Value token, long sinceNanos) {}
+
+    private final QuerySignatures signatures;
+    private final LongSupplier nanoClock;
+    private final Map<Long, Held> held = new LinkedHashMap<>();
+
+    PermittedAskers(QuerySignatures signatures, LongSupplier nanoClock) {
+        this.signatures = signatures;
+        this.nanoClock = nanoClock;
+    }
+
+    /** Holds a query, and returns the response that asks for its signature. */
+    synchronized Outcome challenge(StateMessage.Asked query, NodeNames askers) throws RefusedException {
+        if (!query.wantsSignatures()) {
+            throw refusal(query.topic(), "the responder accepts only signed queries");
+        }
+        Value challenge = new Value(new FieldWriter()
+                .number(QuerySignatures.nonce())
+                .number(QuerySignatures.nonce())
+                .toBytes());
+        expire();
+        held.put(
+                query.id(),
+                new Held(query, askers, AskerProof.token(signatures.self(), challenge), nanoClock.getAsLong()));
+        if (held.size() > HELD_MAX) {
+            held.remove(held.keySet().iterator().next());
+        }
+        return new Outcome(Outcome.Type.CHALLENGE, challenge);
+    }
+
+    /** Releases the query that an {@link AskerProof} is for. An invalid proof does not use up the challenge. */
+    synchronized Held admit(StateMessage.Asked carrier) throws RefusedException {
+        AskerProof proof;
+        try {
+            proof = AskerProof.decode(carrier.question());
+        } catch (IllegalArgumentException malformed) {
+            throw refusal(carrier.topic(), Verdict.FORGED.reason());
+        }
+        expire();
+        Held waiting = held.get(proof.queryId());
+        if (waiting == null || !proof.tokens().contains(waiting.token())) {
+            throw refusal(
+                    carrier.topic(), "its signature has expired, has been used, or is for another member; ask again");
+        }
+        String topic = waiting.query().topic();
+        Verdict verdict = proof.verify(signatures, waiting.query(), carrier.id());
+        if (verdict != Verdict.VALID) {
+            throw refusal(topic, verdict.reason());
+        }
+        if (!waiting.askers().contains(proof.asker())) {
+            throw refusal(
+                    topic,
+                    proof.asker()
+                            + " is not a permitted asker; list it in the responder's 'answer --from', or in Questions.answer");
+        }
+        held.remove(proof.queryId());
+        return waiting;
+    }
+
+    private void expire() {
+        long nowNanos = nanoClock.getAsLong();
+        held.values().removeIf(one -> nowNanos - one.sinceNanos() > CHALLENGE_LIFETIME.toNanos());
+    }
+
+    private RefusedException refusal(String topic, String reason) {
+        signatures.node().rejected(Kind.QUERY, 1, "query " + QueryService.printable(topic), reason);
+        return new RefusedException(reason);
+    }
+}

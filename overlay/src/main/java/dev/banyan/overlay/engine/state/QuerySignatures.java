@@ -1,0 +1,91 @@
+package dev.banyan.overlay.engine.state;
+
+import dev.banyan.overlay.base.digest.FieldReader;
+import dev.banyan.overlay.base.digest.FieldWriter;
+import dev.banyan.overlay.base.digest.Sha256;
+import dev.banyan.overlay.engine.state.core.StateMessage;
+import dev.banyan.overlay.engine.state.core.Value;
+import dev.banyan.overlay.net.security.MessageSignatures;
+import dev.banyan.overlay.net.security.MessageSignatures.Kind;
+import dev.banyan.overlay.net.security.MessageSignatures.Verdict;
+import dev.banyan.overlay.net.security.Proof;
+import java.security.SecureRandom;
+import java.util.Arrays;
+
+/**
+ * Signs and verifies the queries and responses of one member of a group. Thread-safe.
+ *
+ * <p>A signed response is a value, as nodes of 0.3.0 expect. It is sent only to an asker that has
+ * requested it, so no application sees its form.
+ */
+public record QuerySignatures(MessageSignatures node, String group, String self) {
+    static final String TAG = "banyan signed response 1";
+    private static final byte[] PREFIX = new FieldWriter().text(TAG).toBytes();
+
+    /** Initialized on first use, which a node without certificates never reaches. */
+    private static final class Nonces {
+        static final SecureRandom RANDOM = new SecureRandom();
+    }
+
+    /** A response that claims to be signed; the proof is empty if the member has asked itself. */
+    record Envelope(Outcome outcome, Value proof) {}
+
+    /** For a node without certificates. */
+    static QuerySignatures none() {
+        return new QuerySignatures(MessageSignatures.none(), "", "");
+    }
+
+    /** Returns a number that no other member can predict. */
+    static long nonce() {
+        return Nonces.RANDOM.nextLong();
+    }
+
+    /** Identifies a query by all that stays the same in its waves. */
+    static byte[] digest(StateMessage.Asked query) {
+        return Sha256.create()
+                .digest(new FieldWriter()
+                        .number(query.id())
+                        .text(query.topic())
+                        .bytes(query.question().bytes())
+                        .toBytes());
+    }
+
+    static Kind responseKind(String topic) {
+        return topic.equals(QueryService.DEPLOYMENT_REPORT) ? Kind.REPORT : Kind.RESPONSE;
+    }
+
+    /** @param isOwn whether this node has asked, so that the response passes no relay */
+    Value seal(StateMessage.Asked query, Outcome outcome, boolean isOwn) {
+        byte[] proof = isOwn ? new byte[0] : sign(responseKind(query.topic()), statement(digest(query), outcome));
+        return new Value(outcome.write(new FieldWriter().text(TAG)).bytes(proof).toBytes());
+    }
+
+    static boolean isSealed(Value response) {
+        byte[] bytes = response.bytes();
+        return bytes.length >= PREFIX.length && Arrays.equals(PREFIX, 0, PREFIX.length, bytes, 0, PREFIX.length);
+    }
+
+    /** @throws IllegalArgumentException if the response is malformed */
+    static Envelope open(Value response) {
+        FieldReader in = new FieldReader(response.bytes());
+        in.bytes();
+        return new Envelope(Outcome.read(in), new Value(in.bytes()));
+    }
+
+    /** Returns the statement that a member signs when it responds to the query with that {@link #digest}. */
+    static byte[] statement(byte[] queryDigest, Outcome outcome) {
+        return outcome.write(new FieldWriter().bytes(queryDigest)).toBytes();
+    }
+
+    byte[] sign(Kind kind, byte[] statement) {
+        return node.sign(kind, group, self, statement).encode();
+    }
+
+    Verdict verify(Kind kind, String author, byte[] statement, Value proof) {
+        try {
+            return node.verify(kind, group, author, statement, Proof.decode(proof.bytes()));
+        } catch (IllegalArgumentException malformed) {
+            return Verdict.FORGED;
+        }
+    }
+}

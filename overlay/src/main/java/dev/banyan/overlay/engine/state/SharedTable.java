@@ -1,0 +1,152 @@
+package dev.banyan.overlay.engine.state;
+
+import dev.banyan.overlay.MemberValue;
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.StateChange;
+import dev.banyan.overlay.StateTable;
+import dev.banyan.overlay.Subscription;
+import dev.banyan.overlay.TopicCodec;
+import dev.banyan.overlay.base.threads.Feed;
+import dev.banyan.overlay.base.threads.FeedSubscription;
+import dev.banyan.overlay.engine.state.core.Entry;
+import dev.banyan.overlay.engine.state.core.Value;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import org.apache.pekko.Done;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.stream.javadsl.Source;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One table of a group, with the codec of the application. */
+final class SharedTable<T> implements StateTable<T> {
+    private static final Logger LOG = LoggerFactory.getLogger(SharedTable.class);
+
+    private final String name;
+    private final ValueCodec<T> codec;
+    private final Tables tables;
+
+    SharedTable(String name, TopicCodec<T> codec, Tables tables) {
+        this.name = name;
+        this.codec = new ValueCodec<>(codec);
+        this.tables = tables;
+    }
+
+    @Override
+    public String name() {
+        return name;
+    }
+
+    @Override
+    public CompletionStage<Done> put(T value) {
+        return tables.put(name, new Value(codec.encode(value, "the value for table " + name)));
+    }
+
+    @Override
+    public CompletionStage<Done> remove() {
+        return tables.put(name, null);
+    }
+
+    @Override
+    public Optional<MemberValue<T>> get(String member) {
+        return Optional.ofNullable(tables.get(name, member)).map(this::read);
+    }
+
+    private MemberValue<T> read(Tables.Kept kept) {
+        Entry entry = kept.entry();
+        T value = codec.decode(entry.value().orElseThrow(), "the value of " + entry.owner() + " in table " + name);
+        Instant written = Instant.ofEpochMilli(entry.writtenMillis());
+        return new MemberValue<>(entry.owner(), value, entry.number(), written, kept.alive());
+    }
+
+    @Override
+    public List<MemberValue<T>> all() {
+        return tables.of(name).values().stream()
+                .flatMap(kept -> readable(kept).stream())
+                .toList();
+    }
+
+    private Optional<MemberValue<T>> readable(Tables.Kept kept) {
+        try {
+            return Optional.of(read(kept));
+        } catch (OverlayException e) {
+            LOG.warn("{}", e.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    @Override
+    public Source<StateChange<T>, NotUsed> changes() {
+        return Source.unfoldResourceAsync(
+                        () -> CompletableFuture.completedFuture(tables.watch(name)), TableWatch::next, watch -> {
+                            tables.unwatch(watch);
+                            return CompletableFuture.completedFuture(Done.getInstance());
+                        })
+                .mapConcat(this::change);
+    }
+
+    @Override
+    public Subscription onChange(Consumer<? super StateChange<T>> listener) {
+        return FeedSubscription.<StateChange<T>>start("table " + name, Changes::new, listener);
+    }
+
+    /** Reads each value when the listener is ready for it, so that a slow listener needs no buffer. */
+    private final class Changes implements Feed<StateChange<T>> {
+        private final TableWatch watch = tables.watch(name);
+        private final Runnable wake;
+        private @Nullable CompletableFuture<Optional<String>> next;
+        private boolean exhausted;
+
+        Changes(Runnable wake) {
+            this.wake = wake;
+        }
+
+        @Override
+        @SuppressWarnings("FutureReturnValueIgnored") // a watch does not fail
+        public @Nullable StateChange<T> poll() {
+            while (!exhausted) {
+                if (next == null) {
+                    next = watch.next();
+                    next.thenRun(wake);
+                }
+                if (!next.isDone()) {
+                    return null;
+                }
+                Optional<String> member = next.join();
+                next = null;
+                exhausted = member.isEmpty();
+                List<StateChange<T>> change =
+                        member.map(SharedTable.this::change).orElse(List.of());
+                if (!change.isEmpty()) {
+                    return change.get(0);
+                }
+            }
+            return null;
+        }
+
+        @Override
+        public boolean isExhausted() {
+            return exhausted;
+        }
+
+        @Override
+        public void close() {
+            tables.unwatch(watch);
+        }
+    }
+
+    private List<StateChange<T>> change(String member) {
+        Tables.Kept kept = tables.get(name, member);
+        if (kept == null) {
+            return List.of(new StateChange<>(member, Optional.empty()));
+        }
+        return readable(kept)
+                .map(value -> List.of(new StateChange<>(member, Optional.of(value))))
+                .orElse(List.of());
+    }
+}

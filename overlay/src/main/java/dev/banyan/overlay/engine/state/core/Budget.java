@@ -1,0 +1,53 @@
+package dev.banyan.overlay.engine.state.core;
+
+import dev.banyan.tree.protocol.TreeProtocol;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** The memory limit of a class of entries. Neighbours still have the entries that did not fit, so they are compared again when memory is free. */
+final class Budget {
+    /** Limits the comparisons that a value causes which grows and shrinks all the time. */
+    private static final long COMPARE_EVERY_NANOS = 10_000_000_000L;
+
+    private static final int NONE = Integer.MAX_VALUE;
+
+    private final long limitBytes;
+    private final LongSupplier usedBytes;
+    /** The size of the smallest entry that was refused since the last comparison. */
+    private int leastRefusedBytes = NONE;
+
+    private long nextNanos;
+
+    Budget(long limitBytes, LongSupplier usedBytes) {
+        this.limitBytes = limitBytes;
+        this.usedBytes = usedBytes;
+    }
+
+    /** @param before the entry that it would replace */
+    boolean hasRoomFor(Entry entry, @Nullable Entry before) {
+        long more = (long) entry.bytes() - (before == null ? 0 : before.bytes());
+        return more <= 0 || more <= freeBytes();
+    }
+
+    long freeBytes() {
+        return limitBytes - usedBytes.getAsLong();
+    }
+
+    void refused(Entry entry) {
+        leastRefusedBytes = Math.min(leastRefusedBytes, entry.bytes());
+    }
+
+    /** Returns true once when memory has become free for a refused entry. */
+    boolean takeRoomAgain(long nowNanos) {
+        if (nextWakeNanos() > nowNanos) {
+            return false;
+        }
+        leastRefusedBytes = NONE;
+        nextNanos = nowNanos + COMPARE_EVERY_NANOS;
+        return true;
+    }
+
+    long nextWakeNanos() {
+        return leastRefusedBytes != NONE && leastRefusedBytes <= freeBytes() ? nextNanos : TreeProtocol.NEVER;
+    }
+}

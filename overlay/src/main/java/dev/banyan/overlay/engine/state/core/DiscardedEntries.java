@@ -1,0 +1,59 @@
+package dev.banyan.overlay.engine.state.core;
+
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Entries that this member has discarded, hidden from applications and neighbours. Grace periods end at different times on the sides of a partition,
+ * so a neighbour can still offer an older version. The member then restores the discarded one, which keeps its reads monotonic.
+ */
+final class DiscardedEntries {
+    private static final long KEPT_NANOS = TimeUnit.HOURS.toNanos(1);
+
+    private record Discarded(Entry entry, long endNanos) {}
+
+    /** Oldest first. */
+    private final LinkedHashMap<Key, Discarded> discarded = new LinkedHashMap<>();
+
+    private long bytes;
+
+    void add(Entry entry, long nowNanos) {
+        remove(entry);
+        discarded.put(entry.key(), new Discarded(entry, nowNanos + KEPT_NANOS));
+        bytes += entry.bytes();
+    }
+
+    /** Drops the version that has the key of {@code entry}, if there is one. */
+    void remove(Entry entry) {
+        Discarded removed = discarded.isEmpty() ? null : discarded.remove(entry.key());
+        if (removed != null) {
+            bytes -= removed.entry().bytes();
+        }
+    }
+
+    /** The discarded version that is newer than {@code entry}; null if there is none. */
+    @Nullable
+    Entry newerThan(Entry entry) {
+        Discarded held = discarded.isEmpty() ? null : discarded.get(entry.key());
+        return held != null && held.entry().isNewerThan(entry) ? held.entry() : null;
+    }
+
+    void forEach(Consumer<Entry> visitor) {
+        discarded.values().forEach(held -> visitor.accept(held.entry()));
+    }
+
+    /** Drops the oldest entries until the rest are younger than an hour and take at most {@code bytesMax}. */
+    void trim(long nowNanos, long bytesMax) {
+        for (Iterator<Discarded> oldestFirst = discarded.values().iterator(); oldestFirst.hasNext(); ) {
+            Discarded oldest = oldestFirst.next();
+            if (oldest.endNanos() > nowNanos && bytes <= bytesMax) {
+                return;
+            }
+            oldestFirst.remove();
+            bytes -= oldest.entry().bytes();
+        }
+    }
+}

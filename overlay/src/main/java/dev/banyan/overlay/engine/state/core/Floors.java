@@ -1,0 +1,77 @@
+package dev.banyan.overlay.engine.state.core;
+
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The last signed versions of entries that this member no longer holds. An older version stays validly signed, so without them a relay could replay
+ * it once a removal has expired, or after it has announced the owner's departure.
+ */
+final class Floors {
+    /** Keeps one owner from displacing the floors of the others. */
+    private static final int PER_OWNER_MAX = 1024;
+
+    private static final int TOTAL_MAX = 50_000;
+    private static final Optional<Value> DROPPED = Optional.of(new Value(new byte[0]));
+
+    /** By owner, oldest first. One certificate covers all spellings of a name, so they share its limit. */
+    private final LinkedHashMap<String, LinkedHashMap<Key, Entry>> owners = new LinkedHashMap<>();
+
+    private int count;
+
+    private static String ownerOf(Entry entry) {
+        return entry.owner().toLowerCase(Locale.ROOT);
+    }
+
+    /** Keeps a removal whole, so that it can be sent again, and a value without its content. */
+    void add(Entry entry) {
+        Entry floor = entry.value().isEmpty()
+                ? entry
+                : new Entry(entry.owner(), entry.table(), entry.life(), entry.number(), 0, DROPPED, entry.seal());
+        remove(entry);
+        Map<Key, Entry> tables = owners.computeIfAbsent(ownerOf(entry), owner -> new LinkedHashMap<>());
+        tables.put(entry.key(), floor);
+        count++;
+        if (tables.size() > PER_OWNER_MAX) {
+            remove(tables.values().iterator().next());
+        } else if (count > TOTAL_MAX) {
+            remove(owners.values().iterator().next().values().iterator().next());
+        }
+    }
+
+    /** Drops the floor that has the key of {@code entry}, if there is one. */
+    void remove(Entry entry) {
+        Map<Key, Entry> tables = owners.isEmpty() ? null : owners.get(ownerOf(entry));
+        if (tables != null && tables.remove(entry.key()) != null) {
+            count--;
+            if (tables.isEmpty()) {
+                owners.remove(ownerOf(entry));
+            }
+        }
+    }
+
+    /** The floor that is newer than {@code entry}; null if there is none. */
+    @Nullable
+    Entry above(Entry entry) {
+        Map<Key, Entry> tables = owners.isEmpty() ? null : owners.get(ownerOf(entry));
+        Entry floor = tables == null ? null : tables.get(entry.key());
+        return floor != null && floor.isNewerThan(entry) ? floor : null;
+    }
+
+    void forEach(Consumer<Entry> visitor) {
+        owners.values().forEach(tables -> tables.values().forEach(visitor));
+    }
+
+    void removeIf(Predicate<Entry> filter) {
+        owners.values().stream()
+                .flatMap(tables -> tables.values().stream())
+                .filter(filter)
+                .toList()
+                .forEach(this::remove);
+    }
+}

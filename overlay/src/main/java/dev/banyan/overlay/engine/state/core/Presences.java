@@ -1,0 +1,219 @@
+package dev.banyan.overlay.engine.state.core;
+
+import dev.banyan.tree.protocol.TreeProtocol;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the group's root has announced about owners, and until when the entries of departed owners are retained here. Presences are kept in the
+ * buckets of {@link Entries}, so that comparing one bucket does not visit the others.
+ *
+ * <p>No object is allocated per presence: after a partition, each of thousands of simulated members holds thousands of them.
+ */
+final class Presences {
+    /** The presence of an owner whose entries are forgotten keeps a member that was partitioned from restoring them. */
+    private static final int FORGOTTEN_MAX = 10_000;
+
+    private static final long FORGOTTEN_NANOS = TimeUnit.HOURS.toNanos(1);
+    /** Owners that are forgotten within this time share a period. */
+    private static final long FORGOTTEN_TOGETHER_NANOS = TimeUnit.SECONDS.toNanos(1);
+    /** A presence that is passed on within this time is passed on unchanged. */
+    private static final long GRACE_TOLERANCE_MILLIS = 250;
+
+    /** A grace period, or the time for which forgotten owners are remembered. It may still list presences that have been replaced. */
+    private static final class Period {
+        final long endNanos;
+        final boolean forgotten;
+        final ArrayDeque<Presence> presences = new ArrayDeque<>(1);
+
+        Period(long endNanos, boolean forgotten) {
+            this.endNanos = endNanos;
+            this.forgotten = forgotten;
+        }
+    }
+
+    /** Parallel arrays in no order. The period is null for an owner that is a member. */
+    private static final class Bucket {
+        int size;
+        int[] hashes = new int[2];
+        Presence[] presences = new Presence[2];
+
+        @Nullable
+        Period[] periods = new Period[2];
+
+        /** Returns -1 if the owner is not here. */
+        int indexOf(String owner) {
+            int hash = owner.hashCode();
+            for (int i = 0; i < size; i++) {
+                if (hashes[i] == hash && presences[i].owner().equals(owner)) {
+                    return i;
+                }
+            }
+            return -1;
+        }
+
+        int add(String owner) {
+            if (size == hashes.length) {
+                int capacity = size + size / 2;
+                hashes = Arrays.copyOf(hashes, capacity);
+                presences = Arrays.copyOf(presences, capacity);
+                periods = Arrays.copyOf(periods, capacity);
+            }
+            hashes[size] = owner.hashCode();
+            return size++;
+        }
+
+        void remove(int index) {
+            size--;
+            hashes[index] = hashes[size];
+            presences[index] = presences[size];
+            periods[index] = periods[size];
+            periods[size] = null;
+        }
+
+        boolean isForgotten(int index) {
+            Period period = periods[index];
+            return period != null && period.forgotten;
+        }
+
+        Presence get(int index) {
+            Presence presence = presences[index];
+            return isForgotten(index) && !presence.isVoid() ? presence.over() : presence;
+        }
+    }
+
+    private final @Nullable Bucket[] buckets = new Bucket[Entries.BUCKETS];
+    /** By their ends. */
+    private final TreeMap<Long, Period> graces = new TreeMap<>();
+    /** Oldest first. */
+    private final ArrayDeque<Period> forgotten = new ArrayDeque<>();
+
+    private int forgottenCount;
+    private long highestStamp;
+
+    /** A stamp that is higher than all known ones. */
+    long nextStamp() {
+        return highestStamp + 1;
+    }
+
+    @Nullable
+    Presence get(String owner) {
+        Bucket bucket = buckets[Entries.bucketOf(owner)];
+        int index = bucket == null ? -1 : bucket.indexOf(owner);
+        return bucket == null || index < 0 ? null : bucket.get(index);
+    }
+
+    /** Returns the presence to send now, with the remaining grace time. */
+    @Nullable
+    Presence toTell(String owner, long nowNanos) {
+        Bucket bucket = buckets[Entries.bucketOf(owner)];
+        int index = bucket == null ? -1 : bucket.indexOf(owner);
+        if (bucket == null || index < 0) {
+            return null;
+        }
+        Presence presence = bucket.get(index);
+        Period period = bucket.periods[index];
+        if (period == null || period.forgotten) {
+            return presence;
+        }
+        long restMillis = Math.max(1, TimeUnit.NANOSECONDS.toMillis(period.endNanos - nowNanos));
+        return presence.graceMillis() - restMillis <= GRACE_TOLERANCE_MILLIS
+                ? presence
+                : presence.withGrace(restMillis);
+    }
+
+    /** Visits the presences of one bucket that neighbours compare: all but the forgotten ones. */
+    void forEachCompared(int number, Consumer<Presence> visitor) {
+        Bucket bucket = buckets[number];
+        for (int i = 0; bucket != null && i < bucket.size; i++) {
+            if (!bucket.isForgotten(i)) {
+                visitor.accept(bucket.presences[i]);
+            }
+        }
+    }
+
+    void put(Presence presence, long nowNanos) {
+        highestStamp = Math.max(highestStamp, presence.stamp());
+        int number = Entries.bucketOf(presence.owner());
+        Bucket bucket = buckets[number];
+        if (bucket == null) {
+            bucket = new Bucket();
+            buckets[number] = bucket;
+        }
+        int index = bucket.indexOf(presence.owner());
+        if (index < 0) {
+            index = bucket.add(presence.owner());
+        } else if (bucket.isForgotten(index)) {
+            forgottenCount--;
+        }
+        bucket.presences[index] = presence;
+        bucket.periods[index] = null;
+        if (presence.isForgotten()) {
+            forget(bucket, index, nowNanos);
+        } else if (presence.gone()) {
+            long endNanos = nowNanos + TimeUnit.MILLISECONDS.toNanos(presence.graceMillis());
+            Period grace = graces.computeIfAbsent(endNanos, end -> new Period(end, false));
+            grace.presences.add(presence);
+            bucket.periods[index] = grace;
+        }
+    }
+
+    private void forget(Bucket bucket, int index, long nowNanos) {
+        Period period = forgotten.peekLast();
+        if (period == null || nowNanos + FORGOTTEN_NANOS - period.endNanos > FORGOTTEN_TOGETHER_NANOS) {
+            period = new Period(nowNanos + FORGOTTEN_NANOS, true);
+            forgotten.add(period);
+        }
+        period.presences.add(bucket.presences[index]);
+        bucket.periods[index] = period;
+        forgottenCount++;
+        dropForgotten(nowNanos);
+    }
+
+    private void dropForgotten(long nowNanos) {
+        while (!forgotten.isEmpty() && (forgottenCount > FORGOTTEN_MAX || forgotten.element().endNanos < nowNanos)) {
+            Period oldest = forgotten.element();
+            String owner = oldest.presences.remove().owner();
+            if (oldest.presences.isEmpty()) {
+                forgotten.remove();
+            }
+            Bucket bucket = buckets[Entries.bucketOf(owner)];
+            int index = bucket == null ? -1 : bucket.indexOf(owner);
+            if (bucket != null && index >= 0 && oldest.equals(bucket.periods[index])) {
+                bucket.remove(index);
+                forgottenCount--;
+            }
+        }
+    }
+
+    /** Forgets the next owner whose grace time is over, and returns its void presence; null if there is none. */
+    @Nullable
+    Presence takeOver(long nowNanos) {
+        dropForgotten(nowNanos);
+        while (nextWakeNanos() <= nowNanos) {
+            Map.Entry<Long, Period> first = graces.firstEntry();
+            Period grace = first.getValue();
+            String owner = grace.presences.remove().owner();
+            if (grace.presences.isEmpty()) {
+                graces.remove(first.getKey());
+            }
+            Bucket bucket = buckets[Entries.bucketOf(owner)];
+            int index = bucket == null ? -1 : bucket.indexOf(owner);
+            if (bucket != null && index >= 0 && grace.equals(bucket.periods[index])) {
+                Presence over = bucket.presences[index].over();
+                forget(bucket, index, nowNanos);
+                return over;
+            }
+        }
+        return null;
+    }
+
+    long nextWakeNanos() {
+        return graces.isEmpty() ? TreeProtocol.NEVER : graces.firstKey();
+    }
+}

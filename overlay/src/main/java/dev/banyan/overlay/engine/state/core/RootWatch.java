@@ -1,0 +1,118 @@
+package dev.banyan.overlay.engine.state.core;
+
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.TreeProtocol;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * On the root, which alone knows all members: finds the owners that have left, and those that are back. An owner must be missing for a while,
+ * because a member that changes its parent is briefly in no roster.
+ *
+ * <p>Every wrong verdict costs two updates on every member, usually when the group is already overloaded. The root therefore waits longer while
+ * missing members are still returning, and while it misses half of a large group, since it is then probably the one that was cut off.
+ */
+final class RootWatch {
+    private static final long MISSED_NANOS = TimeUnit.SECONDS.toNanos(3);
+    private static final long LONG_MISSED_NANOS = TimeUnit.SECONDS.toNanos(15);
+    /** Applies from 2,000 members: reports take longer to climb a larger tree, and a wrong verdict costs more. */
+    private static final long MISSED_NANOS_PER_MEMBER = TimeUnit.MICROSECONDS.toNanos(1_500);
+    /** The longest that a verdict is postponed, and the time for which a root counts as new. */
+    private static final long MISSED_MAX_NANOS = TimeUnit.SECONDS.toNanos(60);
+    /** With fewer members, wrong verdicts are cheap. */
+    private static final int MANY = 32;
+
+    /** The incarnations by name: a new one may arrive before the previous one is evicted. */
+    private final TreeMap<String, TreeSet<Long>> members = new TreeMap<>();
+    /** The owners of entries that are not in the roster, and since when; earliest first. */
+    private LinkedHashMap<String, Long> missed = new LinkedHashMap<>();
+
+    private boolean starved;
+    private boolean isRoot;
+    private long newUntilNanos;
+    /** Until when the roster counts as growing. */
+    private long growingUntilNanos;
+
+    void begin(List<NodeId> present, long nowNanos) {
+        end();
+        isRoot = true;
+        newUntilNanos = nowNanos + MISSED_MAX_NANOS;
+        growingUntilNanos = nowNanos;
+        present.forEach(member -> came(member, nowNanos));
+    }
+
+    /** Members of a starved group take longer to find a new parent. */
+    void starved(boolean nowStarved) {
+        starved = nowStarved;
+    }
+
+    private long missedNanos() {
+        long forSizeNanos = (members.size() + missed.size()) * MISSED_NANOS_PER_MEMBER;
+        return starved ? LONG_MISSED_NANOS : Math.min(LONG_MISSED_NANOS, Math.max(MISSED_NANOS, forSizeNanos));
+    }
+
+    void end() {
+        isRoot = false;
+        members.clear();
+        missed = new LinkedHashMap<>();
+    }
+
+    boolean isMember(String name) {
+        return members.containsKey(name);
+    }
+
+    void came(NodeId member, long nowNanos) {
+        if (!isRoot) {
+            return;
+        }
+        members.computeIfAbsent(member.name(), name -> new TreeSet<>()).add(member.incarnation());
+        boolean returned = missed.remove(member.name()) != null;
+        if (returned && (nowNanos < newUntilNanos || missed.size() >= MANY)) {
+            growingUntilNanos = nowNanos + missedNanos();
+        }
+    }
+
+    void went(NodeId member) {
+        TreeSet<Long> lives = members.get(member.name());
+        if (lives != null) {
+            lives.remove(member.incarnation());
+            if (lives.isEmpty()) {
+                members.remove(member.name());
+            }
+        }
+    }
+
+    /** The owner has entries that count as those of a member. */
+    void look(String owner, long nowNanos) {
+        if (isRoot && !members.containsKey(owner)) {
+            missed.putIfAbsent(owner, nowNanos);
+        }
+    }
+
+    /** Owners that have been missing for long enough. */
+    List<String> takeGone(long nowNanos) {
+        List<String> gone = new ArrayList<>();
+        while (nextWakeNanos() <= nowNanos) {
+            String owner = missed.keySet().iterator().next();
+            missed.remove(owner);
+            gone.add(owner);
+        }
+        return gone;
+    }
+
+    long nextWakeNanos() {
+        if (missed.isEmpty()) {
+            return TreeProtocol.NEVER;
+        }
+        long sinceNanos = missed.values().iterator().next();
+        long latestNanos = sinceNanos + MISSED_MAX_NANOS;
+        boolean missesHalf = missed.size() >= members.size() && missed.size() + members.size() >= MANY;
+        return missesHalf
+                ? latestNanos
+                : Math.min(latestNanos, Math.max(sinceNanos + missedNanos(), growingUntilNanos));
+    }
+}

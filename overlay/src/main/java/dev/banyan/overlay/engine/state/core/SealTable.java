@@ -1,0 +1,45 @@
+package dev.banyan.overlay.engine.state.core;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The seals that one direction of a link has carried last, by a hash of their owners. Both ends keep the same table, so the sender omits a
+ * certificate chain or a whole seal that the receiver has already.
+ */
+final class SealTable {
+    /** Part of the protocol. */
+    private static final int SLOTS = 1024;
+
+    private static final Value OMITTED = new Value(new byte[0]);
+    private static final Seal REPEATED = new Seal(OMITTED, OMITTED, OMITTED);
+
+    private final @Nullable Seal[] slots = new Seal[SLOTS];
+
+    private static int slotOf(Entry entry) {
+        return (int) Digest.of(entry.owner()) & (SLOTS - 1);
+    }
+
+    /** Returns a signed entry as it is sent. */
+    Entry abbreviate(Entry entry) {
+        Seal seal = entry.seal().orElseThrow();
+        int slot = slotOf(entry);
+        Seal last = slots[slot];
+        slots[slot] = seal;
+        if (last == null || !last.certificates().equals(seal.certificates())) {
+            return entry;
+        }
+        return entry.with(last.equals(seal) ? REPEATED : seal.with(OMITTED));
+    }
+
+    /** Reverses {@link #abbreviate}. A field that cannot be restored stays empty, and fails verification. */
+    Entry restore(Entry entry) {
+        Seal seal = entry.seal().orElseThrow();
+        int slot = slotOf(entry);
+        Seal last = slots[slot];
+        if (last != null && seal.certificates().equals(OMITTED)) {
+            seal = seal.equals(REPEATED) ? last : seal.with(last.certificates());
+        }
+        slots[slot] = seal;
+        return entry.with(seal);
+    }
+}

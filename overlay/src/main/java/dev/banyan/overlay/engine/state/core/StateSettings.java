@@ -1,0 +1,27 @@
+package dev.banyan.overlay.engine.state.core;
+
+import dev.banyan.tree.config.Section;
+import java.time.Duration;
+
+/**
+ * Settings of the values that members share; {@code banyan.state}.
+ *
+ * @param grace how long the values of a member stay that has left; positive
+ * @param valueBytesMax longest value that this node writes, in bytes
+ * @param totalBytesMax most that this node keeps of all values, in bytes
+ * @param messageBytesMax longest message on a tree link
+ */
+public record StateSettings(Duration grace, int valueBytesMax, long totalBytesMax, int messageBytesMax) {
+    private static final int KIB = 1 << 10;
+    private static final int MIB = 1 << 20;
+
+    /** Reads {@code banyan.state}; errors name the full key. */
+    public static StateSettings from(Section state, int messageBytesMax) {
+        int longest = messageBytesMax / 2;
+        return new StateSettings(
+                state.positiveDuration("grace", Duration.ofMinutes(1)),
+                (int) state.bytesBetween(1, longest, "value-limit", Math.min(longest, 16 * KIB)),
+                state.bytesBetween(MIB, Long.MAX_VALUE / 2, "memory", 64L * MIB),
+                messageBytesMax);
+    }
+}

@@ -1,0 +1,48 @@
+package dev.banyan.overlay.engine.state.core;
+
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+
+/** The entries of one neighbour that wait for verification, oldest first. Only the latest one per key is kept. */
+final class Unverified {
+    /** Beyond this, entries are dropped, and a comparison fetches them again. */
+    private static final long BYTES_MAX = 4L << 20;
+
+    private final LinkedHashMap<Key, Entry> entries = new LinkedHashMap<>();
+    private long bytes;
+    private boolean overflowed;
+
+    void add(Entry entry) {
+        Entry replaced = entries.get(entry.key());
+        long more = bytesOf(entry) - (replaced == null ? 0 : bytesOf(replaced));
+        if (bytes + more > BYTES_MAX) {
+            overflowed = true;
+        } else {
+            entries.put(entry.key(), entry);
+            bytes += more;
+        }
+    }
+
+    private static long bytesOf(Entry entry) {
+        return (long) entry.bytes() + entry.seal().map(Seal::bytes).orElse(0);
+    }
+
+    boolean isEmpty() {
+        return entries.isEmpty();
+    }
+
+    Entry remove() {
+        Iterator<Entry> oldestFirst = entries.values().iterator();
+        Entry oldest = oldestFirst.next();
+        oldestFirst.remove();
+        bytes -= bytesOf(oldest);
+        return oldest;
+    }
+
+    /** Returns true once after entries have been dropped. */
+    boolean takeOverflow() {
+        boolean result = overflowed;
+        overflowed = false;
+        return result;
+    }
+}

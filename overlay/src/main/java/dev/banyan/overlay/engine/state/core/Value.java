@@ -1,0 +1,26 @@
+package dev.banyan.overlay.engine.state.core;
+
+import java.util.Arrays;
+
+/**
+ * What a member has written, opaque to the core.
+ *
+ * @param bytes not to be changed
+ */
+@SuppressWarnings("ArrayRecordComponent") // equals, hashCode and toString use the content
+public record Value(byte[] bytes) {
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof Value value && Arrays.equals(bytes, value.bytes);
+    }
+
+    @Override
+    public int hashCode() {
+        return Arrays.hashCode(bytes);
+    }
+
+    @Override
+    public String toString() {
+        return bytes.length + " bytes";
+    }
+}

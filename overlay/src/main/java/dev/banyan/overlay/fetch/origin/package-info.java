@@ -1,7 +1,0 @@
-/**
- * The HTTP client for origins: proxies, TLS, redirects, retries and range requests. Knows neither the cache nor the group.
- */
-@NullMarked
-package dev.banyan.overlay.fetch.origin;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,47 @@
+package dev.banyan.overlay.files.fetch;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.zip.CRC32;
+
+/**
+ * Describes verified content to a local client that reads the cache file itself: one big-endian CRC-32 per block, from the requested position
+ * on. A checksum is sent only when its block could be sent.
+ */
+public final class BlockChecksums {
+    /** The length of every block except the last. */
+    public static final int BLOCK_BYTES = 1 << 20;
+
+    private static final int BLOCKS_PER_PART = 8;
+
+    private final byte[] block = new byte[BLOCK_BYTES];
+
+    BlockChecksums() {}
+
+    /** Returns the length of the checksums for this many bytes of content. */
+    public static long lengthFor(long contentBytes) {
+        return (contentBytes + BLOCK_BYTES - 1) / BLOCK_BYTES * Integer.BYTES;
+    }
+
+    /** Returns the checksum of a block. */
+    public static int of(byte[] bytes, int offset, int length) {
+        CRC32 checksum = new CRC32();
+        checksum.update(bytes, offset, length);
+        return (int) checksum.getValue();
+    }
+
+    /** Returns the checksums of the next block and of further ones that need no wait; empty at the end. */
+    Optional<byte[]> next(ContentReader reader) throws IOException {
+        ByteBuffer part = ByteBuffer.allocate(BLOCKS_PER_PART * Integer.BYTES);
+        do {
+            int length = reader.readNBytes(block, 0, block.length);
+            if (length == 0) {
+                return Optional.empty();
+            }
+            part.putInt(of(block, 0, length));
+        } while (part.hasRemaining() && reader.hasReady(BLOCK_BYTES));
+        return Optional.of(Arrays.copyOf(part.array(), part.position()));
+    }
+}

@@ -1,0 +1,30 @@
+package dev.banyan.overlay.files.fetch;
+
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/** One reader's access to a source of content, in blocks. One thread reads; any thread may close it, which ends a wait. */
+interface BlockSource extends AutoCloseable {
+    /**
+     * A block that was read.
+     *
+     * @param digest its SHA-256
+     * @param copy equal for blocks of the same file or response
+     */
+    @SuppressWarnings("ArrayRecordComponent") // Never compared as a whole.
+    record Unproven(byte[] digest, Object copy) {}
+
+    /** The block size that is cheapest to read. May wait for the first data. */
+    int blockBytes() throws IOException;
+
+    /**
+     * Reads exactly {@code length} bytes, waiting for them. The last block is returned only when the whole content is verified.
+     *
+     * @return what identifies the block; null if a strong validator proves that every source has the same bytes
+     */
+    @Nullable
+    Unproven read(long position, int length, byte[] into, int offset) throws IOException;
+
+    @Override
+    void close();
+}

@@ -1,0 +1,355 @@
+package dev.banyan.overlay.files.fetch;
+
+import dev.banyan.overlay.FetchedContent.From;
+import dev.banyan.overlay.engine.bulk.coordinator.Bundle;
+import dev.banyan.overlay.engine.bulk.coordinator.CoordinatorEffect;
+import dev.banyan.overlay.files.fetch.cache.BundleContent;
+import dev.banyan.overlay.files.fetch.cache.ContentCache;
+import dev.banyan.overlay.files.fetch.core.BundleJob;
+import dev.banyan.overlay.files.fetch.origin.Origin;
+import dev.banyan.overlay.files.transfers.TransferWiring;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InterruptedIOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The shell of a node's {@link BundleJob}s. They put verified blobs into the cache, and authorize no client. Any thread, except where noted.
+ */
+public final class Bundles {
+    private static final Logger LOG = LoggerFactory.getLogger(Bundles.class);
+    private static final int JOBS_MAX = 32;
+
+    /** Fewer parts would not repay the additional lookup. */
+    private static final int PARTS_MIN = 3;
+
+    /** A received bundle occupies the cache beside its parts, so it may take at most the cache's limit divided by this. */
+    private static final int CACHE_DIVISOR = 16;
+
+    private static final int UNREAD_MAX = 1024;
+    private static final Duration TICK = Duration.ofMillis(250);
+
+    /** How long a received bundle is kept for the members to which this node relays it. */
+    private static final Duration RELAY_TIME = Duration.ofSeconds(30);
+
+    /** No job starts for this time after a timeout, so that a paused member or a slow link delays a pull only once. */
+    private static final Duration BACK_OFF = Duration.ofMinutes(1);
+
+    private final Fetches fetches;
+    private final TransferWiring wiring;
+    private final FetchResources resources;
+    private final Map<String, Job> byPart = new ConcurrentHashMap<>();
+
+    /** Only the event loop uses it. */
+    private final Map<String, Job> byKey = new HashMap<>();
+
+    /** The sources of the parts that no client has read yet, oldest first. Guarded by itself. */
+    private final Map<String, From> unread = new LinkedHashMap<>();
+
+    private volatile long resumeNanos;
+
+    Bundles(Fetches fetches, TransferWiring wiring, FetchResources resources) {
+        this.fetches = fetches;
+        this.wiring = wiring;
+        this.resources = resources;
+        this.resumeNanos = wiring.nowNanos();
+    }
+
+    /** Starts a job for the blobs that this node lacks, if that is worthwhile. Takes up to {@link Bundle#PARTS_MAX}. Reads the disk. */
+    public synchronized void expect(List<Bundle.Part> blobs) {
+        if (resources.store().isEmpty() || wiring.nowNanos() - resumeNanos < 0) {
+            return;
+        }
+        List<Bundle.Part> parts = blobs.stream()
+                .filter(part -> !byPart.containsKey(part.key()) && !holds(part))
+                .toList();
+        long bytes = parts.stream().mapToLong(Bundle.Part::bytes).sum();
+        if (parts.size() >= PARTS_MIN && store().space().accepts(CACHE_DIVISOR * bytes)) {
+            Job job = new Job(parts);
+            parts.forEach(part -> byPart.put(part.key(), job));
+            if (!wiring.group().later(job::claim)) {
+                job.change(BundleJob::end);
+            }
+        }
+    }
+
+    /** Returns the right to download a blob, if this node holds the lease of its bundle. Blocks until the group has decided. */
+    public Optional<PartDownload> beginDownload(String key) throws InterruptedIOException {
+        Job job = byPart.get(key);
+        if (job == null) {
+            return Optional.empty();
+        }
+        job.awaitWhile(state -> state.phase() == BundleJob.Phase.CLAIMING);
+        return job.parts.stream()
+                .filter(part -> part.key().equals(key))
+                .findFirst()
+                .filter(part -> job.ask(state -> state.beginDownload(key)))
+                .map(part -> new PartDownload(job, part));
+    }
+
+    /** The download of one blob under the lease of its bundle. Closing it without content ends the lease. One thread. */
+    public final class PartDownload implements AutoCloseable {
+        private final Job job;
+        private final Bundle.Part part;
+        private boolean isStored;
+
+        private PartDownload(Job job, Bundle.Part part) {
+            this.job = job;
+            this.part = part;
+        }
+
+        /** Caches a response if it is shareable and has the blob's length and digest. Blocks. */
+        public void store(Origin.Opened response) {
+            if (response.content().bytes() != part.bytes()
+                    || !response.content().cacheKey().equals(Optional.of(part.key()))) {
+                return;
+            }
+            byte[] content = new byte[part.bytes()];
+            try (InputStream body = response.body().orElseThrow()) {
+                for (int length = 0; length < content.length; ) {
+                    int count = body.read(content, length, content.length - length);
+                    if (count < 0) {
+                        throw new EOFException();
+                    }
+                    length += count;
+                    job.hasProgressed.set(true);
+                }
+                isStored = add(part, content, From.ORIGIN);
+            } catch (IOException e) {
+                LOG.debug("{} is left to an ordinary download", part.key(), e);
+            }
+        }
+
+        @Override
+        public void close() {
+            job.change(state -> state.settled(part.key(), isStored, wiring.nowNanos()));
+        }
+    }
+
+    /** Blocks while a job is about to store the content. */
+    void await(String key) throws InterruptedIOException {
+        Job job = byPart.get(key);
+        if (job != null) {
+            job.awaitWhile(state -> state.needed(key));
+        }
+    }
+
+    /** Returns the source of a cached blob: for its first reader, that is where its job got it. */
+    From takeSource(String key) {
+        synchronized (unread) {
+            return Objects.requireNonNullElse(unread.remove(key), From.STORE);
+        }
+    }
+
+    /** Responds to the group's lookup. On the event loop. */
+    void lookUp(String key, Bundle bundle) {
+        Runnable search = () -> {
+            boolean hasAny =
+                    resources.store().isPresent() && bundle.parts().stream().anyMatch(this::holds);
+            boolean hasAll = hasAny && BundleContent.isCached(store(), bundle);
+            wiring.group()
+                    .later(() -> wiring.tell((coordinator, now) -> hasAny
+                            ? coordinator.lookedUp(
+                                    now, key, hasAll && bundle.scope().equals(coordinator.bundleScope()))
+                            : coordinator.lacksAllParts(now, key)));
+        };
+        if (!resources.downloads().offer(search)) {
+            wiring.group().later(() -> wiring.tell((coordinator, now) -> coordinator.lookedUp(now, key, false)));
+        }
+    }
+
+    /** The group has decided about a bundle. On the event loop. */
+    void granted(CoordinatorEffect.FetchOrigin grant) {
+        Job job = byKey.get(grant.key());
+        if (job != null && grant.mayDownloadParts().orElse(false)) {
+            job.change(state -> state.leased(grant.grant(), wiring.nowNanos()));
+            return;
+        }
+        if (job != null) {
+            job.change(BundleJob::end);
+        }
+        if (grant.mayDownloadParts().orElse(true)) {
+            wiring.group().later(() -> fetches.offerCached(grant.key(), grant.grant()));
+        }
+    }
+
+    /** A transfer has started, which may be that of a bundle. On the event loop. */
+    void arriving(String key, SharedCopy copy) {
+        Optional.ofNullable(byKey.get(key)).ifPresent(job -> job.receive(copy));
+        if (Bundle.isKey(key)) {
+            Runnable evict = () -> fetches.requests().evict(key);
+            wiring.group().later(RELAY_TIME, () -> resources.downloads().offer(evict));
+        }
+    }
+
+    /** This node has left the group. */
+    void close() {
+        byPart.values().forEach(job -> job.change(BundleJob::end));
+    }
+
+    private boolean holds(Bundle.Part part) {
+        return new CacheEntries(fetches.requests()).holds(part.key());
+    }
+
+    private ContentCache store() {
+        return fetches.requests().store();
+    }
+
+    /** Returns whether the cache has the blob now, or an ordinary transfer is delivering it. */
+    private boolean add(Bundle.Part part, byte[] content, From source) {
+        String key = part.key();
+        if (holds(part)) {
+            return true;
+        }
+        try {
+            if (fetches.requests().reserve(key, key, content.length).isPresent()) {
+                return false;
+            }
+            store().addBlob(key, content);
+        } catch (IOException e) {
+            LOG.warn("cannot cache {} from a bundle; fetching it separately: {}", key, e.getMessage());
+            return false;
+        } finally {
+            if (!fetches.requests().isInUse(key)) {
+                store().space().release(key);
+            }
+        }
+        synchronized (unread) {
+            unread.put(key, source);
+            if (unread.size() > UNREAD_MAX) {
+                unread.remove(unread.keySet().iterator().next());
+            }
+        }
+        return true;
+    }
+
+    /** Its monitor guards the state. */
+    private final class Job {
+        final List<Bundle.Part> parts;
+        final AtomicBoolean hasProgressed = new AtomicBoolean();
+        private final BundleJob state;
+
+        /** Set on the event loop, which knows the site. */
+        private String key = "";
+
+        Job(List<Bundle.Part> parts) {
+            this.parts = parts;
+            this.state = new BundleJob(parts, wiring.nowNanos());
+        }
+
+        synchronized boolean ask(Predicate<BundleJob> input) {
+            boolean wasOver = state.isOver();
+            boolean answer = input.test(state);
+            if (!wasOver && state.isOver()) {
+                if (state.phase() == BundleJob.Phase.TIMED_OUT) {
+                    resumeNanos = wiring.nowNanos() + BACK_OFF.toNanos();
+                    LOG.info(
+                            "a bundle of {} layers has timed out; fetching layers separately for {} s",
+                            parts.size(),
+                            BACK_OFF.toSeconds());
+                }
+                parts.forEach(part -> byPart.remove(part.key(), this));
+                wiring.group().later(this::finish);
+                notifyAll();
+            }
+            return answer;
+        }
+
+        synchronized void change(Consumer<BundleJob> input) {
+            ask(current -> {
+                input.accept(current);
+                return true;
+            });
+            notifyAll();
+        }
+
+        synchronized void awaitWhile(Predicate<BundleJob> condition) throws InterruptedIOException {
+            try {
+                while (ask(condition)) {
+                    wait();
+                }
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new InterruptedIOException("interrupted");
+            }
+        }
+
+        void claim() {
+            wiring.tell((coordinator, now) -> {
+                key = new Bundle(coordinator.bundleScope(), parts).key();
+                return List.of();
+            });
+            if (key.isEmpty() || byKey.size() >= JOBS_MAX || byKey.putIfAbsent(key, this) != null) {
+                change(BundleJob::end);
+                return;
+            }
+            // A transfer in which this node has already taken part would not start again.
+            fetches.withdraw(key);
+            wiring.tell((coordinator, now) -> coordinator.want(now, key, true));
+            wiring.group().later(TICK, this::tick);
+        }
+
+        private void tick() {
+            if (hasProgressed.getAndSet(false)) {
+                wiring.tell((coordinator, now) -> coordinator.fetching(now, key));
+            }
+            boolean isOver = ask(current -> {
+                current.tick(wiring.nowNanos());
+                return current.isOver();
+            });
+            if (!isOver) {
+                wiring.group().later(TICK, this::tick);
+            }
+        }
+
+        synchronized void receive(SharedCopy copy) {
+            if (state.offered(wiring.nowNanos())) {
+                notifyAll();
+                if (!resources.downloads().offer(() -> unpack(copy))) {
+                    change(BundleJob::end);
+                }
+            }
+        }
+
+        private void unpack(SharedCopy copy) {
+            try (InputStream stream = resources.uncounted(key, copy)) {
+                for (Bundle.Part part : parts) {
+                    byte[] content = new byte[part.bytes()];
+                    boolean isStored = stream.readNBytes(content, 0, content.length) == content.length
+                            && add(part, content, From.GROUP);
+                    change(current -> current.settled(part.key(), isStored, wiring.nowNanos()));
+                }
+            } catch (IOException e) {
+                LOG.debug("the rest of a bundle is left to ordinary downloads", e);
+            } finally {
+                change(BundleJob::end);
+            }
+        }
+
+        private synchronized void finish() {
+            if (!byKey.remove(key, this)) {
+                return;
+            }
+            wiring.tell((coordinator, now) -> coordinator.unwant(now, key));
+            if (state.grant() > 0) {
+                fetches.offerCached(key, state.grant());
+            }
+            if (!state.isComplete()) {
+                fetches.withdraw(key);
+            }
+        }
+    }
+}

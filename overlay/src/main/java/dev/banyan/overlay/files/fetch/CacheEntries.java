@@ -1,0 +1,57 @@
+package dev.banyan.overlay.files.fetch;
+
+import dev.banyan.overlay.files.fetch.cache.CachedFile;
+import dev.banyan.overlay.files.fetch.cache.ContentCache;
+import io.netty.buffer.Unpooled;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+/** Direct access to this node's cache, for the mirrors. Never contacts an origin or another member. Blocking; any thread. */
+public record CacheEntries(FetchRequests requests) {
+    /** Returns whether the content is cached or arriving, or is a blob that the node has elsewhere. */
+    public boolean holds(String key) {
+        return requests.isInUse(key) || requests.store().has(key) || requests.isStoredElsewhere(key);
+    }
+
+    /** Returns the first bytes of a complete entry; empty if there is none. */
+    public Optional<byte[]> start(String key, int bytesMax) throws IOException {
+        if (!requests.store().has(key)) {
+            return Optional.empty();
+        }
+        try (CachedFile file = requests.store().open(key, () -> {})) {
+            byte[] start = new byte[(int) Math.min(bytesMax, file.sizeBytes())];
+            file.read(0, start.length, Unpooled.wrappedBuffer(start).clear());
+            return Optional.of(start);
+        }
+    }
+
+    /**
+     * Stores short content within the cache's limit.
+     *
+     * @throws IOException if that fails; the former content is then removed
+     */
+    public void replace(String key, String name, byte[] content) throws IOException {
+        try {
+            Optional<String> noRoom = requests.reserve(key, name, content.length);
+            if (noRoom.isPresent()) {
+                throw new IOException(noRoom.get());
+            }
+            requests.store().put(key, content);
+        } catch (IOException e) {
+            requests.evict(key);
+            throw e;
+        } finally {
+            requests.store().space().release(key);
+        }
+    }
+
+    /** Evicts the least recently used entries whose keys have this prefix, until {@code countMax} remain. */
+    public void trim(String prefix, int countMax) {
+        List<String> keys = requests.store().items().stream()
+                .filter(item -> item.whole() && item.key().startsWith(prefix))
+                .map(ContentCache.Item::key)
+                .toList();
+        keys.subList(0, Math.max(0, keys.size() - countMax)).forEach(requests::evict);
+    }
+}

@@ -1,0 +1,186 @@
+package dev.banyan.overlay.files.fetch;
+
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.engine.bulk.transfer.TransferId;
+import dev.banyan.overlay.files.transfers.TransferWiring;
+import dev.banyan.overlay.group.GroupContext;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Queries the group for content whose length this node does not know. On the group's event loop. */
+final class CacheQueries {
+    private static final Logger LOG = LoggerFactory.getLogger(CacheQueries.class);
+    private static final int OPEN_MAX = 256;
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+    private static final Duration HEARTBEAT = Duration.ofMillis(200);
+
+    /** An operator has cancelled the download, so its clients must not turn to the origin. */
+    static final class Cancelled extends IOException {
+        private static final long serialVersionUID = 1;
+
+        Cancelled(String reason) {
+            super(reason);
+        }
+    }
+
+    private final TransferWiring wiring;
+    private final Map<String, CompletableFuture<Optional<SharedCopy>>> open = new HashMap<>();
+
+    /** For the open queries that allow a download which has not started. */
+    private final Map<String, UnsizedDownload> downloads = new HashMap<>();
+
+    /** The keys of the open queries whose downloads have started. */
+    private final Map<TransferId, String> running = new HashMap<>();
+
+    CacheQueries(TransferWiring wiring) {
+        this.wiring = wiring;
+    }
+
+    /**
+     * Queries the group.
+     *
+     * @param download runs if this node gets the lease; without it, the response fails if no member offers the content in time
+     */
+    void ask(String key, @Nullable UnsizedDownload download, CompletableFuture<Optional<SharedCopy>> answer) {
+        CompletableFuture<Optional<SharedCopy>> first = open.get(key);
+        if (first != null) {
+            pass(first, answer);
+            return;
+        }
+        if (wiring.group().isOver() || open.size() >= OPEN_MAX) {
+            answer.completeExceptionally(new OverlayException("cannot query the group for " + key + ": "
+                    + (open.size() >= OPEN_MAX
+                            ? OPEN_MAX + " queries are pending; try again later"
+                            : GroupContext.LEFT)));
+            return;
+        }
+        open.put(key, answer);
+        if (download == null) {
+            // If no member has it cached, the root grants this node a lease, which lapses.
+            wiring.group().later(TIMEOUT, () -> giveUp(key, answer));
+        } else {
+            downloads.put(key, download);
+            // Queries complete on the event loop.
+            var unused = answer.whenComplete((content, failure) -> {
+                downloads.remove(key, download);
+                download.cancel();
+            });
+        }
+        wiring.tell((coordinator, now) -> coordinator.want(now, key, true));
+    }
+
+    /**
+     * Starts the download of a query, now that this node has the lease.
+     *
+     * @param offer announces the cached content; runs on the download's thread
+     * @return false if there is no download to start
+     */
+    boolean download(String key, Executor threads, Runnable offer) {
+        UnsizedDownload download = downloads.remove(key);
+        CompletableFuture<Optional<SharedCopy>> answer = open.get(key);
+        if (download == null || answer == null) {
+            return false;
+        }
+        TransferId id = wiring.nextId();
+        running.put(id, key);
+        wiring.history().list(id, () -> download.status(id));
+        var unused = answer.whenComplete((content, failure) -> {
+            running.remove(id);
+            wiring.history().unlist(id);
+        });
+        try {
+            threads.execute(() -> {
+                try {
+                    download.run();
+                    offer.run();
+                    wiring.group().later(() -> {
+                        open.remove(key, answer);
+                        wiring.tell((coordinator, now) -> coordinator.unwant(now, key));
+                        answer.complete(Optional.empty());
+                    });
+                } catch (IOException | RuntimeException e) {
+                    LOG.debug("the download of {} has ended", key, e);
+                    wiring.group().later(() -> giveUp(key, answer));
+                }
+            });
+            renewLease(key, download, answer);
+        } catch (RejectedExecutionException e) {
+            wiring.group().later(() -> giveUp(key, answer));
+        }
+        return true;
+    }
+
+    /** Ends a running download for an operator. Its clients fail with a {@link Cancelled}; another member that waits takes over. */
+    void cancel(TransferId id, String reason) {
+        Optional.ofNullable(running.get(id))
+                .ifPresent(key -> fail(key, Objects.requireNonNull(open.get(key)), new Cancelled(reason)));
+    }
+
+    private void renewLease(String key, UnsizedDownload download, CompletableFuture<Optional<SharedCopy>> answer) {
+        wiring.group().later(HEARTBEAT, () -> {
+            if (!answer.isDone()) {
+                if (download.isAlive()) {
+                    wiring.tell((coordinator, now) -> coordinator.fetching(now, key));
+                }
+                renewLease(key, download, answer);
+            }
+        });
+    }
+
+    /** Another member offers the content, but this node cannot store it. */
+    void cannotStore(String key) {
+        Optional.ofNullable(open.get(key))
+                .ifPresent(answer -> wiring.group().later(() -> {
+                    giveUp(key, answer);
+                    // Otherwise the next query would not learn of the transfer, and would start a competing download.
+                    wiring.tell((coordinator, now) -> coordinator.release(now, key));
+                }));
+    }
+
+    private static void pass(CompletableFuture<Optional<SharedCopy>> from, CompletableFuture<Optional<SharedCopy>> to) {
+        var unused = from.whenComplete((content, failure) -> {
+            if (failure == null) {
+                to.complete(content);
+            } else {
+                to.completeExceptionally(failure);
+            }
+        });
+    }
+
+    private void giveUp(String key, CompletableFuture<Optional<SharedCopy>> answer) {
+        fail(key, answer, new OverlayException("no member has " + key + " in its cache"));
+    }
+
+    private void fail(String key, CompletableFuture<Optional<SharedCopy>> answer, Exception failure) {
+        if (open.remove(key, answer)) {
+            wiring.tell((coordinator, now) -> coordinator.unwant(now, key));
+            answer.completeExceptionally(failure);
+        }
+    }
+
+    /** A transfer of the content has started, for this query or another reason. */
+    void found(String key, SharedCopy content) {
+        CompletableFuture<Optional<SharedCopy>> answer = open.remove(key);
+        if (answer != null) {
+            answer.complete(Optional.of(content));
+        }
+    }
+
+    /** This node has left the group. */
+    void close(String reason) {
+        open.forEach((key, answer) -> answer.completeExceptionally(
+                new OverlayException("cannot query the group for " + key + ": " + reason)));
+        open.clear();
+    }
+}

@@ -1,0 +1,124 @@
+package dev.banyan.overlay.files.fetch;
+
+import dev.banyan.overlay.FetchedContent.From;
+import dev.banyan.overlay.base.threads.Lazy;
+import dev.banyan.overlay.engine.bulk.disk.StoreException;
+import dev.banyan.overlay.engine.bulk.disk.VerifiedFile;
+import dev.banyan.overlay.files.fetch.cache.CachedFile;
+import dev.banyan.overlay.files.fetch.cache.ContentCache;
+import dev.banyan.overlay.files.fetch.cache.StoredBlob;
+import dev.banyan.overlay.files.fetch.core.Fallback;
+import java.io.IOException;
+import java.nio.channels.ClosedChannelException;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Complete content in the cache, or in a {@link StoredBlob}.
+ *
+ * @param verifiedBytes see {@link #available}
+ * @param lost runs when the content turns out to be damaged or missing
+ */
+record CachedCopy(Opener opener, long bytes, LongSupplier verifiedBytes, Supplier<From> source, Runnable lost)
+        implements SharedCopy {
+    @FunctionalInterface
+    interface Opener {
+        CachedFile open() throws StoreException;
+    }
+
+    CachedCopy(ContentCache store, String key, long bytes, Runnable lost) {
+        this(() -> store.open(key, () -> {}), bytes, () -> bytes, () -> From.STORE, lost);
+    }
+
+    /** Returns this copy with the source of a bundle. That is taken on first use, because read-ahead never reads its result. */
+    CachedCopy attributedTo(Supplier<From> takeSource) {
+        return new CachedCopy(opener, bytes, verifiedBytes, new Lazy<>(takeSource), lost);
+    }
+
+    /** The blob, unless opening it shows that it is damaged or gone. Blocking. */
+    static Optional<CachedCopy> of(StoredBlob blob, Runnable lost) {
+        try (CachedFile file = blob.open(lost)) {
+            return Optional.of(new CachedCopy(
+                    () -> blob.open(() -> {}), file.sizeBytes(), blob::hashedBytes, () -> From.STORE, lost));
+        } catch (StoreException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** The content, if it is in the cache and has the length that its digests describe. It counts as used now. Blocking. */
+    static Optional<CachedCopy> find(ContentCache store, String key, Runnable lost) {
+        if (store.find(key).isEmpty()) {
+            return Optional.empty();
+        }
+        try (CachedFile file = store.open(key, lost)) {
+            return Optional.of(new CachedCopy(store, key, file.sizeBytes(), lost));
+        } catch (StoreException e) {
+            // The store has evicted it, and logged why.
+            return Optional.empty();
+        }
+    }
+
+    @Override
+    public long available() {
+        return verifiedBytes.getAsLong();
+    }
+
+    @Override
+    public From from() {
+        return source.get();
+    }
+
+    @Override
+    public Cursor open() {
+        return new Cursor() {
+            private volatile @Nullable CachedFile file;
+            private volatile boolean closed;
+
+            @Override
+            public VerifiedFile await(long end) throws IOException {
+                CachedFile open = file;
+                if (open == null) {
+                    try {
+                        open = opener.open();
+                    } catch (StoreException e) {
+                        throw gone(e);
+                    }
+                    file = open;
+                }
+                if (closed) {
+                    open.close();
+                    throw new ClosedChannelException();
+                }
+                if (open.sizeBytes() != bytes) {
+                    throw gone(new StoreException(StoreException.Kind.SOURCE_CHANGED, "the cached copy was replaced"));
+                }
+                return open.verified();
+            }
+
+            @Override
+            public void failed(VerifiedFile verified, StoreException failure) throws Failure {
+                CachedFile open = file;
+                if (open == null || !open.evictAfter(failure)) {
+                    throw new Failure(String.valueOf(failure.getMessage()), Fallback.NONE, failure);
+                }
+                throw gone(failure);
+            }
+
+            @Override
+            public void close() {
+                closed = true;
+                CachedFile open = file;
+                if (open != null) {
+                    open.close();
+                }
+            }
+        };
+    }
+
+    private Failure gone(StoreException cause) {
+        lost.run();
+        return new Failure(String.valueOf(cause.getMessage()), Fallback.REJOIN, cause);
+    }
+}

@@ -1,0 +1,186 @@
+package dev.banyan.overlay.files.fetch;
+
+import dev.banyan.overlay.files.fetch.origin.OriginException;
+import dev.banyan.overlay.files.fetch.origin.Retries;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.channels.ClosedChannelException;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Reads a {@link FetchResult} block by block, and changes to another source when one fails. One thread reads; any thread may close it. */
+final class ContentReader extends InputStream {
+    private final FetchResult result;
+    private final Retries retries = Retries.ofNode();
+    private volatile BlockSource source;
+    private volatile boolean closed;
+    private long position;
+    /** 0 until the first read. */
+    private int blockBytes;
+    /** The copy that is known to have all blocks that were delivered before {@link #position}. */
+    private @Nullable Object comparedCopy;
+
+    /** The block at {@link #position}, for reads that are smaller. */
+    private byte[] buffer = new byte[0];
+
+    private long bufferStart = -1;
+
+    ContentReader(FetchResult result, long position) {
+        this.result = result;
+        this.position = position;
+        this.source = result.source();
+    }
+
+    @Override
+    public int read() throws IOException {
+        byte[] one = new byte[1];
+        return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
+    }
+
+    @Override
+    public int read(byte[] into, int offset, int length) throws IOException {
+        if (length == 0 || position == result.bytes()) {
+            return length == 0 ? 0 : -1;
+        }
+        chooseBlockBytes();
+        long start = position - position % blockBytes;
+        int size = sizeAt(start);
+        int count = (int) Math.min(length, start + size - position);
+        if (count == size) {
+            recovering(() -> readBlock(start, into, offset));
+        } else {
+            if (bufferStart != start) {
+                buffer = buffer.length < size ? new byte[size] : buffer;
+                bufferStart = -1;
+                recovering(() -> readBlock(start, buffer, 0));
+                bufferStart = start;
+            }
+            System.arraycopy(buffer, (int) (position - start), into, offset, count);
+        }
+        result.commit();
+        result.wiring().given().add(result.from(), count);
+        position += count;
+        return count;
+    }
+
+    /** Reads the next block and further ones that need no wait, up to about {@code bytesMax}. Empty at the end. */
+    Optional<byte[]> readPart(int bytesMax) throws IOException {
+        if (position == result.bytes()) {
+            return Optional.empty();
+        }
+        chooseBlockBytes();
+        long start = position - position % blockBytes;
+        long end = Math.max(start + sizeAt(start), Math.min(result.available(), start + bytesMax));
+        byte[] part = new byte[(int) (end - position)];
+        int length = readNBytes(part, 0, part.length);
+        return Optional.of(length == part.length ? part : Arrays.copyOf(part, length));
+    }
+
+    /** Returns whether this many bytes can be read without waiting. */
+    boolean hasReady(int bytes) {
+        return result.available() - position >= bytes;
+    }
+
+    private void chooseBlockBytes() throws IOException {
+        if (blockBytes == 0) {
+            recovering(() -> blockBytes = result.delivered().blockBytes(source.blockBytes()));
+        }
+    }
+
+    private int sizeAt(long start) {
+        return (int) Math.min(blockBytes, result.bytes() - start);
+    }
+
+    private void readBlock(long start, byte[] into, int offset) throws IOException {
+        int index = (int) (start / blockBytes);
+        if (comparedCopy == null && source instanceof OriginBlocks) {
+            // A response is read forwards, so compare before reading on.
+            compareDelivered(index);
+        }
+        BlockSource.Unproven block = source.read(start, sizeAt(start), into, offset);
+        while (block != null && !block.copy().equals(comparedCopy)) {
+            Object copy = block.copy();
+            if (result.delivered().areAllFrom(copy) || !compareDelivered(index)) {
+                comparedCopy = copy;
+            } else {
+                block = source.read(start, sizeAt(start), into, offset);
+            }
+        }
+        if (block != null) {
+            record(index, block);
+        }
+    }
+
+    /**
+     * Reads the delivered blocks before this one again. {@link #comparedCopy} is then the copy that had them all, or null if the copy changed
+     * meanwhile.
+     *
+     * @return whether there were any
+     */
+    private boolean compareDelivered(int endIndex) throws IOException {
+        byte[] scratch = new byte[0];
+        Object copy = null;
+        boolean isOneCopy = true;
+        for (int index = 0; index < endIndex; index++) {
+            if (result.delivered().has(index)) {
+                scratch = scratch.length == 0 ? new byte[blockBytes] : scratch;
+                BlockSource.Unproven block = source.read((long) index * blockBytes, blockBytes, scratch, 0);
+                if (block != null) {
+                    record(index, block);
+                    isOneCopy &= copy == null || copy.equals(block.copy());
+                    copy = block.copy();
+                }
+            }
+        }
+        comparedCopy = isOneCopy ? copy : null;
+        return copy != null;
+    }
+
+    private void record(int index, BlockSource.Unproven block) throws OriginException {
+        if (!result.delivered().add(index, block)) {
+            throw new OriginException(
+                    OriginException.Kind.CHANGED, result.name() + " changed during the download; download it again");
+        }
+    }
+
+    @FunctionalInterface
+    private interface Step {
+        void run() throws IOException;
+    }
+
+    /** Repeats a step with another source until it succeeds, or the bounds on rejoins and retries are reached. */
+    private void recovering(Step step) throws IOException {
+        while (true) {
+            try {
+                step.run();
+                return;
+            } catch (SharedCopy.Failure e) {
+                source.close();
+                if (closed || !(source instanceof SharedBlocks shared)) {
+                    throw e;
+                }
+                result.recover(shared.copy(), e);
+            } catch (OriginException e) {
+                source.close();
+                Optional<Duration> wait = closed
+                        ? Optional.empty()
+                        : retries.after(e, position, result.wiring().nanoClock().getAsLong());
+                result.wiring().pause().sleep(wait.orElseThrow(() -> e));
+            }
+            source = result.source();
+            comparedCopy = null;
+            if (closed) {
+                source.close();
+                throw new ClosedChannelException();
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        source.close();
+    }
+}

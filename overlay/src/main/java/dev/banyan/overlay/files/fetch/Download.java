@@ -1,0 +1,113 @@
+package dev.banyan.overlay.files.fetch;
+
+import dev.banyan.overlay.engine.bulk.DownloadWriter;
+import dev.banyan.overlay.engine.bulk.disk.StoreException;
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.files.fetch.core.DownloadFailure;
+import dev.banyan.overlay.files.fetch.origin.OriginException;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.LongConsumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Downloads content into a transfer, on a thread of its own, and sends heartbeats to the group. */
+final class Download {
+    private static final Logger LOG = LoggerFactory.getLogger(Download.class);
+
+    private static final Duration HEARTBEAT = Duration.ofMillis(200);
+    /** Heartbeats stop this long after the last byte, so that another member can take over. */
+    private static final Duration SILENCE_MAX = Duration.ofMillis(500);
+
+    private final TransferHeader header;
+    private final FetchResources resources;
+    private final OriginDownload download;
+    private final LongConsumer alive;
+    private final BiConsumer<DownloadFailure, IOException> failed;
+
+    private volatile boolean abandoned;
+    private volatile boolean over;
+
+    /**
+     * The callbacks run on any thread, and not after {@link #abandon}.
+     *
+     * @param alive receives the offset while the download is working
+     */
+    Download(
+            TransferHeader header,
+            OriginDownload download,
+            FetchResources resources,
+            LongConsumer alive,
+            BiConsumer<DownloadFailure, IOException> failed) {
+        this.header = header;
+        this.resources = resources;
+        this.download = download;
+        this.alive = alive;
+        this.failed = failed;
+    }
+
+    /** Of the transfer that carries the content. */
+    TransferHeader header() {
+        return header;
+    }
+
+    /** Starts filling the copy; returns at once. */
+    void begin(DownloadWriter copy) {
+        try {
+            resources.downloads().execute(() -> run(copy));
+            heartbeat();
+        } catch (RejectedExecutionException e) {
+            fail(copy, DownloadFailure.CACHE, new IOException(e.getMessage(), e));
+        }
+    }
+
+    /** Stops the download without reporting a failure. Never blocks. */
+    void abandon() {
+        abandoned = true;
+        download.cancel();
+    }
+
+    private void run(DownloadWriter copy) {
+        DownloadFailure wrong = DownloadFailure.WRONG_AFTER_RESUMING;
+        try {
+            long offset = copy.resume();
+            wrong = offset == 0 ? DownloadFailure.WRONG_CONTENT : wrong;
+            download.run(offset, copy::append);
+        } catch (OriginException e) {
+            fail(copy, e.isOutage() ? DownloadFailure.OUTAGE : DownloadFailure.REJECTED, e);
+        } catch (StoreException e) {
+            fail(copy, copy.isWrong() ? wrong : DownloadFailure.CACHE, e);
+        } catch (IOException e) {
+            fail(copy, DownloadFailure.OUTAGE, e);
+        } catch (RuntimeException e) {
+            LOG.error("the download of {} failed with an internal error", header.fileName(), e);
+            fail(copy, DownloadFailure.CACHE, new IOException("internal error: " + e, e));
+        } finally {
+            over = true;
+        }
+    }
+
+    private void fail(DownloadWriter copy, DownloadFailure failure, IOException cause) {
+        if (!abandoned) {
+            // First, because the transfer ends with its copy.
+            failed.accept(failure, cause);
+            copy.fail(String.valueOf(cause.getMessage()));
+        }
+    }
+
+    private void heartbeat() {
+        if (over || abandoned) {
+            return;
+        }
+        if (download.isAlive(SILENCE_MAX)) {
+            alive.accept(download.position());
+        }
+        // A heartbeat never blocks, so it runs on the timer's thread.
+        CompletableFuture.delayedExecutor(HEARTBEAT.toMillis(), TimeUnit.MILLISECONDS, Runnable::run)
+                .execute(this::heartbeat);
+    }
+}

@@ -1,0 +1,96 @@
+package dev.banyan.overlay.files.fetch;
+
+import dev.banyan.overlay.base.threads.LibraryThreads;
+import dev.banyan.overlay.group.GroupContext;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A bounded pool for tasks that can block for as long as a download lasts. It has no queue, because a waiting task could be the one that the running
+ * tasks wait for. Idle threads exit. Any thread.
+ */
+final class FetchPool implements Executor {
+    private static final Logger LOG = LoggerFactory.getLogger(FetchPool.class);
+    private static final long IDLE_SECONDS = 60;
+    private static final long RETRY_MILLIS = 50;
+
+    /** One minute of retries. */
+    private static final int RETRIES_MAX = 1200;
+
+    private static final class FullException extends RejectedExecutionException {
+        private static final long serialVersionUID = 1;
+
+        FullException(String message) {
+            super(message);
+        }
+    }
+
+    private final ThreadPoolExecutor threads;
+
+    /** @param work what the threads do, for the message of a rejection */
+    FetchPool(String threadName, int threadsMax, String work) {
+        this.threads = new ThreadPoolExecutor(
+                0,
+                threadsMax,
+                IDLE_SECONDS,
+                TimeUnit.SECONDS,
+                new SynchronousQueue<>(),
+                LibraryThreads.factory(threadName, true),
+                (task, pool) -> {
+                    throw pool.isShutdown()
+                            ? new RejectedExecutionException(GroupContext.STOPPED)
+                            : new FullException("this node is at its limit of " + threadsMax + " concurrent " + work
+                                    + "; try again later");
+                });
+    }
+
+    /** Runs a task, or throws a {@link RejectedExecutionException} whose message is meant for users. */
+    @Override
+    public void execute(Runnable task) {
+        threads.execute(task);
+    }
+
+    /** Runs a task, unless the pool is full or closed. Returns whether it does. */
+    boolean offer(Runnable task) {
+        try {
+            threads.execute(task);
+            return true;
+        } catch (RejectedExecutionException e) {
+            LOG.debug("skipping a task: {}", e.getMessage());
+            return false;
+        }
+    }
+
+    /** Runs the next step of work that has already begun. While the pool is full, retries without occupying a thread. */
+    static <T> CompletableFuture<T> supplyWhenFree(Supplier<T> step, Executor pool) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        attempt(result, step, pool, RETRIES_MAX);
+        return result;
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // completeAsync returns its receiver.
+    private static <T> void attempt(CompletableFuture<T> result, Supplier<T> step, Executor pool, int retries) {
+        try {
+            result.completeAsync(step, pool);
+        } catch (RejectedExecutionException e) {
+            if (e instanceof FullException && retries > 0) {
+                CompletableFuture.delayedExecutor(RETRY_MILLIS, TimeUnit.MILLISECONDS, Runnable::run)
+                        .execute(() -> attempt(result, step, pool, retries - 1));
+            } else {
+                result.completeExceptionally(e);
+            }
+        }
+    }
+
+    /** Interrupts the running tasks. */
+    void close() {
+        threads.shutdownNow();
+    }
+}

@@ -1,0 +1,427 @@
+package dev.banyan.overlay.files.fetch;
+
+import dev.banyan.overlay.FetchOptions;
+import dev.banyan.overlay.FetchedContent;
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.engine.bulk.disk.StoreException;
+import dev.banyan.overlay.engine.bulk.transfer.OriginFetch;
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.files.fetch.cache.CachedFile;
+import dev.banyan.overlay.files.fetch.cache.ContentCache;
+import dev.banyan.overlay.files.fetch.cache.OutputFiles;
+import dev.banyan.overlay.files.fetch.core.Fallback;
+import dev.banyan.overlay.files.fetch.core.FetchRequest;
+import dev.banyan.overlay.files.fetch.origin.Origin;
+import dev.banyan.overlay.files.fetch.origin.OriginContent;
+import dev.banyan.overlay.files.transfers.TransferWiring;
+import dev.banyan.overlay.group.GroupContext;
+import dev.banyan.overlay.net.url.HttpUrl;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** The blocking part of a client's request: checks it at the origin, looks in the cache, and joins the group's transfer. Any thread. */
+public final class FetchRequests {
+    /** Content can enter and leave the cache between the lookup and the event loop's turn. */
+    private static final int LOOKUPS_MAX = 4;
+
+    /** Blocking work. */
+    @FunctionalInterface
+    interface Task<T> {
+        T run() throws IOException;
+    }
+
+    @FunctionalInterface
+    private interface Miss {
+        /** Empty if the content has entered the cache meanwhile. */
+        Optional<SharedCopy> join(CacheLookups.Lookup lookup) throws SharedCopy.Failure;
+    }
+
+    private final Fetches fetches;
+    private final TransferWiring wiring;
+    private final GroupContext group;
+    private final FetchResources resources;
+    private final CacheLookups lookups;
+    private final OutputFiles outputs;
+
+    FetchRequests(
+            Fetches fetches,
+            TransferWiring wiring,
+            FetchResources resources,
+            CacheLookups lookups,
+            OutputFiles outputs) {
+        this.outputs = outputs;
+        this.lookups = lookups;
+        this.fetches = fetches;
+        this.wiring = wiring;
+        this.group = wiring.group();
+        this.resources = resources;
+    }
+
+    /** Returns the jobs that fetch small blobs together. */
+    public Bundles bundles() {
+        return fetches.bundles();
+    }
+
+    /** See {@link dev.banyan.overlay.Group#fetch}. */
+    public CompletionStage<FetchedContent> fetch(URI uri, FetchOptions options) {
+        return fetch(uri, options, Optional.empty());
+    }
+
+    /**
+     * Like {@link #fetch(URI, FetchOptions)}, for a client that may be writing a file.
+     *
+     * @param output the file on this machine. Segments are also served from it. Since such a client needs no early bytes, content of unknown
+     *     length is shared too
+     */
+    public CompletionStage<FetchedContent> fetch(URI uri, FetchOptions options, Optional<Path> output) {
+        if (options.onlyFromGroup() && options.digest().isPresent()) {
+            return cached(options.digest().get());
+        }
+        return submit(() -> {
+            Origin.Opened checked = resources.origin().check(Origin.request(uri, options));
+            Optional<String> unsized = checked.content().representation().unsizedKey();
+            if (unsized.isPresent() && output.isPresent() && !options.onlyFromGroup()) {
+                return fetchUnsized(unsized.get(), checked.discardBody());
+            }
+            return result(checked, options, output);
+        });
+    }
+
+    /** Like {@link #fetch(URI, FetchOptions)}, but fails without a download if the origin reports another length. */
+    public CompletionStage<FetchedContent> fetchOfLength(URI uri, FetchOptions options, long bytes) {
+        return submit(() -> {
+            Origin.Opened checked = resources.origin().check(Origin.request(uri, options));
+            if (!checked.content().representation().length().equals(OptionalLong.of(bytes))) {
+                checked.discardBody();
+                throw new NotSharedException("it does not have the expected " + bytes + " bytes");
+            }
+            return result(checked, options, Optional.empty());
+        });
+    }
+
+    /**
+     * Like {@link #fetch(URI, FetchOptions)}, without a check at the origin. The caller is responsible for the client's authorization.
+     * Content of unknown length is returned once it is complete.
+     */
+    public CompletionStage<FetchedContent> fetchAuthorized(OriginContent content) {
+        Optional<String> unsized = content.representation().unsizedKey();
+        if (unsized.isPresent()) {
+            return submit(() -> fetchUnsized(unsized.get(), content));
+        }
+        return submit(
+                () -> result(new Origin.Opened(content, Optional.empty()), FetchOptions.defaults(), Optional.empty()));
+    }
+
+    private FetchResult result(Origin.Opened checked, FetchOptions options, Optional<Path> output) throws IOException {
+        resources.awaitMigration();
+        return FetchResult.of(
+                resources.wiring(), checked, !options.onlyFromGroup(), sharing(checked.content(), options, output));
+    }
+
+    private FetchResult.Sharing sharing(OriginContent content, FetchOptions options, Optional<Path> output) {
+        return new FetchResult.Sharing() {
+            @Override
+            public SharedCopy join() throws SharedCopy.Failure {
+                return share(content, options, null);
+            }
+
+            @Override
+            public Optional<Segments> segments() throws IOException {
+                int bytes = resources.settings().segmentBytes();
+                if (content.bytes() <= bytes || !store().space().accepts((Segments.WINDOW + 1L) * bytes)) {
+                    return Optional.empty();
+                }
+                Segments segments = new Segments(
+                        resources.origin().checkSegments(content),
+                        options,
+                        bytes,
+                        FetchRequests.this,
+                        () -> output.flatMap(outputs::open));
+                FetchRequest first = new FetchRequest(
+                        segments.firstKey(), bytes, content.request().toString(), FetchRequest.Mode.DOWNLOAD);
+                Optional<String> rejected = onLoop(answer -> answer.complete(fetches.bypassReason(first)));
+                if (rejected.isPresent()) {
+                    throw new NotSharedException(rejected.get());
+                }
+                return Optional.of(segments);
+            }
+        };
+    }
+
+    /** Waits for the complete content, so that the client can still turn to the origin after any failure. */
+    private FetchedContent fetchUnsized(String key, OriginContent content) throws IOException {
+        String problem = content.representation().restriction().orElseThrow() + ", and the group could not cache it";
+        UnsizedDownload download = new UnsizedDownload(key, content, resources, this);
+        if (UnsizedDownload.hasExpiredFailure(store(), key)) {
+            evict(key);
+        }
+        try {
+            SharedCopy copy = cachedOr(key, lookup -> onLoop(answer -> fetches.inquire(lookup, download, answer)));
+            if (copy.bytes() == 0) {
+                Runnable expire = () -> {
+                    if (UnsizedDownload.hasFailed(store(), key)) {
+                        evict(key);
+                    }
+                };
+                group.later(() -> group.later(
+                        UnsizedDownload.FAILURE_KEPT,
+                        () -> resources.downloads().offer(expire)));
+                throw new NotSharedException(problem);
+            }
+            if (copy instanceof IncomingCopy incoming) {
+                incoming.awaitCommit();
+            }
+            FetchResult result = FetchResult.ofGroup(resources.wiring(), key, () -> inquire(key));
+            if (result.bytes() != copy.bytes()) {
+                // The empty entry of a failed download has replaced it.
+                throw new NotSharedException(problem);
+            }
+            result.comesFrom(download.hasSucceeded() ? FetchedContent.From.ORIGIN : copy.from());
+            return result;
+        } catch (SharedCopy.Failure e) {
+            throw e.getCause() instanceof CacheQueries.Cancelled
+                    ? e
+                    : new NotSharedException(problem + ": " + e.getMessage());
+        }
+    }
+
+    /** Content that this node or another member has cached, without contacting its origin. Fails if none has. */
+    public CompletionStage<FetchedContent> cached(String key) {
+        FetchResult.Sharing sharing = () -> cachedOr(key, lookup -> {
+            Optional<SharedCopy> stored = storedElsewhere(key, false);
+            return stored.isPresent() ? stored : onLoop(answer -> fetches.inquire(lookup, null, answer));
+        });
+        return submit(() -> FetchResult.ofGroup(resources.wiring(), OriginFetch.requireKey(key), sharing));
+    }
+
+    /** Completes when the cache has an intact copy of the content. A missing or damaged one is replaced from the group, never from the origin. */
+    public CompletionStage<?> ensureCached(String key) {
+        return submit(() -> {
+            try {
+                openVerified(key).close();
+            } catch (StoreException e) {
+                if (inquire(OriginFetch.requireKey(key)) instanceof IncomingCopy copy) {
+                    copy.awaitCommit();
+                }
+            }
+            return key;
+        });
+    }
+
+    /** Opens an entry after reading all of it, and evicts it if it is damaged. Blocks. */
+    CachedFile openVerified(String key) throws StoreException {
+        CachedFile file = store().open(key, () -> fetches.evicted(key));
+        try {
+            file.verify();
+            return file;
+        } catch (StoreException e) {
+            file.close();
+            throw e;
+        }
+    }
+
+    /** Returns the keys of the cached earlier versions of a download, newest first. Blocks. */
+    public List<String> basesOf(TransferHeader download) {
+        return resources.store().isEmpty() ? List.of() : fetches.basesOf(download);
+    }
+
+    /**
+     * Runs a task on a client thread. The result fails with an {@link OverlayException}.
+     *
+     * @throws OverlayException if the node has no cache
+     */
+    <T> CompletionStage<T> submit(Task<T> task) {
+        store();
+        try {
+            return CompletableFuture.supplyAsync(
+                    () -> {
+                        try {
+                            return task.run();
+                        } catch (NotSharedException e) {
+                            throw new OverlayException("the group cannot share the file: " + e.getMessage(), e);
+                        } catch (IOException | IllegalArgumentException e) {
+                            throw new OverlayException(String.valueOf(e.getMessage()), e);
+                        }
+                    },
+                    resources.blocking());
+        } catch (RejectedExecutionException e) {
+            return CompletableFuture.failedFuture(new OverlayException(String.valueOf(e.getMessage()), e));
+        }
+    }
+
+    ContentCache store() {
+        return resources
+                .store()
+                .orElseThrow(() -> new OverlayException(
+                        "this node has no cache; set banyan.origin.directory or banyan.state-directory"));
+    }
+
+    /**
+     * The cached copy of shareable content, or the one that the group is about to supply. Blocks.
+     *
+     * @param preload starts with this node's download, if there is one
+     */
+    SharedCopy share(OriginContent content, FetchOptions options, PendingFetch.@Nullable Preload preload)
+            throws SharedCopy.Failure {
+        String key = content.cacheKey().orElseThrow();
+        adoptFormerEntry(content, key);
+        boolean isAuthorized = resources.isAuthorized(content);
+        if (isAuthorized && preload != null) {
+            adoptStoredLayer(content, key);
+        }
+        HttpUrl url = content.request().url();
+        store().history().requested(url.server(), url.path(), key, content.bytes());
+        FetchRequest.Mode mode = preload == null ? FetchRequest.Mode.DOWNLOAD : FetchRequest.Mode.PRELOAD;
+        FetchRequest request = new FetchRequest(
+                key,
+                content.bytes(),
+                content.request().toString(),
+                options.onlyFromGroup() ? FetchRequest.Mode.GROUP_ONLY : mode);
+        return cachedOr(key, lookup -> {
+            // A preload must leave a copy in the cache.
+            Optional<SharedCopy> stored = preload == null ? storedElsewhere(key, isAuthorized) : Optional.empty();
+            if (stored.isPresent()) {
+                return stored;
+            }
+            Optional<String> noRoom =
+                    content.bytes() > (long) TransferHeader.CHUNKS_MAX * TransferHeader.CHUNK_BYTES_MAX
+                            ? Optional.of("it exceeds the maximum size of a transfer")
+                            : reserve(key, content.request().name(), content.bytes());
+            if (noRoom.isPresent()) {
+                throw new SharedCopy.Failure(noRoom.get(), Fallback.BYPASS, new NotSharedException(noRoom.get()));
+            }
+            return onLoop(answer -> {
+                try {
+                    answer.complete(fetches.join(
+                            lookup, request, isAuthorized, content, options.limitBitsPerSecond(), preload));
+                } catch (SharedCopy.Failure e) {
+                    answer.completeExceptionally(e);
+                }
+            });
+        });
+    }
+
+    private Optional<SharedCopy> storedElsewhere(String key, boolean isAuthorized) {
+        return resources
+                .blobs()
+                .find(key, isAuthorized)
+                .flatMap(blob -> CachedCopy.of(blob, () -> fetches.evicted(key)));
+    }
+
+    boolean isStoredElsewhere(String key) {
+        return resources.blobs().exists(key);
+    }
+
+    private void adoptStoredLayer(OriginContent content, String key) {
+        if (isInUse(key)) {
+            return;
+        }
+        for (Path layer : store().storedElsewhere(key, content.bytes())) {
+            if (store().adopt(key, content.request().name(), layer)) {
+                return;
+            }
+        }
+    }
+
+    private void adoptFormerEntry(OriginContent content, String key) {
+        Optional<String> former = content.representation()
+                .formerKey()
+                .filter(known -> content.segment().isEmpty() && !isInUse(known) && !isInUse(key));
+        String name = content.request().name();
+        if (former.isPresent() && content.representation().digest().isPresent()) {
+            // A validator proves less than a digest, so the entry is verified.
+            if (store().has(former.get())
+                    && !store().has(key)
+                    && store().adopt(key, name, store().path(former.get()))) {
+                evict(former.get());
+            }
+        } else if (former.isPresent() && store().rename(former.get(), key, name)) {
+            fetches.evicted(former.get());
+        }
+    }
+
+    /** The cached copy, or one that another member has cached. Blocks. */
+    SharedCopy inquire(String key) throws SharedCopy.Failure {
+        return cachedOr(key, lookup -> onLoop(answer -> fetches.inquire(lookup, null, answer)));
+    }
+
+    private SharedCopy cachedOr(String key, Miss miss) throws SharedCopy.Failure {
+        try {
+            bundles().await(key);
+        } catch (InterruptedIOException e) {
+            throw new SharedCopy.Failure(GroupContext.STOPPED, Fallback.NONE, e);
+        }
+        for (int attempt = 0; attempt < LOOKUPS_MAX; attempt++) {
+            try (CacheLookups.Lookup lookup = lookups.begin(key)) {
+                Optional<CachedCopy> cached = CachedCopy.find(store(), key, () -> fetches.evicted(key));
+                if (cached.isPresent()) {
+                    return cached.get().attributedTo(() -> bundles().takeSource(key));
+                }
+                if (attempt > 0) {
+                    // It should have been in the cache, so the file has been removed.
+                    fetches.evicted(key);
+                }
+                Optional<SharedCopy> joined = miss.join(lookup);
+                if (joined.isPresent()) {
+                    return joined.get();
+                }
+            }
+        }
+        throw new SharedCopy.Failure(
+                "it is evicted as fast as it is cached; raise banyan.origin.limit", Fallback.BYPASS, null);
+    }
+
+    /** Makes later requests for the file use the origin. */
+    void reject(Segments segments) {
+        fetches.receivedWrongSegments(segments.firstKey());
+    }
+
+    /** Removes a complete entry, and withdraws it from the group. Blocks. */
+    void evict(String key) {
+        if (!isInUse(key) && store().removeEntry(key)) {
+            fetches.evicted(key);
+        }
+    }
+
+    /** See {@link dev.banyan.overlay.files.transfers.TransferHistory#deliveriesOf}. */
+    OptionalInt deliveriesOf(String key) {
+        return wiring.history().deliveriesOf(wiring.self(), key);
+    }
+
+    /** Returns whether a transfer is writing the entry, or its readers have not finished. */
+    boolean isInUse(String key) {
+        return fetches.isInUse(store().path(key));
+    }
+
+    /** Reserves room in the cache and labels the entry. Returns why that is impossible. Blocks. */
+    Optional<String> reserve(String key, String name, long bytes) {
+        Optional<String> noRoom = store().space().reserve(key, name, bytes);
+        if (noRoom.isEmpty()) {
+            store().label(key, name);
+        }
+        return noRoom;
+    }
+
+    private <T> T onLoop(Consumer<CompletableFuture<T>> how) throws SharedCopy.Failure {
+        try {
+            return group.ask(how).join();
+        } catch (CompletionException e) {
+            Throwable cause = e.getCause() == null ? e : e.getCause();
+            throw cause instanceof SharedCopy.Failure known
+                    ? known
+                    : new SharedCopy.Failure(String.valueOf(cause.getMessage()), Fallback.NONE, cause);
+        }
+    }
+}

@@ -1,0 +1,160 @@
+package dev.banyan.overlay.files.fetch;
+
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.base.storage.DiskBudget;
+import dev.banyan.overlay.base.storage.StorageArea;
+import dev.banyan.overlay.base.threads.Lazy;
+import dev.banyan.overlay.files.fetch.cache.CacheMigration;
+import dev.banyan.overlay.files.fetch.cache.ContentCache;
+import dev.banyan.overlay.files.fetch.cache.StoredBlobs;
+import dev.banyan.overlay.files.fetch.origin.Origin;
+import dev.banyan.overlay.files.fetch.origin.OriginContent;
+import dev.banyan.overlay.files.fetch.origin.OriginSettings;
+import dev.banyan.overlay.files.fetch.origin.Retries;
+import dev.banyan.overlay.files.fetch.origin.TlsFiles;
+import dev.banyan.overlay.net.url.HttpUrl;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Predicate;
+
+/** A node's HTTP client, cache and download threads. The client is created on first use. Any thread. */
+public final class FetchResources implements AutoCloseable {
+    /** A client occupies a thread while its request is checked at the origin, and while it waits for or reads a block. */
+    private static final int CLIENT_THREADS_MAX = 1024;
+
+    /** A group runs at most 256 downloads; the rest is for cache work and for downloads that are being abandoned. */
+    private static final int DOWNLOAD_THREADS_MAX = 512;
+
+    private final OriginSettings settings;
+    private final FetchPool blocking;
+    private final FetchPool downloads;
+    private final ServedBytes given = new ServedBytes();
+    private final Optional<ContentCache> store;
+    private final DiskBudget budget;
+    private final StoredBlobs blobs;
+    private final CompletableFuture<Void> migration;
+    private final FetchWiring wiring;
+    private final Lazy<Origin> origin = new Lazy<>(this::createOrigin);
+    private volatile TlsFiles.Source registryTls = server -> TlsFiles.NONE;
+    private volatile Predicate<HttpUrl> isOfRegistry = url -> false;
+
+    /** @param name of the node, for its threads */
+    public FetchResources(OriginSettings settings, String name, DiskBudget budget) {
+        this.settings = settings;
+        this.store = settings.directory().map(directory -> new ContentCache(directory, settings.bytesMax(), budget));
+        this.budget = budget;
+        this.blobs = new StoredBlobs(budget.index());
+        this.blocking = new FetchPool("banyan-" + name + "-fetch", CLIENT_THREADS_MAX, "download clients");
+        this.downloads = new FetchPool("banyan-" + name + "-download", DOWNLOAD_THREADS_MAX, "downloads");
+        this.wiring = new FetchWiring(this::origin, blocking, given, System::nanoTime, Retries::pause);
+        this.migration = store.filter(cache -> cache.directory().toFile().isDirectory())
+                .map(cache -> CompletableFuture.runAsync(
+                        () -> CacheMigration.upgradeKeys(cache, settings.http().sharing()), downloads))
+                .orElseGet(() -> CompletableFuture.completedFuture(null));
+    }
+
+    /** Counts the bytes that clients of this node receive. */
+    public ServedBytes given() {
+        return given;
+    }
+
+    /** Runs the blocking work of clients: requests to origins, and reads. Rejects a task if all its threads are busy. */
+    public Executor blocking() {
+        return blocking;
+    }
+
+    /** Runs downloads and cache work. It is separate, so that clients cannot exhaust the threads of the downloads that they wait for. */
+    FetchPool downloads() {
+        return downloads;
+    }
+
+    /** The HTTP client. */
+    public Origin origin() {
+        return origin.get();
+    }
+
+    private Origin createOrigin() {
+        try {
+            return Origin.of(settings.withTls(server -> registryTls.of(server)));
+        } catch (NoClassDefFoundError e) {
+            throw new OverlayException(missingForDownloads(), e);
+        }
+    }
+
+    private static String missingForDownloads() {
+        return FetchResources.class.getResource("origin/ApacheTransport.class") != null
+                        && ModuleLayer.boot().findModule("jdk.net").isEmpty()
+                ? "downloads need the module jdk.net; start Java with --add-modules jdk.net"
+                : "downloads need Apache HttpClient 5, which banyan-overlay-slim lacks; depend on dev.banyan:banyan-overlay instead";
+    }
+
+    /** Sets the certificates of mirrored registries, for new connections. */
+    public void useRegistryTls(TlsFiles.Source source) {
+        registryTls = source;
+    }
+
+    /** Sets the URLs of the registries whose permission for a blob also opens the {@link StoredBlobs} of the group. */
+    public void trustRegistries(Predicate<HttpUrl> urls) {
+        isOfRegistry = urls;
+    }
+
+    /** Returns whether a trusted registry has granted the content under its digest. Any other server could claim to have any digest. */
+    boolean isAuthorized(OriginContent content) {
+        HttpUrl url = content.request().url();
+        return url.path().endsWith("/blobs/" + content.cacheKey().orElseThrow())
+                && isOfRegistry.test(url)
+                && !content.request().headers().containsKey("Host");
+    }
+
+    /** Adds a source of {@link StoredBlobs}. */
+    public void offer(StorageArea area) {
+        budget.add(area);
+    }
+
+    StoredBlobs blobs() {
+        return blobs;
+    }
+
+    /** Returns whether the node may authenticate to this server with a certificate. Blocking. */
+    public boolean hasClientCertificate(HttpUrl server) {
+        return !settings.tls().of(server).and(registryTls.of(server)).clients().isEmpty()
+                || (server.isSecure()
+                        && !System.getProperty("javax.net.ssl.keyStore", "").isEmpty());
+    }
+
+    public OriginSettings settings() {
+        return settings;
+    }
+
+    /** The cache; empty if no directory is set. */
+    public Optional<ContentCache> store() {
+        return store;
+    }
+
+    /** Waits until the cache's keys have been upgraded. */
+    void awaitMigration() {
+        migration.join();
+    }
+
+    FetchWiring wiring() {
+        return wiring;
+    }
+
+    /** Reads a copy for the node itself, so that its bytes do not count as served. */
+    InputStream uncounted(String key, SharedCopy copy) throws IOException {
+        FetchWiring own = new FetchWiring(this::origin, blocking, new ServedBytes(), System::nanoTime, Retries::pause);
+        return FetchResult.ofGroup(own, key, () -> copy).stream(0);
+    }
+
+    /** Ends all downloads. */
+    @Override
+    public void close() {
+        blocking.close();
+        downloads.close();
+        // Not a method reference, which would link the client even where its library is missing.
+        origin.ifStarted().ifPresent(client -> client.close());
+    }
+}

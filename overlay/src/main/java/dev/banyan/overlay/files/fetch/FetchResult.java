@@ -1,0 +1,427 @@
+package dev.banyan.overlay.files.fetch;
+
+import dev.banyan.overlay.FetchedContent;
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.base.digest.Sha256;
+import dev.banyan.overlay.engine.bulk.disk.Digests;
+import dev.banyan.overlay.engine.bulk.disk.StoredName;
+import dev.banyan.overlay.files.fetch.core.Fallback;
+import dev.banyan.overlay.files.fetch.origin.Origin;
+import dev.banyan.overlay.files.fetch.origin.OriginContent;
+import dev.banyan.overlay.files.fetch.origin.OriginException;
+import dev.banyan.overlay.files.fetch.origin.core.Representation;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import org.apache.pekko.Done;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The content for one request. It is read from the shared copy where there is one, and from the origin otherwise. When a source fails, readers
+ * continue from another that provably has the same bytes.
+ */
+public final class FetchResult implements FetchedContent {
+    private static final Logger LOG = LoggerFactory.getLogger(FetchResult.class);
+
+    /** A part costs a stream about the same whatever its size. With twice as much, a node's heap grew by 45 MB. */
+    private static final int PART_BYTES_MAX = 512 * 1024;
+    /** How long the response that {@link Origin#check} opened waits for a reader. */
+    private static final Duration UNREAD_MAX = Duration.ofMinutes(1);
+
+    private static final int REJOINS_MAX = 2;
+
+    /** Finds the content in the cache, or requests it from the group. Blocking. */
+    @FunctionalInterface
+    interface Sharing {
+        SharedCopy join() throws SharedCopy.Failure;
+
+        /**
+         * The fallback if the cache has no room for the whole content; empty if segments would not help.
+         *
+         * @throws IOException with the reason if they are ruled out
+         */
+        default Optional<Segments> segments() throws IOException {
+            return Optional.empty();
+        }
+    }
+
+    @FunctionalInterface
+    private interface Parts {
+        Optional<byte[]> next(ContentReader reader) throws IOException;
+    }
+
+    private final FetchWiring wiring;
+    private final String name;
+    private final long bytes;
+    private final Sharing sharing;
+    /** Whether the cache key is a validator, not a digest. A key that no origin has confirmed may name an entry that is replaced. */
+    private final boolean hasValidator;
+
+    private final DeliveredBlocks delivered = new DeliveredBlocks();
+    private final AtomicReference<@Nullable InputStream> unread = new AtomicReference<>();
+
+    private volatile @Nullable SharedCopy copy;
+    /** Takes the place of the origin's response while there is no {@link #copy}. */
+    private volatile @Nullable Segments segments;
+    /** The source of the latest bytes, where {@link #copy} does not know it. */
+    private volatile @Nullable From from;
+    /** Null if the origin must not be contacted. */
+    private volatile @Nullable OriginContent content;
+
+    private volatile Optional<String> bypassReason = Optional.empty();
+    private volatile String version;
+    /** Whether the client has seen the version or any byte, so that other content must not take this one's place. */
+    private volatile boolean committed;
+
+    private volatile boolean clientVerifiesDigest;
+
+    private int rejoins;
+
+    private FetchResult(
+            FetchWiring wiring,
+            String name,
+            long bytes,
+            String identity,
+            @Nullable OriginContent content,
+            Sharing sharing) {
+        this.wiring = wiring;
+        this.name = name;
+        this.bytes = bytes;
+        this.version = Sha256.hex(identity);
+        this.hasValidator = content != null && !identity.startsWith(Digests.KEY);
+        this.content = content;
+        this.sharing = sharing;
+    }
+
+    /**
+     * The content that {@link Origin#check} found. Blocking.
+     *
+     * @param mayDownload whether the client allows a download from the origin
+     * @throws IOException if it cannot be had; a {@link NotSharedException} if the client can download it itself
+     */
+    static FetchResult of(FetchWiring wiring, Origin.Opened checked, boolean mayDownload, Sharing sharing)
+            throws IOException {
+        OriginContent content = checked.content();
+        Representation found = content.representation();
+        Optional<String> restriction = found.restriction();
+        if (found.length().isEmpty() || (restriction.isPresent() && !mayDownload)) {
+            checked.body().ifPresent(Origin::close);
+            throw new NotSharedException(restriction.orElseThrow());
+        }
+        if (content.bytes() == 0 && found.digest().isPresent()) {
+            // No read would check it.
+            Digests.requireKey(found.digest().get(), Sha256.create());
+        }
+        FetchResult result = new FetchResult(
+                wiring,
+                content.request().name(),
+                content.bytes(),
+                identityOf(found),
+                mayDownload ? content : null,
+                sharing);
+        if (restriction.isPresent()) {
+            result.bypass(restriction.get());
+            checked.body().ifPresent(result::hold);
+        } else {
+            result.join();
+        }
+        return result;
+    }
+
+    /** Content that only cache and group can supply. Blocking. */
+    static FetchResult ofGroup(FetchWiring wiring, String key, Sharing sharing) throws SharedCopy.Failure {
+        SharedCopy copy = sharing.join();
+        FetchResult result = new FetchResult(wiring, key, copy.bytes(), key, null, sharing);
+        result.copy = copy;
+        return result;
+    }
+
+    /** Returns whether the content is provably the described version. From then on, no other version replaces it. */
+    public static boolean matches(FetchedContent content, Representation described) {
+        return described.version().map(Sha256::hex).equals(Optional.of(content.version()));
+    }
+
+    private static String identityOf(Representation found) {
+        return found.version().orElseGet(() -> UUID.randomUUID().toString());
+    }
+
+    private void hold(InputStream body) {
+        unread.set(body);
+        CompletableFuture.delayedExecutor(UNREAD_MAX.toMillis(), TimeUnit.MILLISECONDS, this::cleanUp)
+                .execute(() -> Optional.ofNullable(unread.getAndSet(null)).ifPresent(Origin::close));
+    }
+
+    private void join() throws SharedCopy.Failure {
+        try {
+            SharedCopy joined = sharing.join();
+            if (joined.bytes() != bytes) {
+                throw new SharedCopy.Failure(
+                        "the cached copy has " + joined.bytes() + " bytes instead of " + bytes, Fallback.BYPASS, null);
+            }
+            copy = joined;
+        } catch (SharedCopy.Failure e) {
+            bypassAfter(e);
+        }
+    }
+
+    /** Replaces a shared copy that has failed, unless another reader has. Blocking. */
+    synchronized void recover(SharedCopy failed, SharedCopy.Failure failure) throws SharedCopy.Failure {
+        if (!failed.equals(copy)) {
+            return;
+        }
+        int rejoinsMax = switch (failure.fallback()) {
+            case REJOIN -> REJOINS_MAX;
+            case RETRY_ONCE -> 1;
+            case BYPASS, NONE -> 0;
+        };
+        if (rejoins < rejoinsMax) {
+            rejoins++;
+            join();
+        } else {
+            bypassAfter(failure);
+        }
+    }
+
+    private void bypassAfter(SharedCopy.Failure failure) throws SharedCopy.Failure {
+        if (failure.fallback() == Fallback.NONE || failure.fallback() == Fallback.RETRY_ONCE || content == null) {
+            throw failure;
+        }
+        String reason = String.valueOf(failure.getMessage());
+        if (failure.getCause() instanceof NotSharedException) {
+            try {
+                segments = sharing.segments().orElse(null);
+            } catch (IOException e) {
+                reason += ", and it cannot be shared in segments: " + e.getMessage();
+            }
+        }
+        if (segments == null) {
+            bypass(reason);
+        } else {
+            from = From.UNDECIDED;
+            copy = null;
+        }
+    }
+
+    /** Records that the bytes of {@link #download} did not match their digest. Blocking. */
+    void failedDigestCheck() {
+        Optional.ofNullable(segments).ifPresent(Segments::reject);
+    }
+
+    void comesFrom(From source) {
+        from = source;
+    }
+
+    /** Makes new sources read from the origin. */
+    void bypass(String reason) {
+        reportBypass(reason);
+        segments = null;
+        copy = null;
+    }
+
+    /** Records that a reader receives its bytes directly from the origin. */
+    void reportBypass(String reason) {
+        LOG.info("{} is downloaded for one client, bypassing the cache: {}", name, reason);
+        bypassReason = Optional.of(reason);
+        from = null;
+    }
+
+    /** A new reader's access to the current source. */
+    BlockSource source() {
+        SharedCopy shared = copy;
+        return shared == null ? new OriginBlocks(this) : new SharedBlocks(shared, hasValidator);
+    }
+
+    /** What the origin offered; only while the cache is bypassed. */
+    OriginContent offered() {
+        return Objects.requireNonNull(content);
+    }
+
+    /**
+     * Requests the content in segments, or from the origin.
+     *
+     * @param offset 0 unless a validator identifies the content, or the client verifies its digest
+     * @throws IOException a {@link NotSharedException} if the origin now reports another length
+     */
+    InputStream download(long offset) throws IOException {
+        Segments shared = segments;
+        if (shared != null) {
+            commit();
+            return new SegmentReader(shared, this, offset);
+        }
+        InputStream held = unread.getAndSet(null);
+        if (held != null && offset == 0) {
+            commit();
+            return held;
+        }
+        Optional.ofNullable(held).ifPresent(Origin::close);
+        OriginContent expected = offered();
+        if (expected.representation().identity().isPresent()) {
+            try {
+                return commitTo(expected, wiring.origin().get().open(expected, offset));
+            } catch (OriginException e) {
+                if (!e.isChanged() || committed || offset > 0) {
+                    throw e;
+                }
+            }
+        }
+        return adopt(wiring.origin().get().get(expected.request()));
+    }
+
+    /** Another reader may have adopted other content while this response was awaited. */
+    private synchronized InputStream commitTo(OriginContent expected, InputStream body) throws OriginException {
+        if (!expected.equals(content)) {
+            Origin.close(body);
+            throw OriginException.changed(expected.request().url());
+        }
+        committed = true;
+        return body;
+    }
+
+    /** Takes a response that nothing proves equal to the earlier ones. {@link DeliveredBlocks} compares it with what readers have got. */
+    private synchronized InputStream adopt(Origin.Opened now) throws IOException {
+        InputStream body = now.body().orElseThrow();
+        boolean wasIdentified = offered().representation().identity().isPresent();
+        if (now.content().bytes() != bytes || (committed && wasIdentified)) {
+            Origin.close(body);
+            throw committed
+                    ? OriginException.changed(now.content().request().url())
+                    : new NotSharedException("the origin reports different lengths for it");
+        }
+        if (wasIdentified) {
+            content = now.content();
+            version = Sha256.hex(identityOf(now.content().representation()));
+        }
+        committed = true;
+        return body;
+    }
+
+    /** The client is about to receive bytes or the version. */
+    synchronized void commit() {
+        committed = true;
+    }
+
+    FetchWiring wiring() {
+        return wiring;
+    }
+
+    DeliveredBlocks delivered() {
+        return delivered;
+    }
+
+    String name() {
+        return name;
+    }
+
+    @Override
+    public long bytes() {
+        return bytes;
+    }
+
+    @Override
+    public String version() {
+        commit();
+        return version;
+    }
+
+    @Override
+    public From from() {
+        SharedCopy shared = copy;
+        return Objects.requireNonNullElse(from, shared == null ? From.ORIGIN : shared.from());
+    }
+
+    @Override
+    public long available() {
+        SharedCopy shared = copy;
+        return shared == null ? 0 : shared.available();
+    }
+
+    @Override
+    public Optional<String> bypassReason() {
+        return bypassReason;
+    }
+
+    @Override
+    public InputStream stream(long position) {
+        requirePosition(position);
+        return new ContentReader(this, position);
+    }
+
+    private void requirePosition(long position) {
+        if (position < 0 || position > bytes) {
+            throw new IllegalArgumentException("position must be 0.." + bytes + ", was " + position);
+        }
+    }
+
+    @Override
+    public Source<ByteString, NotUsed> content(long position) {
+        return parts(position, reader -> reader.readPart(PART_BYTES_MAX));
+    }
+
+    /** Returns whether the content is read in segments, so that the cache does not keep it for a repeated request. */
+    public boolean isSegmented() {
+        return segments != null;
+    }
+
+    /** Declares that the client has the first part and verifies the digest of the whole, so that this part need not be downloaded again. */
+    public void leaveDigestToClient() {
+        clientVerifiesDigest = true;
+    }
+
+    boolean clientVerifiesDigest() {
+        return clientVerifiesDigest;
+    }
+
+    /** Returns the name of the cache entry that holds or receives the whole content, if there is one. */
+    public Optional<String> cacheEntry() {
+        return Optional.ofNullable(copy == null ? null : content)
+                .flatMap(OriginContent::cacheKey)
+                .map(StoredName::of);
+    }
+
+    /** Like {@link #content(long)}, but emits {@link BlockChecksums}. Materialize it once. */
+    public Source<ByteString, NotUsed> checksums(long position) {
+        return parts(position, new BlockChecksums()::next);
+    }
+
+    private Source<ByteString, NotUsed> parts(long position, Parts parts) {
+        requirePosition(position);
+        return Source.unfoldResourceAsync(
+                () -> CompletableFuture.completedFuture(new ContentReader(this, position)),
+                reader -> FetchPool.supplyWhenFree(() -> nextPart(parts, reader), wiring.blocking()),
+                reader -> CompletableFuture.supplyAsync(
+                        () -> {
+                            reader.close();
+                            return Done.getInstance();
+                        },
+                        this::cleanUp));
+    }
+
+    /** A response or a file must be closed even if the pool is full. */
+    private void cleanUp(Runnable task) {
+        try {
+            wiring.blocking().execute(task);
+        } catch (RejectedExecutionException e) {
+            task.run();
+        }
+    }
+
+    private static Optional<ByteString> nextPart(Parts parts, ContentReader reader) {
+        try {
+            return parts.next(reader).map(ByteString::fromArrayUnsafe);
+        } catch (IOException e) {
+            throw new OverlayException(String.valueOf(e.getMessage()), e);
+        }
+    }
+}

@@ -1,0 +1,643 @@
+package dev.banyan.overlay.files.fetch;
+
+import dev.banyan.overlay.FetchedContent.From;
+import dev.banyan.overlay.engine.bulk.ContentSink;
+import dev.banyan.overlay.engine.bulk.TransferRunner;
+import dev.banyan.overlay.engine.bulk.coordinator.Bundle;
+import dev.banyan.overlay.engine.bulk.coordinator.CoordinatorEffect;
+import dev.banyan.overlay.engine.bulk.coordinator.TransferCoordinator;
+import dev.banyan.overlay.engine.bulk.disk.SourceContent;
+import dev.banyan.overlay.engine.bulk.disk.StoreException;
+import dev.banyan.overlay.engine.bulk.disk.StoredName;
+import dev.banyan.overlay.engine.bulk.transfer.MemberState;
+import dev.banyan.overlay.engine.bulk.transfer.OriginFetch;
+import dev.banyan.overlay.engine.bulk.transfer.RecipientSet;
+import dev.banyan.overlay.engine.bulk.transfer.TransferCore;
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.engine.bulk.transfer.TransferId;
+import dev.banyan.overlay.files.fetch.cache.BundleContent;
+import dev.banyan.overlay.files.fetch.cache.CacheSpace;
+import dev.banyan.overlay.files.fetch.cache.CachedFile;
+import dev.banyan.overlay.files.fetch.cache.ContentCache;
+import dev.banyan.overlay.files.fetch.cache.DownloadHistory;
+import dev.banyan.overlay.files.fetch.cache.OutputFiles;
+import dev.banyan.overlay.files.fetch.cache.StoredBlob;
+import dev.banyan.overlay.files.fetch.core.DownloadFailure;
+import dev.banyan.overlay.files.fetch.core.Fallback;
+import dev.banyan.overlay.files.fetch.core.FetchCore;
+import dev.banyan.overlay.files.fetch.core.FetchEffect;
+import dev.banyan.overlay.files.fetch.core.FetchRequest;
+import dev.banyan.overlay.files.fetch.origin.OriginContent;
+import dev.banyan.overlay.files.fetch.origin.core.CacheKeys;
+import dev.banyan.overlay.files.transfers.Announcer;
+import dev.banyan.overlay.files.transfers.FetchHandler;
+import dev.banyan.overlay.files.transfers.PatchHandler;
+import dev.banyan.overlay.files.transfers.TransferWiring;
+import dev.banyan.overlay.group.GroupContext;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The shell of {@link FetchCore}: runs its downloads and transfers. On the group's event loop, except where noted. */
+public final class Fetches implements FetchHandler, CacheSpace.User {
+    private static final Logger LOG = LoggerFactory.getLogger(Fetches.class);
+
+    /** Gives a bundle about one chunk per part. Smaller chunks cost more CPU time than they save in latency within a site. */
+    private static final int BUNDLE_CHUNK_FACTOR = 64;
+
+    private final TransferWiring wiring;
+    private final GroupContext group;
+    private final FetchResources resources;
+    private final FetchCore core;
+    private final CacheQueries queries;
+    private final CacheLookups lookups = new CacheLookups();
+    private final FetchRequests requests;
+    private final Preloads preloads;
+    private final Bundles bundles;
+    private final PatchHandler.Offers patches;
+    private final OutputFiles outputs = new OutputFiles(this::leftOutput);
+    /** By the name of the cache entry; any thread may read it. */
+    private final Map<String, PendingFetch> pendingByName = new ConcurrentHashMap<>();
+    /** Cached content that is announced and whose transfer has not started. */
+    private final Map<TransferId, SourceContent> serving = new HashMap<>();
+
+    public Fetches(TransferWiring wiring, Announcer announcer, FetchResources resources, PatchHandler.Offers patches) {
+        this.patches = patches;
+        this.wiring = wiring;
+        this.group = wiring.group();
+        this.resources = resources;
+        this.core = new FetchCore(wiring.self());
+        this.queries = new CacheQueries(wiring);
+        this.bundles = new Bundles(this, wiring, resources);
+        this.requests = new FetchRequests(this, wiring, resources, lookups, outputs);
+        this.preloads = new Preloads(this, wiring, announcer, resources);
+        resources.store().ifPresent(cache -> cache.space().add(this));
+    }
+
+    /** Where clients request content. Any thread. */
+    public FetchRequests requests() {
+        return requests;
+    }
+
+    /** Where clients preload content. Any thread. */
+    public Preloads preloads() {
+        return preloads;
+    }
+
+    /** Any thread. */
+    Bundles bundles() {
+        return bundles;
+    }
+
+    /** Announces cached content under a lease, or returns the lease if the content is missing. */
+    void offerCached(String key, long grant) {
+        apply(List.of(new FetchEffect.ServeCached(key, grant)));
+    }
+
+    /** Leaves the transfer of the content, complete or not. */
+    void withdraw(String key) {
+        apply(core.damaged(key));
+    }
+
+    // ---- clients
+
+    /**
+     * Joins the transfer of content that was not in the cache. The caller has reserved room for it.
+     *
+     * @param isAuthorized see {@link TransferCoordinator#authorize}
+     * @param limit of a download, in bits per second
+     * @return empty if the content has entered the cache meanwhile
+     */
+    Optional<SharedCopy> join(
+            CacheLookups.Lookup lookup,
+            FetchRequest request,
+            boolean isAuthorized,
+            OriginContent content,
+            long limit,
+            PendingFetch.@Nullable Preload preload)
+            throws SharedCopy.Failure {
+        String key = request.key();
+        Optional<FetchCore.Rejection> rejection = group.isOver()
+                ? Optional.of(new FetchCore.Rejection(GroupContext.LEFT, Fallback.NONE))
+                : core.rejection(wiring.nowNanos(), request);
+        if (mustLookAgain(lookup) || (rejection.isPresent() && find(key) == null)) {
+            store().space().release(key);
+        }
+        if (mustLookAgain(lookup)) {
+            return Optional.empty();
+        }
+        if (rejection.isPresent()) {
+            throw failure(
+                    content.request().name(),
+                    rejection.get().reason(),
+                    rejection.get().fallback(),
+                    null);
+        }
+        PendingFetch pending = Objects.requireNonNullElseGet(
+                find(key), () -> add(key, content.request().name(), request.bytes()));
+        if (pending.content == null && request.mode() != FetchRequest.Mode.GROUP_ONLY) {
+            pending.content = content;
+            pending.limit = limit;
+        }
+        pending.preload = pending.preload == null ? preload : pending.preload;
+        if (isAuthorized && !pending.copy.isComplete()) {
+            wiring.tell((coordinator, now) -> coordinator.authorize(now, key));
+        }
+        apply(core.request(wiring.nowNanos(), request));
+        return Optional.of(pending.copy);
+    }
+
+    /** Asks the group for content of unknown length. Completes with nothing if it has entered the cache meanwhile. */
+    void inquire(
+            CacheLookups.Lookup lookup,
+            @Nullable UnsizedDownload download,
+            CompletableFuture<Optional<SharedCopy>> answer) {
+        PendingFetch pending = find(lookup.key());
+        if (mustLookAgain(lookup)) {
+            answer.complete(Optional.empty());
+        } else if (pending == null) {
+            queries.ask(lookup.key(), download, answer);
+        } else {
+            answer.complete(Optional.of(pending.copy));
+        }
+    }
+
+    /** Whether the content may have entered the cache after a client missed it there. */
+    private boolean mustLookAgain(CacheLookups.Lookup lookup) {
+        return core.isCached(lookup.key()) || (lookup.isStale() && find(lookup.key()) == null);
+    }
+
+    /** Whether a file of the cache is being written or read. Any thread. */
+    @Override
+    public boolean isInUse(Path file) {
+        PendingFetch pending = pendingByName.get(ContentCache.nameOf(file));
+        return pending != null && pending.copy.isInUse();
+    }
+
+    /** Complete content has left the cache. Any thread. */
+    @Override
+    public void evicted(String key) {
+        later(() -> core.evicted(key));
+    }
+
+    /** See {@link FetchCore#receivedWrongSegments}. Any thread. */
+    void receivedWrongSegments(String firstKey) {
+        later(() -> core.receivedWrongSegments(wiring.nowNanos(), firstKey));
+    }
+
+    /** Returns why the request must bypass the group, if it must. */
+    Optional<String> bypassReason(FetchRequest request) {
+        return core.rejection(wiring.nowNanos(), request)
+                .filter(rejection -> rejection.fallback() == Fallback.BYPASS)
+                .map(FetchCore.Rejection::reason);
+    }
+
+    /** An output file no longer has a segment. Any thread. */
+    private void leftOutput(String key) {
+        later(() -> core.isCached(key) ? List.of() : core.evicted(key));
+    }
+
+    /** Ends a download of this node for an operator. Any thread. */
+    public void cancel(TransferId id, String reason) {
+        group.later(() -> downloadIn(id)
+                .ifPresentOrElse(
+                        header -> apply(core.cancel(wiring.nowNanos(), header, reason)),
+                        () -> queries.cancel(id, reason)));
+    }
+
+    @Override
+    public void close(String reason) {
+        apply(core.close(reason));
+        queries.close(reason);
+        bundles.close();
+        outputs.close();
+        resources.store().ifPresent(cache -> cache.space().remove(this));
+    }
+
+    // ---- the group
+
+    @Override
+    public void lookUp(String key, boolean isAuthorized) {
+        Optional<Bundle> bundle = Bundle.parse(key);
+        if (bundle.isPresent()) {
+            bundles.lookUp(key, bundle.get());
+            return;
+        }
+        if (resources.store().isEmpty()) {
+            later(() -> core.lookedUp(key, false));
+            return;
+        }
+        CacheLookups.Lookup lookup = lookups.begin(key);
+        Runnable search = () -> {
+            boolean found = (store().has(key) && !UnsizedDownload.hasFailed(store(), key))
+                    || outputs.find(key).isPresent()
+                    || resources.blobs().find(key, isAuthorized).isPresent();
+            group.later(() -> lookedUp(lookup, isAuthorized, found));
+        };
+        if (!resources.downloads().offer(search)) {
+            group.later(() -> lookedUp(lookup, isAuthorized, false));
+        }
+    }
+
+    private void lookedUp(CacheLookups.Lookup lookup, boolean isAuthorized, boolean found) {
+        lookup.close();
+        if (!found && lookup.isStale()) {
+            lookUp(lookup.key(), isAuthorized);
+        } else {
+            apply(core.lookedUp(lookup.key(), found));
+        }
+    }
+
+    @Override
+    public void granted(CoordinatorEffect.FetchOrigin grant) {
+        if (grant.probeBytes() > 0) {
+            if (core.mayDownload(grant.key())) {
+                OriginProbe.start(grant, Objects.requireNonNull(require(grant.key()).content), resources, wiring);
+            }
+        } else if (Bundle.isKey(grant.key())) {
+            bundles.granted(grant);
+        } else {
+            apply(core.granted(grant.key(), grant.grant()));
+        }
+    }
+
+    @Override
+    public ContentSink started(TransferHeader header, CompletionStage<Void> closed) {
+        apply(core.started(header, whyNotStored(header).isEmpty()));
+        if (core.role(header) == FetchCore.Role.PASS_ON) {
+            if (!header.source().equals(wiring.self())) {
+                queries.cannotStore(FetchCore.keyOf(header));
+            }
+            return ContentSink.NONE;
+        }
+        PendingFetch pending =
+                Objects.requireNonNullElseGet(find(FetchCore.keyOf(header)), () -> addUnrequested(header));
+        var unused = closed.thenRun(() -> laterIfTracked(FetchCore.keyOf(header), pending, () -> core.closed(header)));
+        return pending.copy;
+    }
+
+    @Override
+    public TransferRunner run(TransferRunner.Wiring runner, TransferCore transfer) {
+        TransferHeader header = transfer.header();
+        SourceContent cached = serving.remove(header.id());
+        if (cached != null) {
+            return TransferRunner.send(runner, transfer, cached);
+        }
+        FetchCore.Role role = core.role(header);
+        if (role == FetchCore.Role.PASS_ON && header.source().equals(wiring.self())) {
+            return TransferRunner.relay(runner, transfer, "the download was withdrawn before it started");
+        }
+        if (role == FetchCore.Role.PASS_ON) {
+            String reason = whyNotStored(header).orElse("this node does not cache it");
+            LOG.warn(
+                    "not caching {} from {}: {}",
+                    header.fileName(),
+                    header.source().name(),
+                    reason);
+            return TransferRunner.relay(runner, transfer, reason);
+        }
+        PendingFetch pending = require(FetchCore.keyOf(header));
+        CompletableFuture<Void> closed = wiring.factory().predecessorsClosed(header);
+        if (role == FetchCore.Role.DOWNLOAD) {
+            Download download = Objects.requireNonNull(pending.download);
+            return TransferRunner.fetch(runner, transfer, store().directory(), closed, download::begin);
+        }
+        pending.copy.comesFrom(From.GROUP);
+        // Without room the transfer starts anyway, and fails if the disk is really full.
+        CompletableFuture<Void> ready = CompletableFuture.allOf(closed, pending.room.exceptionally(failure -> null));
+        return TransferRunner.receive(runner, transfer, store().directory(), Optional.empty(), ready);
+    }
+
+    private Optional<String> whyNotStored(TransferHeader header) {
+        if (resources.store().isEmpty()) {
+            return Optional.of("banyan.origin.directory is not set");
+        }
+        String key = FetchCore.keyOf(header);
+        // Requested content has its room already.
+        return (find(key) != null
+                        ? store().space().accepts(header.fileBytes())
+                        : store().space().accepts(key, header.fileBytes()))
+                ? Optional.empty()
+                : Optional.of("its " + header.fileBytes() + " bytes exceed banyan.origin.limit, less pinned content");
+    }
+
+    @Override
+    public void refused(TransferId id, String reason) {
+        SourceContent cached = serving.remove(id);
+        if (cached != null) {
+            wiring.factory().abandon(cached);
+        }
+        downloadIn(id).ifPresent(header -> apply(core.downloadRefused(header, reason)));
+    }
+
+    @Override
+    public void stateChanged(TransferHeader header, MemberState state) {
+        String key = FetchCore.keyOf(header);
+        apply(core.stateChanged(header, state));
+        if (core.isCached(key)) {
+            store().space().release(key);
+            require(key).copy.settle();
+        }
+    }
+
+    @Override
+    public void ended(TransferHeader header, CoordinatorEffect.End end) {
+        apply(core.ended(wiring.nowNanos(), header, end));
+    }
+
+    /** The header of a new transfer of this node. Any thread. */
+    TransferHeader header(String name, long bytes, RecipientSet recipients, OriginFetch fetch) {
+        // Segments overlap in time, so they keep the links busy with larger chunks.
+        int overlap = CacheKeys.isSegment(fetch.key()) ? Segments.WINDOW : 1;
+        return wiring.downloadHeader(
+                name, bytes, Bundle.isKey(fetch.key()) ? BUNDLE_CHUNK_FACTOR : overlap, recipients, fetch);
+    }
+
+    /** See {@link FetchRequests#basesOf}. */
+    List<String> basesOf(TransferHeader header) {
+        DownloadHistory history = store().history();
+        for (PendingFetch pending : pendingByName.values()) {
+            // A client reads a manifest, and requests its layers, while the manifest is still being synced.
+            if (pending.copy.isComplete() && pending.copy.isInUse() && history.isManifest(pending.copy.key())) {
+                try {
+                    pending.copy.awaitCommit();
+                } catch (IOException e) {
+                    LOG.debug("the manifest {} was not cached", pending.name, e);
+                }
+            }
+        }
+        return history.basesOf(FetchCore.keyOf(header), header.fileBytes());
+    }
+
+    /** Offers patches on a download thread, and then runs {@code announce} on any thread. Does not block. */
+    void afterOffer(TransferHeader header, long limitBitsPerSecond, Runnable announce) {
+        Runnable offer = () -> {
+            try {
+                patches.sharing(header, basesOf(header), limitBitsPerSecond);
+            } finally {
+                announce.run();
+            }
+        };
+        boolean isPatchable = header.isWorthReusing() && !Bundle.isKey(FetchCore.keyOf(header));
+        if (!isPatchable || !resources.downloads().offer(offer)) {
+            announce.run();
+        }
+    }
+
+    // ---- what the core tracks
+
+    private PendingFetch addUnrequested(TransferHeader header) {
+        String key = FetchCore.keyOf(header);
+        PendingFetch pending = add(key, header.fileName(), header.fileBytes());
+        try {
+            pending.room = CompletableFuture.runAsync(
+                    () -> requests.reserve(key, pending.name, header.fileBytes())
+                            .ifPresent(reason -> LOG.warn("receiving {} although {}", pending.name, reason)),
+                    resources.downloads());
+        } catch (RejectedExecutionException e) {
+            LOG.warn("receiving {} without reserving room in the cache: {}", pending.name, e.getMessage());
+        }
+        return pending;
+    }
+
+    private PendingFetch add(String key, String name, long bytes) {
+        CopyListener listener = new CopyListener(key);
+        PendingFetch pending = new PendingFetch(name, new IncomingCopy(store(), key, bytes, listener));
+        listener.pending = pending;
+        pendingByName.put(StoredName.of(key), pending);
+        queries.found(key, pending.copy);
+        bundles.arriving(key, pending.copy);
+        return pending;
+    }
+
+    private @Nullable PendingFetch find(String key) {
+        return pendingByName.get(StoredName.of(key));
+    }
+
+    private PendingFetch require(String key) {
+        return Objects.requireNonNull(find(key), "the core tracks only content that was added");
+    }
+
+    private Optional<TransferHeader> downloadIn(TransferId id) {
+        return pendingByName.values().stream()
+                .flatMap(pending -> Optional.ofNullable(pending.download).stream())
+                .map(Download::header)
+                .filter(header -> header.id().equals(id))
+                .findFirst();
+    }
+
+    private void downloadFailed(TransferHeader header, DownloadFailure failure, IOException cause) {
+        apply(core.downloadFailed(wiring.nowNanos(), header, failure, String.valueOf(cause.getMessage())), cause);
+    }
+
+    private ContentCache store() {
+        return resources.store().orElseThrow();
+    }
+
+    private static SharedCopy.Failure failure(
+            String name, String reason, Fallback fallback, @Nullable Throwable cause) {
+        return new SharedCopy.Failure(
+                fallback == Fallback.BYPASS ? reason : "cannot fetch " + name + ": " + reason, fallback, cause);
+    }
+
+    private void later(Supplier<List<FetchEffect>> input) {
+        group.later(() -> apply(input.get()));
+    }
+
+    /** Drops the input if the core has forgotten the content, whose key may belong to a new request by now. */
+    private void laterIfTracked(String key, @Nullable PendingFetch pending, Supplier<List<FetchEffect>> input) {
+        later(() -> Objects.equals(find(key), pending) ? input.get() : List.of());
+    }
+
+    private void apply(List<FetchEffect> effects) {
+        apply(effects, null);
+    }
+
+    /** Calls to the coordinator come last, because it may respond synchronously with the core's next input. */
+    private void apply(List<FetchEffect> effects, @Nullable IOException cause) {
+        EffectRunner runner = new EffectRunner(cause);
+        effects.forEach(effect -> effect.accept(runner));
+        runner.calls.forEach(wiring::tell);
+    }
+
+    private final class CopyListener implements IncomingCopy.Owner {
+        private final String key;
+        private @Nullable PendingFetch pending;
+
+        CopyListener(String key) {
+            this.key = key;
+        }
+
+        private void tell(Supplier<List<FetchEffect>> input) {
+            laterIfTracked(key, pending, input);
+        }
+
+        @Override
+        public void completed() {
+            tell(() -> core.completed(key));
+        }
+
+        @Override
+        public void damaged() {
+            tell(() -> core.damaged(key));
+        }
+
+        @Override
+        public void receivedWrongContent(String reason) {
+            tell(() -> core.receivedWrongContent(wiring.nowNanos(), key, reason));
+        }
+    }
+
+    private final class EffectRunner implements FetchEffect.Visitor {
+        final Deque<TransferCoordinator.Call> calls = new ArrayDeque<>();
+        private final @Nullable IOException cause;
+
+        EffectRunner(@Nullable IOException cause) {
+            this.cause = cause;
+        }
+
+        @Override
+        public void tellDirectory(FetchEffect.TellDirectory effect) {
+            calls.add(effect.call());
+        }
+
+        @Override
+        public void startDownload(FetchEffect.StartDownload effect) {
+            PendingFetch pending = require(effect.key());
+            OriginContent content = Objects.requireNonNull(pending.content);
+            PendingFetch.Preload preload = effect.preloads() ? pending.preload : null;
+            TransferHeader header = header(
+                    pending.name,
+                    content.bytes(),
+                    preload == null ? RecipientSet.ALL : preload.recipients(),
+                    new OriginFetch(effect.key(), effect.grant(), preload != null));
+            pending.copy.comesFrom(From.ORIGIN);
+            pending.download = new Download(
+                    header,
+                    new OriginDownload(resources.wiring(), content, pending.copy.retries()),
+                    resources,
+                    offset -> later(() -> core.downloadAlive(header, offset)),
+                    (failure, why) -> group.later(() -> downloadFailed(header, failure, why)));
+            afterOffer(
+                    header,
+                    preload == null ? pending.limit : preload.limit(),
+                    () -> group.later(() -> {
+                        if (core.isDownload(header) && preload != null) {
+                            pending.preload = null;
+                            preloads.send(null, header, preload);
+                        } else if (core.isDownload(header)) {
+                            wiring.tell((coordinator, now) ->
+                                    coordinator.send(now, header, pending.limit, Optional.empty()));
+                        } else {
+                            patches.withdraw(header.id());
+                        }
+                    }));
+        }
+
+        @Override
+        public void stopDownload(FetchEffect.StopDownload effect) {
+            PendingFetch pending = require(effect.key());
+            Objects.requireNonNull(pending.download).abandon();
+            pending.download = null;
+        }
+
+        @Override
+        public void serveCached(FetchEffect.ServeCached effect) {
+            Runnable offer = () -> resources.store().ifPresent(store -> serve(store, effect));
+            if (!queries.download(effect.key(), resources.downloads(), offer)) {
+                resources.downloads().offer(offer);
+            }
+        }
+
+        @Override
+        public void fail(FetchEffect.Fail effect) {
+            PendingFetch pending = require(effect.key());
+            pending.copy.fail(failure(pending.name, effect.reason(), effect.fallback(), cause));
+        }
+
+        @Override
+        public void forget(FetchEffect.Forget effect) {
+            PendingFetch pending = require(effect.key());
+            pendingByName.remove(StoredName.of(effect.key()));
+            if (pending.copy.isComplete()) {
+                pending.copy.settle();
+                lookups.invalidate(effect.key());
+            }
+            if (!pending.room.isDone()) {
+                var unused =
+                        pending.room.whenComplete((done, failure) -> group.later(() -> releaseIfUnused(effect.key())));
+            }
+            releaseIfUnused(effect.key());
+        }
+
+        private void releaseIfUnused(String key) {
+            if (find(key) == null) {
+                store().space().release(key);
+            }
+        }
+
+        @Override
+        public void wake(FetchEffect.Wake effect) {
+            group.later(Duration.ofNanos(effect.delayNanos()), () -> apply(core.tick(wiring.nowNanos())));
+        }
+    }
+
+    /** Blocks. */
+    private void serve(ContentCache store, FetchEffect.ServeCached effect) {
+        String key = effect.key();
+        SourceContent file;
+        try {
+            file = open(store, key);
+        } catch (StoreException e) {
+            LOG.debug("{} is no longer cached", key, e);
+            group.later(() -> wiring.tell((coordinator, now) -> coordinator.declined(now, key, effect.grant())));
+            return;
+        }
+        TransferHeader header = header(
+                Bundle.isKey(key) ? "image layers" : "cached content",
+                file.sizeBytes(),
+                RecipientSet.ALL,
+                new OriginFetch(key, effect.grant()));
+        afterOffer(header, 0, () -> announce(key, header, file));
+    }
+
+    private SourceContent open(ContentCache store, String key) throws StoreException {
+        Optional<Bundle> bundle = Bundle.parse(key).filter(found -> BundleContent.isCached(store, found));
+        if (bundle.isPresent()) {
+            return new BundleContent(store, bundle.get(), () -> evicted(key));
+        }
+        Optional<StoredBlob> blob =
+                store.has(key) ? Optional.empty() : resources.blobs().find(key, false);
+        if (blob.isPresent()) {
+            return blob.get().open(() -> evicted(key));
+        }
+        Optional<CachedFile> output = store.has(key) ? Optional.empty() : outputs.find(key);
+        return output.isPresent() ? output.get() : store.open(key, () -> evicted(key));
+    }
+
+    private void announce(String key, TransferHeader header, SourceContent file) {
+        boolean accepted = group.later(() -> {
+            serving.put(header.id(), file);
+            wiring.tell((coordinator, now) -> coordinator.send(now, header, 0, Optional.empty()));
+            wiring.tell((coordinator, now) -> coordinator.fetched(now, key));
+        });
+        if (!accepted) {
+            wiring.factory().abandon(file);
+        }
+    }
+}

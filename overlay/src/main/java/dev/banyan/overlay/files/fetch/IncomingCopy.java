@@ -1,0 +1,257 @@
+package dev.banyan.overlay.files.fetch;
+
+import dev.banyan.overlay.FetchedContent.From;
+import dev.banyan.overlay.base.digest.Sha256;
+import dev.banyan.overlay.engine.bulk.ContentSink;
+import dev.banyan.overlay.engine.bulk.disk.Digests;
+import dev.banyan.overlay.engine.bulk.disk.StoreException;
+import dev.banyan.overlay.engine.bulk.disk.VerifiedFile;
+import dev.banyan.overlay.files.fetch.cache.ContentCache;
+import dev.banyan.overlay.files.fetch.core.Fallback;
+import dev.banyan.overlay.files.fetch.origin.Retries;
+import dev.banyan.overlay.files.fetch.origin.core.CacheKeys;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.channels.ClosedChannelException;
+import java.security.MessageDigest;
+import org.jspecify.annotations.Nullable;
+
+/** Content while transfers write it into the cache, and its readers. Any thread. */
+final class IncomingCopy implements ContentSink, SharedCopy {
+    /** Forwards the findings of other threads to the group's event loop. */
+    interface Owner {
+        void completed();
+
+        void damaged();
+
+        void receivedWrongContent(String reason);
+    }
+
+    private final ContentCache store;
+    private final String key;
+    private final long bytes;
+    private final Owner owner;
+    /** Shared by this node's downloads of the content, between which other members may have tried. */
+    private final Retries retries = Retries.ofNode();
+
+    private volatile From from = From.UNDECIDED;
+    private @Nullable VerifiedFile file;
+    private long readableBytes;
+    private boolean complete;
+    private boolean settled;
+    private @Nullable Failure failure;
+    private int readers;
+
+    IncomingCopy(ContentCache store, String key, long bytes, Owner owner) {
+        this.store = store;
+        this.key = key;
+        this.bytes = bytes;
+        this.owner = owner;
+    }
+
+    String key() {
+        return key;
+    }
+
+    Retries retries() {
+        return retries;
+    }
+
+    void comesFrom(From source) {
+        from = source;
+    }
+
+    /** A new transfer starts with less than the previous one had: readers beyond that wait. */
+    @Override
+    public synchronized void readable(VerifiedFile source, long count) {
+        if (count > 0) {
+            retries.came(count, System.nanoTime());
+        }
+        if (!complete) {
+            readableBytes = source.equals(file) ? Math.max(readableBytes, count) : count;
+            file = source;
+            notifyAll();
+        }
+    }
+
+    @Override
+    public void complete(VerifiedFile source, boolean digestChecked) throws StoreException {
+        String identity = key.startsWith(CacheKeys.UNSIZED) && bytes > 0
+                ? key.substring(key.indexOf(' ') + 1)
+                : CacheKeys.withoutImage(key);
+        if (!digestChecked && identity.startsWith(Digests.KEY)) {
+            requireDigest(source, identity);
+        }
+        store.seal(key, source);
+        synchronized (this) {
+            file = source;
+            complete = true;
+            notifyAll();
+        }
+        owner.completed();
+    }
+
+    /** Chunk digests prove only that the copy equals the sender's, which may be damaged. */
+    private void requireDigest(VerifiedFile source, String digest) throws StoreException {
+        MessageDigest whole = Sha256.create();
+        source.forEachChunk(whole::update);
+        try {
+            Digests.requireKey(digest, whole);
+        } catch (StoreException e) {
+            owner.receivedWrongContent("another member sent a damaged copy: " + e.getMessage());
+            throw e;
+        }
+    }
+
+    /** The content has been renamed into the cache, or never will be. */
+    synchronized void settle() {
+        settled = true;
+        notifyAll();
+    }
+
+    /** No more will arrive. Readers of complete content are not affected while they can read it. */
+    synchronized void fail(Failure reason) {
+        failure = failure == null ? reason : failure;
+        notifyAll();
+    }
+
+    synchronized boolean isComplete() {
+        return complete;
+    }
+
+    /** Whether it is still being written, or read. */
+    synchronized boolean isInUse() {
+        return readers > 0 || (!settled && failure == null);
+    }
+
+    /** Waits until the content has been renamed into the cache. Its file is synced first, which takes long on a slow disk. */
+    void awaitCommit() throws IOException {
+        try (Cursor cursor = open()) {
+            cursor.await(bytes);
+        }
+        if (store.find(key).isPresent()) {
+            return;
+        }
+        Failure cause;
+        synchronized (this) {
+            while (!settled && failure == null) {
+                awaitChange();
+            }
+            cause = failure;
+        }
+        if (store.find(key).isEmpty()) {
+            owner.damaged();
+            throw new Failure("the cached copy is missing", Fallback.REJOIN, cause);
+        }
+    }
+
+    /** Call with this object's lock. */
+    @SuppressWarnings("WaitNotInLoop") // Each caller loops over its own condition.
+    private void awaitChange() throws InterruptedIOException {
+        try {
+            wait();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted");
+        }
+    }
+
+    @Override
+    public long bytes() {
+        return bytes;
+    }
+
+    @Override
+    public synchronized long available() {
+        VerifiedFile source = file;
+        if (complete || source == null) {
+            return complete ? bytes : 0;
+        }
+        return Math.min(readableBytes, Math.max(0, source.chunkCount() - 1L) * source.chunkBytes());
+    }
+
+    @Override
+    public From from() {
+        return from;
+    }
+
+    @Override
+    public synchronized Cursor open() {
+        readers++;
+        return new Reader();
+    }
+
+    private final class Reader implements Cursor {
+        /** The file of a transfer that has ended. */
+        private @Nullable VerifiedFile unreadable;
+        /** Takes over when the content is complete and its transfer has ended. */
+        private volatile @Nullable Cursor cached;
+
+        private volatile boolean closed;
+
+        @Override
+        public VerifiedFile await(long end) throws IOException {
+            Cursor committed = cached;
+            if (committed == null) {
+                VerifiedFile growing = awaitGrowing(end);
+                if (growing != null) {
+                    return growing;
+                }
+                awaitCommit();
+                committed = new CachedCopy(store, key, bytes, owner::damaged).open();
+                cached = committed;
+            }
+            if (closed) {
+                committed.close();
+            }
+            return committed.await(end);
+        }
+
+        /** Null if only the committed file is left. */
+        private @Nullable VerifiedFile awaitGrowing(long end) throws IOException {
+            synchronized (IncomingCopy.this) {
+                while (!closed) {
+                    boolean isReadable = file != null && !file.equals(unreadable);
+                    if (complete) {
+                        return isReadable ? file : null;
+                    }
+                    if (failure != null) {
+                        throw failure;
+                    }
+                    if (isReadable && available() >= end && end < bytes) {
+                        return file;
+                    }
+                    awaitChange();
+                }
+                throw new ClosedChannelException();
+            }
+        }
+
+        @Override
+        public void failed(VerifiedFile source, StoreException cause) throws Failure {
+            Cursor committed = cached;
+            if (committed != null) {
+                committed.failed(source, cause);
+            } else if (cause.kind() == StoreException.Kind.SOURCE_CHANGED && !isComplete()) {
+                owner.damaged();
+                throw new Failure(String.valueOf(cause.getMessage()), Fallback.REJOIN, cause);
+            } else {
+                // If complete content is damaged, reading the committed file finds that and evicts it.
+                unreadable = source;
+            }
+        }
+
+        @Override
+        public void close() {
+            synchronized (IncomingCopy.this) {
+                readers -= closed ? 0 : 1;
+                closed = true;
+                IncomingCopy.this.notifyAll();
+            }
+            Cursor committed = cached;
+            if (committed != null) {
+                committed.close();
+            }
+        }
+    }
+}

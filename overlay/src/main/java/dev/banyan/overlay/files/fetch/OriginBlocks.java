@@ -1,0 +1,115 @@
+package dev.banyan.overlay.files.fetch;
+
+import dev.banyan.overlay.base.digest.Sha256;
+import dev.banyan.overlay.engine.bulk.disk.Digests;
+import dev.banyan.overlay.engine.bulk.disk.StoreException;
+import dev.banyan.overlay.files.fetch.origin.Origin;
+import dev.banyan.overlay.files.fetch.origin.OriginException;
+import dev.banyan.overlay.files.fetch.origin.core.Representation;
+import io.netty.buffer.Unpooled;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.channels.ClosedChannelException;
+import java.security.MessageDigest;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads content as one stream: a response that bypasses the cache, or {@link Segments}. It starts at an offset only if a strong validator,
+ * or a digest that the client verifies, shows that the range belongs to the same content.
+ */
+final class OriginBlocks implements BlockSource {
+    private static final int BLOCK_BYTES_MIN = 64 * 1024;
+    private static final int BLOCK_BYTES_MAX = 1024 * 1024;
+    /** Blocks grow with the content, so that few digests are remembered. */
+    private static final int BLOCKS = 16_384;
+
+    private final FetchResult result;
+    private final MessageDigest whole = Sha256.create();
+    private volatile @Nullable InputStream body;
+    private volatile boolean closed;
+    /** The offset of the next byte of {@link #body}. */
+    private long cursor;
+
+    private boolean verifiesDigest;
+
+    OriginBlocks(FetchResult result) {
+        this.result = result;
+    }
+
+    @Override
+    public int blockBytes() {
+        return (int) Math.max(BLOCK_BYTES_MIN, Math.min(BLOCK_BYTES_MAX, Long.highestOneBit(result.bytes() / BLOCKS)));
+    }
+
+    private Representation offered() {
+        return result.offered().representation();
+    }
+
+    private boolean hasValidator() {
+        return offered().identity().isPresent() && offered().digest().isEmpty();
+    }
+
+    @Override
+    public @Nullable Unproven read(long position, int length, byte[] into, int offset) throws IOException {
+        InputStream in = body;
+        if (in == null || position < cursor) {
+            boolean isVerifiedLater = offered().digest().isPresent() && result.clientVerifiesDigest();
+            in = open(hasValidator() || isVerifiedLater ? position : 0);
+        }
+        while (cursor < position) {
+            fill(in, into, offset, (int) Math.min(length, position - cursor));
+        }
+        fill(in, into, offset, length);
+        if (cursor == result.bytes() && verifiesDigest) {
+            try {
+                Digests.requireKey(offered().digest().orElseThrow(), whole);
+            } catch (StoreException e) {
+                result.failedDigestCheck();
+                throw e;
+            }
+        }
+        return hasValidator() ? null : new Unproven(Digests.ofChunk(Unpooled.wrappedBuffer(into, offset, length)), in);
+    }
+
+    private InputStream open(long offset) throws IOException {
+        closeBody();
+        InputStream in = result.download(offset);
+        body = in;
+        cursor = offset;
+        whole.reset();
+        verifiesDigest = offset == 0 && offered().digest().isPresent();
+        if (closed) {
+            closeBody();
+            throw new ClosedChannelException();
+        }
+        return in;
+    }
+
+    private void fill(InputStream in, byte[] into, int offset, int length) throws IOException {
+        int count = in.readNBytes(into, offset, length);
+        if (count < length) {
+            throw OriginException.disconnected(
+                    result.offered().request().url(),
+                    new EOFException(
+                            "the response ended after " + (cursor + count) + " of " + result.bytes() + " bytes"));
+        }
+        if (verifiesDigest) {
+            whole.update(into, offset, length);
+        }
+        cursor += length;
+    }
+
+    private void closeBody() {
+        InputStream in = body;
+        if (in != null) {
+            Origin.close(in);
+        }
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        closeBody();
+    }
+}

@@ -1,0 +1,152 @@
+package dev.banyan.overlay.files.fetch;
+
+import dev.banyan.overlay.files.fetch.origin.Origin;
+import dev.banyan.overlay.files.fetch.origin.OriginContent;
+import dev.banyan.overlay.files.fetch.origin.OriginException;
+import dev.banyan.overlay.files.fetch.origin.Retries;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.channels.ClosedChannelException;
+import java.time.Duration;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Downloads exactly one version of some content, and resumes it after outages. One thread runs it; any thread may watch or cancel it. */
+public final class OriginDownload {
+    private static final Logger LOG = LoggerFactory.getLogger(OriginDownload.class);
+
+    private static final int PART_BYTES = 256 * 1024;
+
+    /** A failure after this many bytes is taken as sporadic, and does not end the use of parallel ranges. */
+    private static final long SPORADIC_AFTER_BYTES = 1L << 30;
+
+    /** Lets an origin that limits connections per client notice that the ranges have been closed. */
+    private static final Duration FALLBACK_PAUSE = Duration.ofMillis(500);
+
+    /** Receives the content in order. */
+    @FunctionalInterface
+    public interface Sink {
+        void append(byte[] bytes, int length) throws IOException;
+    }
+
+    private final FetchWiring wiring;
+    private final OriginContent content;
+    private final Retries retries;
+    private boolean triesRanges = true;
+
+    private volatile long position;
+    private volatile boolean cancelled;
+    private volatile long lastDataNanos;
+    /** Whether another member would fare no better now: the origin has not failed yet, has asked to wait, or the disk is busy. */
+    private volatile boolean isExcused = true;
+
+    public OriginDownload(FetchWiring wiring, OriginContent content, Retries retries) {
+        this.wiring = wiring;
+        this.content = content;
+        this.retries = retries;
+        this.lastDataNanos = wiring.nanoClock().getAsLong();
+    }
+
+    /**
+     * Downloads from an offset to the end.
+     *
+     * @throws OriginException if the origin fails through all retries, or no longer serves this version
+     */
+    public void run(long offset, Sink sink) throws IOException {
+        position = offset;
+        if (content.segment().isPresent()) {
+            wiring.pause().sleep(content.segment().get().delay());
+        }
+        while (position < content.bytes()) {
+            try {
+                copy(sink);
+            } catch (OriginException e) {
+                Optional<Duration> wait =
+                        retries.after(e, position, wiring.nanoClock().getAsLong());
+                if (cancelled || wait.isEmpty()) {
+                    throw e;
+                }
+                isExcused = e.retryAfter().isPresent();
+                LOG.info("{}; retrying from byte {}", e.getMessage(), position);
+                wiring.pause().sleep(wait.get());
+            }
+        }
+    }
+
+    private void copy(Sink sink) throws IOException {
+        requireRunning();
+        Origin origin = wiring.origin().get();
+        Optional<InputStream> ranges =
+                triesRanges ? origin.openParallel(content, position, wiring.blocking()) : Optional.empty();
+        if (ranges.isPresent()) {
+            copyRanges(ranges.get(), sink);
+        } else {
+            drain(origin.open(content, position), sink, false);
+        }
+    }
+
+    /** Origins reject ranges and additional connections with all kinds of errors, so every error leads to another attempt, after any Retry-After. */
+    private void copyRanges(InputStream ranges, Sink sink) throws IOException {
+        long start = position;
+        try {
+            drain(ranges, sink, true);
+        } catch (OriginException e) {
+            triesRanges = position - start >= SPORADIC_AFTER_BYTES;
+            if (e.isWorthRetrying() && e.retryAfter().isPresent()) {
+                throw e;
+            }
+            LOG.info(
+                    "{}; continuing from byte {}{}", e.getMessage(), position, triesRanges ? "" : " on one connection");
+            if (position > start) {
+                isExcused = false;
+                wiring.pause().sleep(FALLBACK_PAUSE);
+            }
+        }
+    }
+
+    /** @param expectsPauses whether silence is normal, as it is before each range */
+    private void drain(InputStream body, Sink sink, boolean expectsPauses) throws IOException {
+        try (body) {
+            byte[] part = new byte[(int) Math.min(PART_BYTES, content.bytes())];
+            while (position < content.bytes()) {
+                int length = body.read(part, 0, (int) Math.min(part.length, content.bytes() - position));
+                requireRunning();
+                if (length < 0) {
+                    throw OriginException.disconnected(
+                            content.request().url(),
+                            new EOFException(
+                                    "the response ended after " + position + " of " + content.bytes() + " bytes"));
+                }
+                long end = position + length;
+                position = end;
+                // The last append syncs the file.
+                isExcused = expectsPauses || end == content.bytes();
+                lastDataNanos = wiring.nanoClock().getAsLong();
+                sink.append(part, length);
+            }
+        }
+    }
+
+    private void requireRunning() throws ClosedChannelException {
+        if (cancelled) {
+            throw new ClosedChannelException();
+        }
+    }
+
+    /** The offset of the next byte. */
+    long position() {
+        return position;
+    }
+
+    /** Whether data arrived within this time, or waiting for it is in order. */
+    public boolean isAlive(Duration silenceMax) {
+        return isExcused || wiring.nanoClock().getAsLong() - lastDataNanos < silenceMax.toNanos();
+    }
+
+    /** Makes {@link #run} fail before it appends anything more. Never blocks. */
+    public void cancel() {
+        cancelled = true;
+    }
+}

@@ -1,0 +1,61 @@
+package dev.banyan.overlay.files.fetch;
+
+import dev.banyan.overlay.engine.bulk.coordinator.CoordinatorEffect;
+import dev.banyan.overlay.files.fetch.origin.OriginContent;
+import dev.banyan.overlay.files.transfers.TransferWiring;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Duration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Tests whether this node can download some content fast enough to take it over from a slow member. */
+final class OriginProbe {
+    private static final Logger LOG = LoggerFactory.getLogger(OriginProbe.class);
+
+    private static final Duration DURATION = Duration.ofSeconds(1);
+    private static final int PART_BYTES = 64 * 1024;
+
+    private OriginProbe() {}
+
+    /** Starts the probe, and accepts the lease if it succeeds. On the group's event loop; does not block. */
+    static void start(
+            CoordinatorEffect.FetchOrigin offer,
+            OriginContent content,
+            FetchResources resources,
+            TransferWiring wiring) {
+        // The limit applies only to links, so a download from the origin would evade it.
+        if (wiring.group().host().links().downLimitBitsPerSecond() > 0) {
+            return;
+        }
+        resources.downloads().offer(() -> {
+            try (InputStream body = resources.origin().open(content, 0)) {
+                if (delivers(body, offer.probeBytes(), wiring)) {
+                    LOG.info(
+                            "taking over the download of {} from a slower member",
+                            content.request().name());
+                    wiring.group()
+                            .later(() -> wiring.tell(
+                                    (coordinator, now) -> coordinator.takeOver(now, offer.key(), offer.grant())));
+                }
+            } catch (IOException e) {
+                LOG.debug(
+                        "not taking over the download of {}", content.request().name(), e);
+            }
+        });
+    }
+
+    /** The time to the response is excluded, because a download spends it only once. */
+    private static boolean delivers(InputStream body, long bytes, TransferWiring wiring) throws IOException {
+        long deadlineNanos = wiring.nowNanos() + DURATION.toNanos();
+        byte[] part = new byte[PART_BYTES];
+        for (long remaining = bytes; remaining > 0; ) {
+            int count = body.read(part);
+            if (count < 0 || wiring.nowNanos() - deadlineNanos > 0) {
+                return false;
+            }
+            remaining -= count;
+        }
+        return true;
+    }
+}

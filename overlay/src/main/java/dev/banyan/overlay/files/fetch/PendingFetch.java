@@ -1,0 +1,40 @@
+package dev.banyan.overlay.files.fetch;
+
+import dev.banyan.overlay.Transfer;
+import dev.banyan.overlay.engine.bulk.transfer.RecipientSet;
+import dev.banyan.overlay.files.fetch.origin.OriginContent;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** The shell's state for content that {@link dev.banyan.overlay.files.fetch.core.FetchCore} tracks. On the group's event loop. */
+final class PendingFetch {
+    final String name;
+    /** Any thread. */
+    final IncomingCopy copy;
+    /** The request that a download uses, with its client's credentials; null if no client allows one. */
+    @Nullable
+    OriginContent content;
+    /** What each member may send of a download, in bits per second; 0 for no limit. */
+    long limit;
+    /** The preload that waits for this node's download. */
+    @Nullable
+    Preload preload;
+    /** Completes when the cache has room. */
+    CompletableFuture<Void> room = CompletableFuture.completedFuture(null);
+    /** This node's running download. */
+    @Nullable
+    Download download;
+
+    PendingFetch(String name, IncomingCopy copy) {
+        this.name = name;
+        this.copy = copy;
+    }
+
+    /**
+     * Content that members are to receive without requesting it.
+     *
+     * @param limit what each member may send of it, in bits per second; 0 for no limit
+     * @param begun completes when the transfer has started
+     */
+    record Preload(RecipientSet recipients, long limit, CompletableFuture<Transfer> begun) {}
+}

@@ -1,0 +1,228 @@
+package dev.banyan.overlay.files.fetch;
+
+import dev.banyan.overlay.FetchOptions;
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.Transfer;
+import dev.banyan.overlay.base.storage.DiskBudget;
+import dev.banyan.overlay.engine.bulk.disk.StoreException;
+import dev.banyan.overlay.engine.bulk.disk.StoredName;
+import dev.banyan.overlay.engine.bulk.transfer.OriginFetch;
+import dev.banyan.overlay.engine.bulk.transfer.RecipientSet;
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.engine.bulk.transfer.TransferKind;
+import dev.banyan.overlay.files.fetch.cache.CachedFile;
+import dev.banyan.overlay.files.fetch.cache.ContentCache;
+import dev.banyan.overlay.files.fetch.origin.Origin;
+import dev.banyan.overlay.files.fetch.origin.OriginContent;
+import dev.banyan.overlay.files.fetch.origin.OriginException;
+import dev.banyan.overlay.files.fetch.origin.Retries;
+import dev.banyan.overlay.files.fetch.origin.core.Representation;
+import dev.banyan.overlay.files.transfers.Announcer;
+import dev.banyan.overlay.files.transfers.GroupTransfers;
+import dev.banyan.overlay.files.transfers.OutgoingTransfer;
+import dev.banyan.overlay.files.transfers.TransferWiring;
+import dev.banyan.overlay.group.GroupContext;
+import dev.banyan.overlay.net.url.HttpUrl;
+import java.io.IOException;
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Sends downloaded content to members before their clients request it. */
+public final class Preloads {
+    private static final Duration RETRY_AFTER_MAX = Duration.ofMinutes(10);
+    /** A damaged copy is evicted and downloaded again, once. */
+    private static final int ATTEMPTS_MAX = 2;
+
+    /** The number of concurrent checks at the origins of a set. */
+    private static final int CHECKS_MAX = 4;
+
+    /**
+     * A file of a set.
+     *
+     * @param bytes empty if it is not known
+     */
+    public record Item(URI uri, FetchOptions options, Optional<Long> bytes) {}
+
+    /**
+     * The cache entries of a set.
+     *
+     * @param lengths in bytes, by the name of the entry
+     * @param skipped the number of files that their origin refuses, or that cannot be shared
+     */
+    public record Entries(Map<String, Long> lengths, int skipped) {}
+
+    private final Fetches fetches;
+    private final TransferWiring wiring;
+    private final GroupContext group;
+    private final Announcer announcer;
+    private final FetchResources resources;
+    /** This node's running preloads, by cache key; any thread. */
+    private final Map<String, Transfer> running = new ConcurrentHashMap<>();
+
+    Preloads(Fetches fetches, TransferWiring wiring, Announcer announcer, FetchResources resources) {
+        this.fetches = fetches;
+        this.wiring = wiring;
+        this.group = wiring.group();
+        this.announcer = announcer;
+        this.resources = resources;
+    }
+
+    /**
+     * Sends content to members: during the download if this node downloads it, otherwise once it is in the cache. Any thread.
+     *
+     * @param limit the rate at which each member may send it, in bits per second; 0 for no limit
+     * @return completes when the transfer has started
+     */
+    public CompletionStage<Transfer> preload(URI uri, FetchOptions options, RecipientSet recipients, long limit) {
+        PendingFetch.Preload preload = new PendingFetch.Preload(recipients, limit, new CompletableFuture<>());
+        Optional<String> known = options.digest().filter(digest -> options.onlyFromGroup());
+        FetchRequests.Task<Boolean> task = known.isPresent()
+                ? () -> prepare(
+                        known.get(), known.get(), () -> fetches.requests().inquire(known.get()), preload)
+                : () -> prepare(check(uri, options), options, preload);
+        var unused = fetches.requests().submit(task).exceptionally(preload.begun()::completeExceptionally);
+        return preload.begun();
+    }
+
+    /**
+     * Identifies files without downloading them. An origin is contacted only if the digest or the length is unknown. Any thread.
+     *
+     * @return fails with an {@link OverlayException} if a file could not pass through this node's cache
+     */
+    public CompletionStage<Entries> identify(List<Item> items) {
+        Queue<Item> remaining = new ConcurrentLinkedQueue<>(items);
+        Map<String, Long> lengths = new ConcurrentHashMap<>();
+        AtomicInteger skipped = new AtomicInteger();
+        FetchRequests.Task<Boolean> drain = () -> {
+            for (Item item = remaining.poll(); item != null; item = remaining.poll()) {
+                try {
+                    identify(item, lengths);
+                } catch (IOException e) {
+                    // The preload of the file reports the cause.
+                    skipped.incrementAndGet();
+                }
+            }
+            return true;
+        };
+        return CompletableFuture.allOf(
+                        Stream.generate(() -> fetches.requests().submit(drain).toCompletableFuture())
+                                .limit(CHECKS_MAX)
+                                .toArray(CompletableFuture<?>[]::new))
+                .thenApply(done -> new Entries(lengths, skipped.get()));
+    }
+
+    private void identify(Item item, Map<String, Long> lengths) throws IOException {
+        OriginContent content =
+                item.options().digest().isPresent() && item.bytes().isPresent()
+                        ? null
+                        : check(item.uri(), item.options());
+        String key = (content == null ? item.options().digest() : content.cacheKey())
+                .orElseThrow(() -> new NotSharedException("it has no cache key"));
+        long bytes = content == null ? item.bytes().orElseThrow() : content.bytes();
+        ContentCache store = fetches.requests().store();
+        if (!store.space().accepts(key, bytes) && !store.has(key)) {
+            throw new OverlayException(HttpUrl.of(item.uri()) + " has " + DiskBudget.text(bytes)
+                    + " and must pass through this node's cache, which has room for "
+                    + DiskBudget.text(store.space().limitBytes())
+                    + "; raise banyan.origin.limit, or preload from another node");
+        }
+        lengths.put(StoredName.of(key), bytes);
+    }
+
+    /** Checks the request at the origin, waiting through short outages. Blocks. */
+    private OriginContent check(URI uri, FetchOptions options) throws IOException {
+        Retries retries = Retries.upTo(RETRY_AFTER_MAX);
+        while (true) {
+            try {
+                return resources.origin().check(Origin.request(uri, options)).discardBody();
+            } catch (OriginException e) {
+                Retries.pause(retries.after(e, 0, System.nanoTime()).orElseThrow(() -> e));
+            }
+        }
+    }
+
+    private boolean prepare(OriginContent content, FetchOptions options, PendingFetch.Preload preload)
+            throws IOException {
+        Representation found = content.representation();
+        String key = found.cacheKey()
+                .orElseThrow(() -> new NotSharedException(
+                        found.restriction().orElseThrow() + "; members could not use a preloaded copy"
+                                + (found.length().isPresent() ? " unless its digest is given" : "")));
+        return prepare(
+                key, content.request().name(), () -> fetches.requests().share(content, options, preload), preload);
+    }
+
+    /** Waits until the transfer has started with the download, or else sends the cached copy. Blocks. */
+    private boolean prepare(String key, String name, FetchResult.Sharing sharing, PendingFetch.Preload preload)
+            throws IOException {
+        for (int attempt = 1; ; attempt++) {
+            if (sharing.join() instanceof IncomingCopy copy) {
+                copy.awaitCommit();
+            }
+            if (preload.begun().isDone()) {
+                return true;
+            }
+            try {
+                // Damage that the transfer finds would fail the preload; found now, it only costs a download.
+                CachedFile file = fetches.requests().openVerified(key);
+                TransferHeader draft =
+                        fetches.header(name, file.sizeBytes(), preload.recipients(), new OriginFetch(key, 1, true));
+                fetches.afterOffer(
+                        draft, preload.limit(), () -> afterOthers(key, () -> send(key, draft, file, preload)));
+                return true;
+            } catch (StoreException e) {
+                if (attempt == ATTEMPTS_MAX) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    /** Waits for an earlier preload of the content: a second transfer would supersede it, and its recipients would not get the content. */
+    private void afterOthers(String key, Runnable next) {
+        Transfer before = running.get(key);
+        if (before == null || before.completion().toCompletableFuture().isDone()) {
+            next.run();
+        } else {
+            before.completion().whenComplete((result, failure) -> afterOthers(key, next));
+        }
+    }
+
+    /** @param draft the header, apart from its lease epoch */
+    private void send(String key, TransferHeader draft, CachedFile file, PendingFetch.Preload preload) {
+        boolean accepted = group.later(() -> {
+            OriginFetch fetch = new OriginFetch(key, group.core().nextGrant(key), true);
+            send(file, draft.as(draft.fileName(), new TransferKind.Fetched(fetch)), preload);
+            wiring.tell((coordinator, now) -> coordinator.fetched(now, key));
+        });
+        if (!accepted) {
+            file.close();
+            preload.begun().completeExceptionally(new OverlayException(GroupContext.STOPPED));
+        }
+    }
+
+    /**
+     * Starts the transfer. On the group's event loop.
+     *
+     * @param file null if this node is still downloading the content
+     */
+    void send(@Nullable CachedFile file, TransferHeader header, PendingFetch.Preload preload) {
+        OutgoingTransfer transfer = new OutgoingTransfer(header, wiring);
+        String key = header.kind().cacheKey().orElseThrow();
+        running.put(key, transfer);
+        transfer.completion().whenComplete((result, failure) -> running.remove(key, transfer));
+        announcer.send(new GroupTransfers.Sending(file, transfer), Optional.empty(), preload.limit());
+        preload.begun().complete(transfer);
+    }
+}

@@ -1,0 +1,227 @@
+package dev.banyan.overlay.files.fetch;
+
+import dev.banyan.overlay.FetchedContent;
+import dev.banyan.overlay.engine.bulk.disk.StoreException;
+import dev.banyan.overlay.engine.bulk.disk.VerifiedFile;
+import dev.banyan.overlay.files.fetch.cache.OutputFiles;
+import dev.banyan.overlay.files.fetch.core.Fallback;
+import dev.banyan.overlay.files.fetch.core.SegmentPace;
+import dev.banyan.overlay.files.fetch.origin.Origin;
+import dev.banyan.overlay.files.fetch.origin.OriginContent;
+import dev.banyan.overlay.files.fetch.origin.OriginException;
+import dev.banyan.overlay.files.fetch.origin.Retries;
+import dev.banyan.overlay.files.fetch.origin.core.Credentials;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.channels.ClosedChannelException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/** Reads {@link Segments} in order. One thread reads; any thread may close it, which ends a wait. */
+final class SegmentReader extends InputStream {
+    private static final int REJOINS_MAX = 2;
+
+    /** How long a member that may be behind the others waits for one of them to offer a segment, before it uses the origin. */
+    private static final Duration PEER_WAIT = Duration.ofMillis(750);
+
+    /** Covers the wait for a segment, and the difference between the clocks of node and origin. */
+    private static final Duration EXPIRY_MARGIN = Duration.ofMinutes(1);
+
+    private static final Duration DELIVERY_POLL = Duration.ofMillis(20);
+
+    /** A requested segment. Its cursor keeps it in the cache. */
+    private record Requested(String key, SharedCopy copy, SharedCopy.Cursor cursor) {}
+
+    private final Segments segments;
+    private final FetchResult result;
+    private final SegmentPace pace;
+    private final Optional<OutputFiles.Output> output;
+
+    /** By offset; at most {@link Segments#WINDOW}. */
+    private final Map<Long, Requested> window = new ConcurrentHashMap<>();
+
+    private final Retries retries = Retries.ofNode();
+    private final AtomicBoolean closed = new AtomicBoolean();
+
+    /** Verified bytes that have not been returned; they end at {@link #position}. */
+    private ByteBuf chunk = Unpooled.EMPTY_BUFFER;
+
+    private final Instant lastRequestTime;
+
+    /** The response that replaces the remaining segments. */
+    private volatile @Nullable InputStream rest;
+
+    private long position;
+    private int rejoins;
+
+    SegmentReader(Segments segments, FetchResult result, long position) {
+        this.segments = segments;
+        this.result = result;
+        this.pace = new SegmentPace(result.wiring().nanoClock().getAsLong());
+        this.position = position;
+        this.output = segments.output().get();
+        this.lastRequestTime = Credentials.expiry(segments.whole().request())
+                .map(expiry -> expiry.minus(EXPIRY_MARGIN))
+                .orElse(Instant.MAX);
+    }
+
+    @Override
+    public int read() throws IOException {
+        byte[] one = new byte[1];
+        return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
+    }
+
+    @Override
+    public int read(byte[] into, int offset, int length) throws IOException {
+        while (!chunk.isReadable()) {
+            if (position == segments.whole().bytes()) {
+                return -1;
+            }
+            if (rest != null || Instant.now().isAfter(lastRequestTime)) {
+                return rest().read(into, offset, length);
+            }
+            long start = position - position % segments.segmentBytes();
+            try {
+                readChunk(start);
+            } catch (SharedCopy.Failure e) {
+                release(start);
+                recover(e);
+            }
+        }
+        int count = Math.min(length, chunk.readableBytes());
+        chunk.readBytes(into, offset, count);
+        return count;
+    }
+
+    /** Origins check credentials when a request starts, so one response outlives them. */
+    private InputStream rest() throws IOException {
+        InputStream body = rest;
+        if (body == null) {
+            window.keySet().forEach(this::release);
+            result.reportBypass("it does not fit into the cache, and its credentials are about to expire");
+            body = result.wiring().origin().get().open(segments.whole(), position);
+            rest = body;
+        }
+        if (closed.get()) {
+            body.close();
+            throw new ClosedChannelException();
+        }
+        return body;
+    }
+
+    private void recover(SharedCopy.Failure failure) throws IOException {
+        if (failure.fallback() == Fallback.NONE) {
+            // A download gives up early if it has no byte yet, but this one is in the middle of a file.
+            Duration wait = OriginException.in(failure)
+                    .flatMap(outage -> retries.after(
+                            outage, position, result.wiring().nanoClock().getAsLong()))
+                    .orElseThrow(() -> failure);
+            result.wiring().pause().sleep(wait);
+        } else if (failure.fallback() == Fallback.BYPASS || rejoins++ == REJOINS_MAX) {
+            result.bypass(String.valueOf(failure.getMessage()));
+            // The caller retries, and then reads the rest from the origin.
+            throw OriginException.disconnected(segments.whole().request().url(), new IOException(failure.getMessage()));
+        }
+    }
+
+    private void readChunk(long start) throws IOException {
+        boolean isNew = position == start || !window.containsKey(start);
+        Requested segment = request(start);
+        if (isNew) {
+            requestAfter(start);
+        }
+        long within = position - start;
+        int chunkBytes = segment.cursor().await(within + 1).chunkBytes();
+        int length =
+                (int) Math.min(chunkBytes - within % chunkBytes, segment.copy().bytes() - within);
+        boolean isLast = within + length == segment.copy().bytes();
+        VerifiedFile file = segment.cursor().await(within + length);
+        chunk = chunk.capacity() < length ? Unpooled.wrappedBuffer(new byte[length]) : chunk;
+        try {
+            file.read(within, length, chunk.clear());
+            if (isLast && output.isPresent()) {
+                output.get().add(segment.key(), start, file);
+            }
+        } catch (StoreException e) {
+            chunk.clear();
+            segment.cursor().failed(file, e);
+            return;
+        }
+        result.comesFrom(segment.copy().from());
+        position += length;
+        if (isLast) {
+            release(start);
+            evictBehind(start);
+            rejoins = 0;
+        }
+    }
+
+    private void evictBehind(long start) throws IOException {
+        Optional<String> key = segments.keyBehind(start);
+        if (key.isEmpty()) {
+            return;
+        }
+        // An output file supplies the members that are further behind.
+        while (output.isEmpty()
+                && !closed.get()
+                && pace.mustWait(
+                        result.wiring().nanoClock().getAsLong(),
+                        segments.requests().deliveriesOf(key.get()))) {
+            result.wiring().pause().sleep(DELIVERY_POLL);
+        }
+        segments.requests().evict(key.get());
+    }
+
+    private void requestAfter(long start) throws IOException {
+        long end = Math.min(segments.whole().bytes(), start + (long) Segments.WINDOW * segments.segmentBytes());
+        try {
+            for (long next = start + segments.segmentBytes(); next < end; next += segments.segmentBytes()) {
+                request(next);
+            }
+        } catch (SharedCopy.Failure e) {
+            // The cache may have room by the time the reader gets there.
+        }
+    }
+
+    private Requested request(long start) throws IOException {
+        Requested segment = window.get(start);
+        if (segment == null) {
+            OriginContent content =
+                    segments.at(start, result.from() == FetchedContent.From.ORIGIN ? Duration.ZERO : PEER_WAIT);
+            SharedCopy copy = segments.join(content);
+            if (copy.bytes() != content.bytes()) {
+                throw new SharedCopy.Failure("a cached segment has the wrong length", Fallback.BYPASS, null);
+            }
+            segment = new Requested(content.cacheKey().orElseThrow(), copy, copy.open());
+            window.put(start, segment);
+        }
+        if (closed.get()) {
+            release(start);
+            throw new ClosedChannelException();
+        }
+        return segment;
+    }
+
+    private void release(long start) {
+        Requested segment = window.remove(start);
+        if (segment != null) {
+            segment.cursor().close();
+        }
+    }
+
+    @Override
+    public void close() {
+        if (!closed.getAndSet(true)) {
+            window.keySet().forEach(this::release);
+            output.ifPresent(OutputFiles.Output::release);
+            Optional.ofNullable(rest).ifPresent(Origin::close);
+        }
+    }
+}

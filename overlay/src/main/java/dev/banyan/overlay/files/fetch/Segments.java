@@ -1,0 +1,58 @@
+package dev.banyan.overlay.files.fetch;
+
+import dev.banyan.overlay.FetchOptions;
+import dev.banyan.overlay.files.fetch.cache.OutputFiles;
+import dev.banyan.overlay.files.fetch.origin.OriginContent;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * Content that does not fit into the cache, as a series of byte ranges that are each shared like a file.
+ *
+ * @param whole as its strong validator identifies it
+ * @param options of the client's request
+ * @param output opens the client's output file, if there is one that the node can read
+ */
+record Segments(
+        OriginContent whole,
+        FetchOptions options,
+        int segmentBytes,
+        FetchRequests requests,
+        Supplier<Optional<OutputFiles.Output>> output) {
+    /** The number of segments that a reader has requested at a time. Those after the first hide the time that a transfer takes to start. */
+    static final int WINDOW = 3;
+
+    /** Returns the segment that starts at a multiple of the segment size. */
+    OriginContent at(long offset, Duration delay) {
+        return whole.part(new OriginContent.Segment(
+                offset, (int) Math.min(segmentBytes, whole.bytes() - offset), options.digest(), delay));
+    }
+
+    /** Finds a segment in the cache, or requests it from the group. Blocking. */
+    SharedCopy join(OriginContent segment) throws SharedCopy.Failure {
+        return requests.share(segment, options, null);
+    }
+
+    /** Returns the key of the segment that is half a cache before this one. It is evicted, so that one file does not displace all other entries. */
+    Optional<String> keyBehind(long offset) {
+        long old = offset - requests.store().space().limitBytes() / 2 / segmentBytes * segmentBytes;
+        return old < 0 ? Optional.empty() : Optional.of(keyAt(old));
+    }
+
+    /** Evicts all segments after the file has failed its digest check, which cannot tell which of them is wrong. Blocking. */
+    void reject() {
+        requests.reject(this);
+        for (long offset = 0; offset < whole.bytes(); offset += segmentBytes) {
+            requests.evict(keyAt(offset));
+        }
+    }
+
+    String firstKey() {
+        return keyAt(0);
+    }
+
+    private String keyAt(long offset) {
+        return at(offset, Duration.ZERO).cacheKey().orElseThrow();
+    }
+}

@@ -1,0 +1,57 @@
+package dev.banyan.overlay.files.fetch;
+
+import dev.banyan.overlay.engine.bulk.disk.Digests;
+import dev.banyan.overlay.engine.bulk.disk.StoreException;
+import dev.banyan.overlay.engine.bulk.disk.VerifiedFile;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/** Reads verified chunks of a shared copy. */
+final class SharedBlocks implements BlockSource {
+    private final SharedCopy copy;
+    private final SharedCopy.Cursor cursor;
+    private final boolean hasValidator;
+
+    /** @param hasValidator whether the key is a validator. A digest proves nothing until the last byte has arrived */
+    SharedBlocks(SharedCopy copy, boolean hasValidator) {
+        this.copy = copy;
+        this.cursor = copy.open();
+        this.hasValidator = hasValidator;
+    }
+
+    SharedCopy copy() {
+        return copy;
+    }
+
+    @Override
+    public int blockBytes() throws IOException {
+        return cursor.await(1).chunkBytes();
+    }
+
+    @Override
+    public @Nullable Unproven read(long position, int length, byte[] into, int offset) throws IOException {
+        while (true) {
+            VerifiedFile file = cursor.await(position + length);
+            ByteBuf block = Unpooled.wrappedBuffer(into, offset, length).clear();
+            try {
+                file.read(position, length, block);
+                if (hasValidator) {
+                    return null;
+                }
+                boolean isChunk = position % file.chunkBytes() == 0
+                        && length == Math.min(file.chunkBytes(), file.sizeBytes() - position);
+                return new Unproven(
+                        isChunk ? file.digest((int) (position / file.chunkBytes())) : Digests.ofChunk(block), file);
+            } catch (StoreException e) {
+                cursor.failed(file, e);
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        cursor.close();
+    }
+}

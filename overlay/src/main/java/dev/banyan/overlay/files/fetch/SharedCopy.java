@@ -1,0 +1,52 @@
+package dev.banyan.overlay.files.fetch;
+
+import dev.banyan.overlay.FetchedContent;
+import dev.banyan.overlay.engine.bulk.disk.StoreException;
+import dev.banyan.overlay.engine.bulk.disk.VerifiedFile;
+import dev.banyan.overlay.files.fetch.core.Fallback;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/** Content that is in the node's cache or on its way there. Any thread. */
+public interface SharedCopy {
+    /** The length of the whole content. */
+    long bytes();
+
+    /** How many bytes from the start can be read without waiting. The last chunk cannot until the whole content is verified. */
+    long available();
+
+    /** Where the content comes from, as far as is known. */
+    FetchedContent.From from();
+
+    /** Starts reading; the copy is not evicted meanwhile. */
+    Cursor open();
+
+    /** One reader's access. One thread reads; any thread may close it, which ends a wait. */
+    interface Cursor extends AutoCloseable {
+        /** Waits until the bytes before {@code end} can be read, and returns the file that has them. */
+        VerifiedFile await(long end) throws IOException;
+
+        /** Reports that the file could not be read. Returns if {@link #await} may find another one. */
+        void failed(VerifiedFile file, StoreException failure) throws Failure;
+
+        @Override
+        void close();
+    }
+
+    /** The copy cannot supply the content. */
+    final class Failure extends IOException {
+        private static final long serialVersionUID = 1;
+
+        private final Fallback fallback;
+
+        public Failure(String reason, Fallback fallback, @Nullable Throwable cause) {
+            super(reason, cause);
+            this.fallback = fallback;
+        }
+
+        /** What readers do instead. */
+        public Fallback fallback() {
+            return fallback;
+        }
+    }
+}

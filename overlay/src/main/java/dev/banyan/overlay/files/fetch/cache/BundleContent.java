@@ -1,0 +1,101 @@
+package dev.banyan.overlay.files.fetch.cache;
+
+import dev.banyan.overlay.engine.bulk.coordinator.Bundle;
+import dev.banyan.overlay.engine.bulk.disk.Positional;
+import dev.banyan.overlay.engine.bulk.disk.SourceContent;
+import dev.banyan.overlay.engine.bulk.disk.StoreException;
+import dev.banyan.overlay.engine.bulk.transfer.FileMetadata;
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import io.netty.buffer.ByteBuf;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.zip.CRC32C;
+
+/**
+ * A bundle that is read from the cache entries of its parts. Recipients check the digest of each part, and request a damaged one separately.
+ * Reads therefore only ensure that the bytes have not changed since the transfer first read them. Blocking; several threads.
+ */
+public final class BundleContent implements SourceContent {
+    private static final int BLOCK_BYTES = TransferHeader.CHUNK_BYTES_MIN;
+
+    private final ContentCache store;
+    private final Bundle bundle;
+    private final Runnable lost;
+
+    /** By the position of the block. */
+    private final Map<Long, Long> checksums = new ConcurrentHashMap<>();
+
+    /** Creates a view that keeps no file open. {@code lost} runs when a part turns out to be unreadable or changed. */
+    public BundleContent(ContentCache store, Bundle bundle, Runnable lost) {
+        this.store = store;
+        this.bundle = bundle;
+        this.lost = lost;
+    }
+
+    /** Returns whether the cache has every part, with the stated length. They count as used now. */
+    public static boolean isCached(ContentCache store, Bundle bundle) {
+        return bundle.parts().stream()
+                .allMatch(part -> store.find(part.key())
+                        .filter(entry -> entry.bytes() == part.bytes())
+                        .isPresent());
+    }
+
+    @Override
+    public void read(long position, int length, ByteBuf into) throws StoreException {
+        int begin = into.writerIndex();
+        readParts(position, length, into);
+        // A transfer reads whole chunks, which consist of whole blocks.
+        for (int offset = 0; offset < length; offset += BLOCK_BYTES) {
+            CRC32C checksum = new CRC32C();
+            checksum.update(into.nioBuffer(begin + offset, Math.min(BLOCK_BYTES, length - offset)));
+            Long first = checksums.putIfAbsent(position + offset, checksum.getValue());
+            if (first != null && first != checksum.getValue()) {
+                lost.run();
+                throw new StoreException(
+                        StoreException.Kind.SOURCE_CHANGED, "a cached layer has changed; check the disk");
+            }
+        }
+    }
+
+    private void readParts(long position, int length, ByteBuf into) throws StoreException {
+        long start = 0;
+        for (Bundle.Part part : bundle.parts()) {
+            long from = Math.max(position, start);
+            long to = Math.min(position + length, start + part.bytes());
+            if (from < to) {
+                Path file = store.path(part.key());
+                try (FileChannel channel = FileChannel.open(file)) {
+                    Positional.read(channel, from - start, (int) (to - from), into);
+                } catch (IOException e) {
+                    lost.run();
+                    throw StoreException.of("read", file, e);
+                }
+            }
+            start += part.bytes();
+        }
+    }
+
+    @Override
+    public Path path() {
+        return store.directory();
+    }
+
+    @Override
+    public long sizeBytes() {
+        return bundle.bytes();
+    }
+
+    @Override
+    public FileMetadata metadata() {
+        return FileMetadata.UNKNOWN;
+    }
+
+    @Override
+    public void keep(FileMetadata metadata) {}
+
+    @Override
+    public void close() {}
+}

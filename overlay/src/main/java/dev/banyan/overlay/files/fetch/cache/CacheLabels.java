@@ -1,0 +1,64 @@
+package dev.banyan.overlay.files.fetch.cache;
+
+import dev.banyan.overlay.base.platform.AtomicFile;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * Says what a cache entry is, whose file name is a hash of its key. The label is {@code .NAME.label} beside the entry. Its lines are the key
+ * and a display name; format 2 adds the line {@code format 2}. Blocking; any thread.
+ */
+final class CacheLabels {
+    private static final Pattern LINE_BREAK = Pattern.compile("\\R");
+
+    static final String SUFFIX = ".label";
+
+    private static final String FORMAT_2 = "format 2";
+
+    /**
+     * The label of an entry.
+     *
+     * @param hasDigests whether the entry was written with chunk digests (format 2), so that their absence is damage
+     */
+    record Label(String key, String name, boolean hasDigests) {}
+
+    private CacheLabels() {}
+
+    static Path of(Path content) {
+        return content.resolveSibling("." + ContentCache.nameOf(content) + SUFFIX);
+    }
+
+    static void write(Path content, Label label) throws IOException {
+        // The existing file may be on disk already, and its replacement would not be.
+        if (Files.isRegularFile(of(content)) && read(content).equals(Optional.of(label))) {
+            return;
+        }
+        List<String> lines = List.of(line(label.key()), line(label.name()), FORMAT_2);
+        AtomicFile.writeUnsynced(of(content), ContentCache.temporaryFor(content), out -> {
+            for (String line : label.hasDigests() ? lines : lines.subList(0, 2)) {
+                out.write((line + System.lineSeparator()).getBytes(StandardCharsets.UTF_8));
+            }
+        });
+    }
+
+    private static String line(String text) {
+        return LINE_BREAK.matcher(text).replaceAll(" ");
+    }
+
+    /** Empty if the entry has no readable label. */
+    static Optional<Label> read(Path content) {
+        try {
+            List<String> lines = Files.readAllLines(of(content));
+            return lines.size() < 2
+                    ? Optional.empty()
+                    : Optional.of(new Label(lines.get(0), lines.get(1), lines.size() > 2));
+        } catch (IOException e) {
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,136 @@
+package dev.banyan.overlay.files.fetch.cache;
+
+import dev.banyan.overlay.base.digest.Sha256;
+import dev.banyan.overlay.base.platform.Replacement;
+import dev.banyan.overlay.engine.bulk.disk.Digests;
+import dev.banyan.overlay.engine.bulk.disk.StoreException;
+import dev.banyan.overlay.files.fetch.origin.core.SharingRules;
+import io.netty.buffer.Unpooled;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.DigestInputStream;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Upgrades cache entries of format 1, which have no chunk digests and hold queries in clear text. Blocking. */
+public final class CacheMigration {
+    private static final Logger LOG = LoggerFactory.getLogger(CacheMigration.class);
+
+    private static final int CHUNK_BYTES = 256 * 1024;
+
+    /** An entity tag with the length of an MD5 or SHA-256 hash, as object stores and model hubs send. */
+    private static final Pattern HASH_TAG = Pattern.compile(" etag \"?(\\p{XDigit}{32}|\\p{XDigit}{64})\"?$");
+
+    private static final int MD5_CHARS = 32;
+
+    private CacheMigration() {}
+
+    /**
+     * Moves the entries whose keys have changed. Their partial downloads are deleted, because the resume files hold the old key. Can be
+     * repeated after a crash.
+     */
+    public static void upgradeKeys(ContentCache store, SharingRules rules) {
+        List<Path> files = store.files();
+        for (Path file : files) {
+            Optional<CacheLabels.Label> label =
+                    file.equals(CacheLabels.of(file)) ? CacheLabels.read(file) : Optional.empty();
+            String key = label.map(known -> rules.upgradeKey(known.key())).orElse("");
+            if (label.isEmpty() || key.equals(label.get().key())) {
+                continue;
+            }
+            try {
+                Path whole = file.resolveSibling(ContentCache.nameOf(file));
+                if (Files.exists(whole) && !Files.exists(store.path(key))) {
+                    CacheLabels.write(
+                            store.path(key),
+                            new CacheLabels.Label(key, label.get().name(), false));
+                    Replacement.system().move(whole, store.path(key));
+                }
+                for (Path other : files) {
+                    if (!other.equals(file) && ContentCache.nameOf(other).equals(ContentCache.nameOf(file))) {
+                        Files.deleteIfExists(other);
+                    }
+                }
+                Files.delete(file);
+            } catch (IOException e) {
+                LOG.warn("cannot upgrade the cache entry {}: {}", file, e.toString());
+            }
+        }
+    }
+
+    /**
+     * Computes the chunk digests of an entry that has none. Content whose key is a digest is verified; other content is taken as it is.
+     *
+     * @throws IOException if the content has another digest than its key
+     */
+    static void addDigests(Path content, String key) throws IOException {
+        List<byte[]> chunks = new ArrayList<>();
+        MessageDigest whole = Sha256.create();
+        long bytes = 0;
+        try (InputStream in = Files.newInputStream(content)) {
+            byte[] chunk = new byte[(int) Math.min(CHUNK_BYTES, Files.size(content))];
+            int length;
+            while ((length = in.readNBytes(chunk, 0, chunk.length)) > 0) {
+                chunks.add(Digests.ofChunk(Unpooled.wrappedBuffer(chunk, 0, length)));
+                if (key.startsWith(Digests.KEY)) {
+                    whole.update(chunk, 0, length);
+                }
+                bytes += length;
+            }
+        }
+        if (key.startsWith(Digests.KEY)) {
+            Digests.requireKey(key, whole);
+        }
+        DigestFile.write(content, bytes, CHUNK_BYTES, chunks::get);
+    }
+
+    /**
+     * Verifies an entry without chunk digests whose key is a digest.
+     *
+     * @throws StoreException if it has another one
+     */
+    static void requireDigest(Path content, String key) throws IOException {
+        Digests.requireKey(key, hash(content, Sha256.create()));
+    }
+
+    /**
+     * Verifies an entry without chunk digests whose key is a URL. It may be damaged, or combine two versions, so it is kept only if its entity
+     * tag is its hash.
+     *
+     * @throws StoreException if it must be downloaded again
+     */
+    static void requireProof(Path content, String key) throws IOException {
+        Matcher tag = HASH_TAG.matcher(key);
+        if (key.matches("(?s)https?://.*") && !(tag.find() && hasHash(content, tag.group(1)))) {
+            throw new StoreException(
+                    StoreException.Kind.SOURCE_CHANGED, "it was stored without digests, and cannot be verified");
+        }
+    }
+
+    private static boolean hasHash(Path content, String hex) throws IOException {
+        try {
+            MessageDigest digest = hex.length() == MD5_CHARS ? MessageDigest.getInstance("MD5") : Sha256.create();
+            return HexFormat.of().formatHex(hash(content, digest).digest()).equalsIgnoreCase(hex);
+        } catch (NoSuchAlgorithmException e) {
+            return false;
+        }
+    }
+
+    private static MessageDigest hash(Path content, MessageDigest digest) throws IOException {
+        try (InputStream in = new DigestInputStream(Files.newInputStream(content), digest)) {
+            in.transferTo(OutputStream.nullOutputStream());
+        }
+        return digest;
+    }
+}

@@ -1,0 +1,288 @@
+package dev.banyan.overlay.files.fetch.cache;
+
+import dev.banyan.overlay.base.storage.Claim;
+import dev.banyan.overlay.base.storage.ContentIndex;
+import dev.banyan.overlay.base.storage.DiskBudget;
+import dev.banyan.overlay.base.storage.NoSpaceException;
+import dev.banyan.overlay.base.storage.StorageArea;
+import dev.banyan.overlay.base.storage.StorageKind;
+import dev.banyan.overlay.base.storage.StoredItem;
+import dev.banyan.overlay.engine.bulk.coordinator.Bundle;
+import dev.banyan.overlay.engine.bulk.disk.Digests;
+import dev.banyan.overlay.files.fetch.cache.ContentCache.StoredFile;
+import dev.banyan.overlay.files.fetch.origin.core.CacheKeys;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+
+/**
+ * Keeps the cache within its size limit by evicting the least recently used content that is not pinned, and claims its disk space from the node's budget. Any thread.
+ */
+public final class CacheSpace implements StorageArea {
+    /** Free space for the resume file, the digests and the label, beside a share of the content's length. */
+    private static final long METADATA_BYTES = 64 * 1024;
+
+    private static final int METADATA_SHARE = 256;
+    /** Metadata is written before its content, so only old metadata without content is left over from a failed download. */
+    private static final Duration ORPHAN_AGE = Duration.ofHours(1);
+
+    /** Segments leave this much of the disk free, because their client may be writing its output file to it. */
+    private static final int SPARE_SEGMENTS = 8;
+
+    /** Small content is admitted without listing the directory, whose cost grows with the number of entries. */
+    private static final long SMALL_BYTES = Bundle.BYTES_MAX;
+
+    /** How long the room that a listing found is relied on. Commands and other nodes may change the directory. */
+    private static final Duration LISTING_VALID = Duration.ofSeconds(5);
+
+    private static final int PUSHED_KEYS_MAX = 4096;
+
+    /** A group's downloads. Neither method blocks. */
+    public interface User {
+        /** Whether a file is being written or read. */
+        boolean isInUse(Path file);
+
+        /** The entry with this key has been evicted. */
+        void evicted(String key);
+    }
+
+    private final ContentCache store;
+    private final DiskBudget budget;
+    private final Set<User> users = ConcurrentHashMap.newKeySet();
+    private final long bytesMax;
+    /** Lengths of incoming content, by entry name. */
+    private final Map<String, Long> reservations = new ConcurrentHashMap<>();
+
+    /** The keys of recently cached blobs of pushed images, by digest, so that the download of the image can link them. */
+    private final Map<String, String> pushedKeys = new ConcurrentHashMap<>();
+
+    /** The room that the last listing left, minus what was reserved since. Guarded by this. */
+    private long spareBytes;
+
+    private long listedNanos;
+
+    CacheSpace(ContentCache store, long bytesMax, DiskBudget budget) {
+        this.budget = budget;
+        this.store = store;
+        this.bytesMax = bytesMax;
+    }
+
+    /** Consults a group about evictions, until {@link #remove}. */
+    public void add(User user) {
+        users.add(user);
+    }
+
+    /** See {@link #add}. */
+    public void remove(User user) {
+        users.remove(user);
+    }
+
+    /** Returns the part of the size limit that is not pinned. Does not block. */
+    public long limitBytes() {
+        return Math.max(0, bytesMax - store.pins().bytes());
+    }
+
+    /** Whether content is pinned, or fits beside the pins. Does not block. */
+    public boolean accepts(String key, long bytes) {
+        return bytes <= (store.pins().holds(store.path(key)) ? bytesMax : limitBytes());
+    }
+
+    /** Whether content of this length is within the size limit. */
+    public boolean accepts(long bytes) {
+        return bytes <= bytesMax;
+    }
+
+    /**
+     * Reserves room for content until {@link #release}. Nothing is evicted if that would not be enough. Blocking.
+     *
+     * @param name describes the content in a refusal
+     * @return why the content does not fit; empty if it does
+     */
+    public Optional<String> reserve(String key, String name, long bytes) {
+        try {
+            store.prepare();
+        } catch (IOException e) {
+            return Optional.of(
+                    "the cache directory " + store.directory() + " cannot be created (banyan.origin.directory): " + e);
+        }
+        if (!Files.isWritable(store.directory())) {
+            return Optional.of(
+                    "the cache directory " + store.directory() + " is not writable (banyan.origin.directory)");
+        }
+        if (!accepts(bytes)) {
+            return Optional.of(
+                    "its " + bytes + " bytes exceed the cache limit of " + bytesMax + " bytes (banyan.origin.limit)");
+        }
+        if (key.startsWith(CacheKeys.PUSHED)) {
+            pushedKeys.keySet().removeIf(any -> pushedKeys.size() >= PUSHED_KEYS_MAX);
+            pushedKeys.put(CacheKeys.withoutImage(key), key);
+        }
+        Optional<String> refusal =
+                reserveWithinLimit(ContentCache.nameOf(store.path(key)), bytes).or(() -> claim(key, name, bytes));
+        refusal.ifPresent(reason -> release(key));
+        return refusal;
+    }
+
+    /** Evicts until content that needs no disk space is within the size limit, and returns whether it is. Reserves nothing. */
+    synchronized boolean makeRoom(String key, long bytes) {
+        String name = ContentCache.nameOf(store.path(key));
+        return accepts(bytes)
+                && !reservations.containsKey(name)
+                && reserveWithinLimit(name, bytes).isEmpty()
+                && reservations.remove(name) != null;
+    }
+
+    private synchronized Optional<String> reserveWithinLimit(String name, long bytes) {
+        if (bytes <= SMALL_BYTES
+                && bytes + METADATA_BYTES <= spareBytes
+                && System.nanoTime() - listedNanos < LISTING_VALID.toNanos()) {
+            spareBytes -= bytes + METADATA_BYTES;
+            reservations.put(name, bytes);
+            return Optional.empty();
+        }
+        // Content that is released while the directory is read counts with its whole length.
+        Map<String, Long> reserved = new HashMap<>(reservations);
+        reserved.put(name, bytes);
+        List<StoredFile> others = contentFiles(reserved).stream()
+                .filter(file -> !reserved.containsKey(ContentCache.nameOf(file.path())))
+                .toList();
+        long excess = others.stream().mapToLong(StoredFile::bytes).sum()
+                + reserved.values().stream().mapToLong(Long::longValue).sum()
+                - bytesMax;
+        List<StoredFile> victims = new ArrayList<>();
+        long freed = 0;
+        for (StoredFile file : others) {
+            if (freed < excess && !isBusy(file.path())) {
+                victims.add(file);
+                freed += file.bytes();
+            }
+        }
+        if (freed >= excess) {
+            freed = victims.stream()
+                    .filter(file -> evict(file.path()))
+                    .mapToLong(StoredFile::bytes)
+                    .sum();
+        }
+        spareBytes = freed - excess;
+        listedNanos = System.nanoTime();
+        if (freed < excess) {
+            return Optional.of("the cache has no room for " + bytes
+                    + " bytes in addition to the content in use"
+                    + (store.pins().bytes() > 0
+                            ? " and " + store.pins().bytes() + " pinned bytes (see 'banyan pin list')"
+                            : "")
+                    + "; raise banyan.origin.limit");
+        }
+        reservations.put(name, bytes);
+        return Optional.empty();
+    }
+
+    /** The transfer that writes the content continues this claim. */
+    private Optional<String> claim(String key, String name, long bytes) {
+        Path path = store.path(key);
+        long writtenBytes = bytes <= SMALL_BYTES
+                ? 0
+                : store.files().stream()
+                        .filter(file -> ContentCache.nameOf(file).equals(ContentCache.nameOf(path)))
+                        .mapToLong(file -> file.toFile().length())
+                        .max()
+                        .orElse(0);
+        long neededBytes = Math.max(0, bytes - writtenBytes) + bytes / METADATA_SHARE + METADATA_BYTES;
+        try {
+            Claim claim = budget.claim(path, name);
+            if (CacheKeys.isSegment(key)) {
+                claim.require(neededBytes + SPARE_SEGMENTS * bytes);
+            }
+            claim.require(neededBytes);
+            return Optional.empty();
+        } catch (NoSpaceException e) {
+            return Optional.of((CacheKeys.isSegment(key) ? "no room for " + (1 + SPARE_SEGMENTS) + " segments: " : "")
+                    + e.getMessage());
+        }
+    }
+
+    /** The files that hold content. Removes the metadata that failed downloads have left. */
+    private List<StoredFile> contentFiles(Map<String, Long> reserved) {
+        Map<Boolean, List<StoredFile>> byMetadata =
+                store.storedFiles().stream().collect(Collectors.partitioningBy(StoredFile::isMetadata));
+        List<StoredFile> content = byMetadata.getOrDefault(false, List.of());
+        Set<String> names =
+                content.stream().map(file -> ContentCache.nameOf(file.path())).collect(Collectors.toSet());
+        Instant old = Instant.now().minus(ORPHAN_AGE);
+        for (StoredFile file : byMetadata.getOrDefault(true, List.of())) {
+            String name = ContentCache.nameOf(file.path());
+            if (!names.contains(name)
+                    && !reserved.containsKey(name)
+                    && file.used().toInstant().isBefore(old)) {
+                store.remove(file.path());
+            }
+        }
+        return content;
+    }
+
+    private boolean isBusy(Path file) {
+        return reservations.containsKey(ContentCache.nameOf(file))
+                || store.pins().holds(file)
+                || users.stream().anyMatch(user -> user.isInUse(file));
+    }
+
+    private boolean evict(Path file) {
+        Optional<CacheLabels.Label> label = CacheLabels.read(file);
+        boolean isGone = !isBusy(file) && store.remove(file);
+        label.filter(known -> isGone).ifPresent(known -> users.forEach(user -> user.evicted(known.key())));
+        return isGone;
+    }
+
+    @Override
+    public List<StoredItem> items() {
+        Map<String, List<StoredFile>> entries =
+                store.storedFiles().stream().collect(Collectors.groupingBy(file -> ContentCache.nameOf(file.path())));
+        return entries.values().stream().map(this::item).toList();
+    }
+
+    private StoredItem item(List<StoredFile> entry) {
+        List<StoredFile> files = entry.stream()
+                .sorted(Comparator.comparing(StoredFile::isMetadata))
+                .toList();
+        List<Path> paths = files.stream().map(StoredFile::path).toList();
+        StoredItem.Removal removal = () -> paths.stream().allMatch(this::evict);
+        return new StoredItem(
+                StorageKind.CACHE,
+                "",
+                paths,
+                files.get(0).used().toInstant(),
+                isBusy(paths.get(0)) ? Optional.empty() : Optional.of(removal));
+    }
+
+    @Override
+    public List<Path> withDigest(String hex) {
+        return List.of(
+                store.path(Digests.KEY + hex),
+                store.path(pushedKeys.getOrDefault(Digests.KEY + hex, Digests.KEY + hex)));
+    }
+
+    @Override
+    public List<Path> withLength(Set<Long> lengths) {
+        return ContentIndex.list(store.directory(), ContentIndex.LISTED_MAX).stream()
+                .filter(file -> !String.valueOf(file.getFileName()).startsWith(".")
+                        && lengths.contains(file.toFile().length()))
+                .toList();
+    }
+
+    /** Ends a reservation; the content then counts with its size on disk. Never blocks. */
+    public void release(String key) {
+        reservations.remove(ContentCache.nameOf(store.path(key)));
+        budget.release(store.path(key));
+    }
+}

@@ -1,0 +1,94 @@
+package dev.banyan.overlay.files.fetch.cache;
+
+import dev.banyan.overlay.engine.bulk.disk.SourceContent;
+import dev.banyan.overlay.engine.bulk.disk.StoreException;
+import dev.banyan.overlay.engine.bulk.disk.VerifiedFile;
+import dev.banyan.overlay.engine.bulk.transfer.FileMetadata;
+import io.netty.buffer.ByteBuf;
+import java.io.IOException;
+import java.nio.channels.ClosedChannelException;
+import java.nio.file.Path;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** An open cache entry. Every read is verified, and the entry is evicted when one fails. Blocking; several threads. */
+public final class CachedFile implements SourceContent, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(CachedFile.class);
+
+    private final Path path;
+    private final VerifiedFile verified;
+    private final Consumer<StoreException> evict;
+
+    /** Takes ownership of the file. */
+    CachedFile(Path path, VerifiedFile verified, Consumer<StoreException> evict) {
+        this.path = path;
+        this.verified = verified;
+        this.evict = evict;
+    }
+
+    public VerifiedFile verified() {
+        return verified;
+    }
+
+    /** Evicts the entry after a failed read, unless the read failed only because the file was closed. Returns whether it did. */
+    public boolean evictAfter(StoreException failure) {
+        if (failure.getCause() instanceof ClosedChannelException) {
+            return false;
+        }
+        evict.accept(failure);
+        return true;
+    }
+
+    /**
+     * Reads the whole content.
+     *
+     * @throws StoreException if it is damaged
+     */
+    public void verify() throws StoreException {
+        try {
+            verified.forEachChunk(chunk -> {});
+        } catch (StoreException e) {
+            evictAfter(e);
+            throw e;
+        }
+    }
+
+    @Override
+    public void read(long position, int length, ByteBuf into) throws StoreException {
+        try {
+            verified.read(position, length, into);
+        } catch (StoreException e) {
+            evictAfter(e);
+            throw e;
+        }
+    }
+
+    @Override
+    public Path path() {
+        return path;
+    }
+
+    @Override
+    public long sizeBytes() {
+        return verified.sizeBytes();
+    }
+
+    @Override
+    public FileMetadata metadata() {
+        return FileMetadata.UNKNOWN;
+    }
+
+    /** Cache entries have no mode or time to update. */
+    @Override
+    public void keep(FileMetadata traits) {}
+
+    @Override
+    public void close() {
+        try {
+            verified.close();
+        } catch (IOException e) {
+            LOG.warn("cannot close {}: {}", path, e.toString());
+        }
+    }
+}

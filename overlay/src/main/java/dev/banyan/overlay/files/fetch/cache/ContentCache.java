@@ -1,0 +1,513 @@
+package dev.banyan.overlay.files.fetch.cache;
+
+import dev.banyan.overlay.base.digest.Sha256;
+import dev.banyan.overlay.base.platform.AtomicFile;
+import dev.banyan.overlay.base.platform.Links;
+import dev.banyan.overlay.base.platform.Permissions;
+import dev.banyan.overlay.base.platform.Replacement;
+import dev.banyan.overlay.base.storage.Claim;
+import dev.banyan.overlay.base.storage.DiskBudget;
+import dev.banyan.overlay.engine.bulk.disk.Digests;
+import dev.banyan.overlay.engine.bulk.disk.StoreException;
+import dev.banyan.overlay.engine.bulk.disk.StoredName;
+import dev.banyan.overlay.engine.bulk.disk.VerifiedFile;
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.channels.ClosedChannelException;
+import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributeView;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileTime;
+import java.security.MessageDigest;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The node's cache on disk. An entry is a file named by the hash of its key, with a {@link CacheLabels label} and {@link DigestFile chunk digests}.
+ * The file's access time records its last use; {@link CacheSpace} evicts by it. Blocking; any thread.
+ */
+public final class ContentCache {
+    private static final Logger LOG = LoggerFactory.getLogger(ContentCache.class);
+
+    /** Other files in the directory, such as {@code lost+found}, are not the cache's to evict. */
+    private static final Pattern OWN_FILE = Pattern.compile("[0-9a-f]{64}|\\.[0-9a-f]{64}\\..+");
+
+    private static final int PATHS_REMEMBERED = 512;
+
+    /** A complete entry. */
+    public record Kept(Path path, long bytes) {}
+
+    /**
+     * A file with content.
+     *
+     * @param key empty if it is not known
+     * @param name for display; empty if it is not known
+     * @param whole whether the content is complete
+     */
+    public record Item(Path path, String key, String name, long bytes, Instant used, boolean whole) {}
+
+    /** The result of verifying an entry. */
+    public enum Check {
+        /** It has its digests. */
+        RIGHT,
+        /** It is damaged. */
+        WRONG,
+        /** It is incomplete, or an earlier release stored it without digests. */
+        UNKNOWN
+    }
+
+    /** A file of the cache. */
+    record StoredFile(Path path, long bytes, FileTime used) {
+        boolean isMetadata() {
+            return path.equals(CacheLabels.of(path)) || path.equals(DigestFile.of(path));
+        }
+    }
+
+    private record KeyPath(String key, Path path) {}
+
+    /** A request needs the path of its key some twenty times, and each computation is a SHA-256. */
+    private final AtomicReferenceArray<@Nullable KeyPath> paths = new AtomicReferenceArray<>(PATHS_REMEMBERED);
+
+    private final Path directory;
+    private final CacheSpace space;
+    private final Pins pins;
+    private final DownloadHistory history;
+    private final DiskBudget budget;
+    private final AtomicFile.Opener opener;
+    /** Keeps readers from pairing the content of one {@link #put} with the digests of another. */
+    private final Object replacing = new Object();
+
+    /**
+     * Opens a cache outside a node.
+     *
+     * @param bytesMax size limit of all content
+     */
+    public ContentCache(Path directory, long bytesMax) {
+        this(directory, bytesMax, DiskBudget.plain());
+    }
+
+    /** Opens a node's cache, and adds it to the budget. */
+    public ContentCache(Path directory, long bytesMax, DiskBudget budget) {
+        this(directory, bytesMax, budget, FileChannel::open);
+    }
+
+    /** @param opener opens the files that are synced */
+    ContentCache(Path directory, long bytesMax, DiskBudget budget, AtomicFile.Opener opener) {
+        this.budget = budget;
+        this.directory = directory;
+        this.opener = opener;
+        this.pins = new Pins(directory, bytesMax, budget);
+        this.space = new CacheSpace(this, bytesMax, budget);
+        this.history = new DownloadHistory(this);
+        budget.add(space);
+    }
+
+    /** Holds complete and partial content. */
+    public Path directory() {
+        return directory;
+    }
+
+    /** Finds the earlier versions of content. */
+    public DownloadHistory history() {
+        return history;
+    }
+
+    /** Exempts entries from eviction. */
+    public Pins pins() {
+        return pins;
+    }
+
+    /** Reserves room and evicts. */
+    public CacheSpace space() {
+        return space;
+    }
+
+    /** Creates the directory, for the node's user alone. */
+    void prepare() throws IOException {
+        Permissions.createPrivateDirectories(directory);
+    }
+
+    /** Where the complete content of a key is, or will be. */
+    public Path path(String key) {
+        int slot = Math.floorMod(key.hashCode(), PATHS_REMEMBERED);
+        KeyPath known = paths.get(slot);
+        if (known == null || !known.key().equals(key)) {
+            known = new KeyPath(key, directory.resolve(StoredName.of(key)));
+            paths.set(slot, known);
+        }
+        return known.path();
+    }
+
+    /** The name of the entry that a file of the cache belongs to. */
+    public static String nameOf(Path file) {
+        String name = String.valueOf(file.getFileName());
+        int end = name.indexOf('.', 1);
+        return name.startsWith(".") && end > 0 ? name.substring(1, end) : name;
+    }
+
+    /** Creates an empty file that counts as a partial file of the entry until it is renamed. */
+    static Path temporaryFor(Path content) throws IOException {
+        // Creation is exclusive, so the name needs no secure random number.
+        Path file = content.resolveSibling(
+                "." + nameOf(content) + "." + (ThreadLocalRandom.current().nextLong() >>> 1) + ".new");
+        return Permissions.createPrivateFile(file);
+    }
+
+    /** Whether the entry is complete. */
+    public boolean has(String key) {
+        Path path = path(key);
+        // A miss is common, and costs an exception in stat.
+        return Files.isRegularFile(path) && stat(path).isPresent();
+    }
+
+    /** The entry, if it is complete; it counts as used now. */
+    public Optional<Kept> find(String key) {
+        Optional<StoredFile> file = stat(path(key));
+        if (file.isPresent()) {
+            try {
+                Files.getFileAttributeView(path(key), BasicFileAttributeView.class)
+                        .setTimes(null, FileTime.from(Instant.now()), null);
+            } catch (IOException e) {
+                LOG.debug("cannot record the use of {}", path(key), e);
+            }
+        }
+        return file.map(found -> new Kept(found.path(), found.bytes()));
+    }
+
+    /**
+     * Opens a complete entry. One of an earlier release is read once, for its digests.
+     *
+     * @param evicted runs after the entry was evicted as damaged, now or during a later read
+     * @throws StoreException if it is missing or damaged
+     */
+    public CachedFile open(String key, Runnable evicted) throws StoreException {
+        Path path = path(key);
+        Object identity = identity(path);
+        try {
+            if (!Files.exists(DigestFile.of(path))) {
+                addMissingDigests(key, path);
+            }
+            return open(path, evicted);
+        } catch (IOException e) {
+            StoreException failure = StoreException.of("open", path, e);
+            if (!(e instanceof ClosedChannelException)) {
+                evict(path, identity, failure, evicted);
+            }
+            throw failure;
+        }
+    }
+
+    private void addMissingDigests(String key, Path path) throws IOException {
+        Optional<CacheLabels.Label> label = CacheLabels.read(path);
+        boolean mustHaveDigests = label.filter(CacheLabels.Label::hasDigests).isPresent();
+        if (!mustHaveDigests || key.startsWith(Digests.KEY)) {
+            CacheMigration.requireProof(path, key);
+            CacheMigration.addDigests(path, key);
+            label.ifPresent(known -> label(key, known.name()));
+        }
+    }
+
+    private CachedFile open(Path path, Runnable evicted) throws IOException {
+        synchronized (replacing) {
+            Object identity = identity(path);
+            FileChannel channel = FileChannel.open(path);
+            try {
+                DigestFile digests = DigestFile.open(path, channel.size());
+                FileRegion content = new FileRegion(path, channel, 0, () -> {
+                    try (digests) {
+                        channel.close();
+                    }
+                });
+                return new CachedFile(
+                        path,
+                        new VerifiedFile(content, digests.contentBytes(), digests.chunkBytes(), digests),
+                        failure -> evict(path, identity, failure, evicted));
+            } catch (IOException e) {
+                channel.close();
+                throw e;
+            }
+        }
+    }
+
+    private static @Nullable Object identity(Path path) {
+        try {
+            return Files.readAttributes(path, BasicFileAttributes.class).fileKey();
+        } catch (IOException e) {
+            return null;
+        }
+    }
+
+    /** Several readers can find the same damage; a late one must not evict the copy that has replaced it. */
+    private void evict(Path path, @Nullable Object identity, StoreException failure, Runnable evicted) {
+        // Entries are not synced, so a power loss can leave their files empty.
+        boolean isUnwritten = isEmpty(DigestFile.of(path)) || isEmpty(path);
+        if (Files.exists(path) && Objects.equals(identity, identity(path)) && remove(path)) {
+            if (isUnwritten) {
+                LOG.info("evicted {} from the cache: it had not reached the disk when the machine stopped", path);
+            } else {
+                LOG.warn("evicted {} from the cache: {}", path, failure.getMessage());
+            }
+            evicted.run();
+        }
+    }
+
+    private static boolean isEmpty(Path file) {
+        return stat(file).filter(found -> found.bytes() == 0).isPresent();
+    }
+
+    /** Records what an entry is that is about to be written. */
+    public void label(String key, String name) {
+        try {
+            CacheLabels.write(path(key), new CacheLabels.Label(key, name, true));
+        } catch (IOException e) {
+            LOG.warn("cannot label {}: {}", path(key), e.toString());
+        }
+    }
+
+    /** Stores the chunk digests of content that is about to get its name, or that a repeated transfer has found in the cache. */
+    public void seal(String key, VerifiedFile content) throws StoreException {
+        try {
+            if (has(key)) {
+                DigestFile.replace(path(key), content, opener);
+            } else {
+                DigestFile.write(path(key), content.sizeBytes(), content.chunkBytes(), content.digests());
+            }
+        } catch (IOException e) {
+            throw StoreException.of("write", DigestFile.of(path(key)), e);
+        }
+    }
+
+    /** Stores short content, replacing the entry. */
+    public void put(String key, byte[] content) throws IOException {
+        prepare();
+        Path path = path(key);
+        Path part = temporaryFor(path);
+        try {
+            Files.write(part, content);
+            synchronized (replacing) {
+                CacheMigration.addDigests(part, key);
+                Replacement.system().move(part, path);
+            }
+        } catch (IOException | RuntimeException e) {
+            Files.deleteIfExists(part);
+            throw e;
+        }
+    }
+
+    /** Moves a complete entry to an unused key, and returns whether it has. After a crash, the entry may be evicted as damaged. */
+    public boolean rename(String key, String newKey, String name) {
+        synchronized (replacing) {
+            if (!has(key) || has(newKey)) {
+                return false;
+            }
+            try {
+                Replacement.system().move(DigestFile.of(path(key)), DigestFile.of(path(newKey)));
+                label(newKey, name);
+                Replacement.system().move(path(key), path(newKey));
+                return remove(path(key));
+            } catch (IOException e) {
+                LOG.warn("cannot upgrade the cache entry {}: {}", path(key), e.toString());
+                return false;
+            }
+        }
+    }
+
+    /** Writes the content of a new entry into a temporary file, which exists and is empty. */
+    @FunctionalInterface
+    public interface Producer {
+        void writeTo(Path file) throws IOException;
+    }
+
+    /** Stores an entry of any length. Unlike {@link #put}, it does not block readers of other entries, and must not replace an entry. */
+    public void add(String key, Producer content) throws IOException {
+        prepare();
+        Path part = temporaryFor(path(key));
+        try {
+            content.writeTo(part);
+            CacheMigration.addDigests(part, key);
+            Replacement.system().move(part, path(key));
+        } finally {
+            Files.deleteIfExists(part);
+        }
+    }
+
+    /**
+     * Stores a blob of at most one maximal chunk. Its digest is also that of its only chunk, so it is hashed once.
+     *
+     * @throws StoreException if the key is not its digest
+     */
+    public void addBlob(String key, byte[] content) throws IOException {
+        MessageDigest whole = Sha256.create();
+        whole.update(content);
+        Digests.requireKey(key, whole);
+        byte[] digest = HexFormat.of().parseHex(key, Digests.KEY.length(), key.length());
+        int chunkBytes = Math.max(TransferHeader.CHUNK_BYTES_MIN, Integer.highestOneBit(2 * content.length - 1));
+        Path path = path(key);
+        DigestFile.write(path, content.length, chunkBytes, index -> digest);
+        AtomicFile.writeUnsynced(path, temporaryFor(path), out -> out.write(content));
+    }
+
+    /** Returns the files outside the cache, such as the layers of pushed images, that should have the content of a key. */
+    public List<Path> storedElsewhere(String key, long bytes) {
+        return key.startsWith(Digests.KEY) && !has(key)
+                ? budget.index().withDigest(key.substring(Digests.KEY.length()), bytes)
+                : List.of();
+    }
+
+    /** Verifies such a file, and stores it as a hard link or, on another file system, as a copy. Returns whether it has. */
+    public boolean adopt(String key, String name, Path file) {
+        try {
+            prepare();
+            if (!space.makeRoom(key, Files.size(file))) {
+                return false;
+            }
+            label(key, name);
+            add(key, part -> linkOrCopy(file, part));
+            return true;
+        } catch (IOException e) {
+            LOG.debug("cannot use {} for {}", file, key, e);
+            return false;
+        }
+    }
+
+    private void linkOrCopy(Path file, Path to) throws IOException {
+        Files.delete(to);
+        try {
+            Links.createHard(to, file);
+        } catch (IOException e) {
+            try (Claim room = budget.claim(to, "a layer")) {
+                room.require(Files.size(file));
+                Files.copy(file, to);
+            }
+        }
+    }
+
+    /** All content, complete or not, least recently used first. */
+    public List<Item> items() {
+        return storedFiles().stream()
+                .filter(file -> !file.isMetadata() && !file.path().toString().endsWith(".state"))
+                .map(ContentCache::item)
+                .toList();
+    }
+
+    private static Item item(StoredFile file) {
+        CacheLabels.Label label = CacheLabels.read(file.path()).orElse(new CacheLabels.Label("", "", false));
+        boolean isWhole = !file.path().getFileName().toString().startsWith(".");
+        return new Item(
+                file.path(),
+                label.key(),
+                label.name(),
+                file.bytes(),
+                file.used().toInstant(),
+                isWhole);
+    }
+
+    /** Reads the whole content. Changes nothing. */
+    public Check check(Item item) throws IOException {
+        boolean hasDigests = Files.exists(DigestFile.of(item.path()))
+                || CacheLabels.read(item.path())
+                        .filter(CacheLabels.Label::hasDigests)
+                        .isPresent();
+        if (!item.whole() || (!hasDigests && !item.key().startsWith(Digests.KEY))) {
+            return Check.UNKNOWN;
+        }
+        if (!Files.isReadable(item.path())) {
+            throw new IOException("the file is missing, or this user may not read it");
+        }
+        try {
+            if (item.key().startsWith(Digests.KEY) && !Files.exists(DigestFile.of(item.path()))) {
+                // Digests that another user writes here might be unreadable for the node.
+                CacheMigration.requireDigest(item.path(), item.key());
+                return Check.RIGHT;
+            }
+            try (CachedFile file = open(item.path(), () -> {})) {
+                // Unlike an ordinary read, this one does not accept a checksum in place of the SHA-256.
+                VerifiedFile content = file.verified();
+                new VerifiedFile(content, content.sizeBytes(), content.chunkBytes(), content::digest)
+                        .forEachChunk(chunk -> {});
+                return Check.RIGHT;
+            }
+        } catch (StoreException | NoSuchFileException | EOFException e) {
+            return Check.WRONG;
+        }
+    }
+
+    /** Removes content. A running node downloads it again on the next request. Returns whether it is gone. */
+    public boolean remove(Item item) {
+        return remove(item.path());
+    }
+
+    /** Removes a complete entry. Returns whether there was one. */
+    public boolean removeEntry(String key) {
+        return has(key) && remove(path(key));
+    }
+
+    /** Removes a file, and the entry's metadata unless its complete content remains. */
+    boolean remove(Path file) {
+        try {
+            Files.deleteIfExists(file);
+            if (!Files.exists(file.resolveSibling(nameOf(file)))) {
+                Files.deleteIfExists(DigestFile.of(file));
+                Files.deleteIfExists(CacheLabels.of(file));
+            }
+            return true;
+        } catch (IOException e) {
+            LOG.warn("cannot remove {}: {}", file, e.toString());
+            return false;
+        }
+    }
+
+    /** The files of all entries, in no order. */
+    List<Path> files() {
+        List<Path> found = new ArrayList<>();
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(
+                directory,
+                file -> OWN_FILE.matcher(file.getFileName().toString()).matches())) {
+            files.forEach(found::add);
+        } catch (NoSuchFileException e) {
+            return List.of();
+        } catch (IOException | DirectoryIteratorException e) {
+            LOG.warn("cannot list {}: {}", directory, e.toString());
+        }
+        return found;
+    }
+
+    /** The files of all entries, least recently used first. */
+    List<StoredFile> storedFiles() {
+        return files().stream()
+                .flatMap(file -> stat(file).stream())
+                .sorted(Comparator.comparing(StoredFile::used))
+                .toList();
+    }
+
+    /** Empty if there is no regular file. */
+    private static Optional<StoredFile> stat(Path file) {
+        try {
+            BasicFileAttributes attributes =
+                    Files.readAttributes(file, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+            return attributes.isRegularFile()
+                    ? Optional.of(new StoredFile(file, attributes.size(), attributes.lastAccessTime()))
+                    : Optional.empty();
+        } catch (IOException e) {
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,178 @@
+package dev.banyan.overlay.files.fetch.cache;
+
+import dev.banyan.overlay.base.platform.Replacement;
+import dev.banyan.overlay.engine.bulk.disk.Digests;
+import dev.banyan.overlay.engine.bulk.disk.StoreException;
+import dev.banyan.overlay.engine.bulk.disk.VerifiedFile;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The output files of local clients, from which the node serves segments that have left its cache. The files belong to their users and may
+ * change, so every read is verified against the digests that the segment had in the cache. Blocking; thread-safe.
+ */
+public final class OutputFiles implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(OutputFiles.class);
+    private static final int FILES_MAX = 64;
+
+    /** With the default size, 64 GiB of content and 8 MiB of digests. The oldest segment is dropped first. */
+    private static final int SEGMENTS_MAX = 1024;
+
+    /** An open file keeps its disk space after it is deleted, so it is closed when no member has requested a segment for this time. */
+    private static final Duration LINGER = Duration.ofMinutes(1);
+
+    private record Segment(Output output, long offset, VerifiedFile content) {}
+
+    private final Set<Output> outputs = new HashSet<>();
+    private final Map<String, Segment> segments = new LinkedHashMap<>();
+    private final Consumer<String> dropped;
+
+    /** The consumer receives the key of each segment that is no longer available, and must not block. */
+    public OutputFiles(Consumer<String> dropped) {
+        this.dropped = dropped;
+    }
+
+    /** Opens a file that a client is writing. Returns empty if the node cannot read it, or has too many open. */
+    public Optional<Output> open(Path path) {
+        try {
+            // On Windows, the next download could not replace a file that the node still has open.
+            if (!Replacement.system().isBlockedByReaders() && Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS)) {
+                Output output =
+                        new Output(path, FileChannel.open(path, StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS));
+                if (admit(output)) {
+                    return Optional.of(output);
+                }
+                output.close();
+            }
+        } catch (IOException e) {
+            LOG.debug("cannot open an output file", e);
+        }
+        LOG.info(
+                "cannot serve segments from the client's output file; members that fall behind the cache will use the origin");
+        return Optional.empty();
+    }
+
+    private synchronized boolean admit(Output output) {
+        return outputs.size() < FILES_MAX && outputs.add(output);
+    }
+
+    /** Returns a segment, if its client has written it. Closing the result is optional. */
+    public Optional<CachedFile> find(String key) {
+        Segment segment;
+        synchronized (this) {
+            segment = segments.get(key);
+        }
+        if (segment == null
+                || !segment.output()
+                        .reaches(segment.offset() + segment.content().sizeBytes())) {
+            return Optional.empty();
+        }
+        segment.output().requested.set(true);
+        return Optional.of(new CachedFile(
+                segment.output().path,
+                segment.content(),
+                failure -> segment.output().close()));
+    }
+
+    private synchronized void put(String key, Segment segment) {
+        if (outputs.contains(segment.output())) {
+            segments.put(key, segment);
+        }
+        if (segments.size() > SEGMENTS_MAX) {
+            drop(segments.keySet().iterator().next());
+        }
+    }
+
+    private synchronized void remove(Output output) {
+        outputs.remove(output);
+        Map.copyOf(segments).forEach((key, segment) -> {
+            if (segment.output().equals(output)) {
+                drop(key);
+            }
+        });
+    }
+
+    private void drop(String key) {
+        segments.remove(key);
+        dropped.accept(key);
+    }
+
+    @Override
+    public synchronized void close() {
+        List.copyOf(outputs).forEach(Output::close);
+    }
+
+    /** One client's file. It stays readable when the client renames it. */
+    public final class Output {
+        private final Path path;
+        private final FileChannel channel;
+        private final AtomicBoolean requested = new AtomicBoolean();
+
+        private Output(Path path, FileChannel channel) {
+            this.path = path;
+            this.channel = channel;
+        }
+
+        /** Records that the client has received this cached segment, and writes it at the offset. */
+        public void add(String key, long offset, VerifiedFile cached) throws StoreException {
+            int width = Digests.DIGEST_BYTES;
+            byte[] digests = new byte[cached.chunkCount() * width];
+            for (int index = 0; index < cached.chunkCount(); index++) {
+                System.arraycopy(cached.digest(index), 0, digests, index * width, width);
+            }
+            VerifiedFile content = new VerifiedFile(
+                    new FileRegion(path, channel, offset, () -> {}), cached.sizeBytes(), cached.chunkBytes(), index -> {
+                        requested.set(true);
+                        return Arrays.copyOfRange(digests, index * width, (index + 1) * width);
+                    });
+            put(key, new Segment(this, offset, content));
+        }
+
+        /** Closes the file once members have stopped requesting it. Call when the client has finished. */
+        public void release() {
+            CompletableFuture.delayedExecutor(LINGER.toMillis(), TimeUnit.MILLISECONDS)
+                    .execute(() -> {
+                        if (requested.getAndSet(false)) {
+                            release();
+                        } else {
+                            close();
+                        }
+                    });
+        }
+
+        private boolean reaches(long end) {
+            try {
+                return channel.size() >= end;
+            } catch (IOException e) {
+                return false;
+            }
+        }
+
+        private void close() {
+            remove(this);
+            try {
+                channel.close();
+            } catch (IOException e) {
+                LOG.debug("cannot close an output file", e);
+            }
+        }
+    }
+}

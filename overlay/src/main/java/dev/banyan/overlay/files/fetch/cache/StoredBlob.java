@@ -1,0 +1,135 @@
+package dev.banyan.overlay.files.fetch.cache;
+
+import dev.banyan.overlay.base.digest.Sha256;
+import dev.banyan.overlay.engine.bulk.disk.ChunkChecksums;
+import dev.banyan.overlay.engine.bulk.disk.Digests;
+import dev.banyan.overlay.engine.bulk.disk.StoreException;
+import dev.banyan.overlay.engine.bulk.disk.VerifiedFile;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.security.MessageDigest;
+import java.util.OptionalInt;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A file outside the cache that should have a certain digest. It is only read. It is hashed once, just ahead of its first reader, and its last
+ * chunk is withheld unless the digest matches. Later reads are compared with the checksums of that pass. Blocking; thread-safe.
+ */
+public final class StoredBlob {
+    private static final Logger LOG = LoggerFactory.getLogger(StoredBlob.class);
+    private static final int CHUNK_BYTES = 256 * 1024;
+
+    /** Hashed before the first byte is returned, so that damage to all but large files is found while another source can still replace them. */
+    private static final int AHEAD_CHUNKS = 128;
+
+    private final String key;
+    private final Path path;
+    private final long bytes;
+    private final int chunkCount;
+    private final MessageDigest whole = Sha256.create();
+    private final ChunkChecksums checksums = new ChunkChecksums();
+    private volatile int hashedCount;
+    private volatile boolean isDamaged;
+
+    StoredBlob(String key, Path path, long bytes) {
+        this.key = key;
+        this.path = path;
+        this.bytes = bytes;
+        this.chunkCount = Math.toIntExact((bytes + CHUNK_BYTES - 1) / CHUNK_BYTES);
+    }
+
+    boolean isDamaged() {
+        return isDamaged;
+    }
+
+    /** Returns how much has been hashed; the whole length only once the digest has matched. Does not block. */
+    public long hashedBytes() {
+        return Math.min(bytes, (long) hashedCount * CHUNK_BYTES);
+    }
+
+    /**
+     * Opens the file, which stays readable if its owner deletes it.
+     *
+     * @param lost runs when it turns out to be damaged or unreadable, now or during a read
+     */
+    public CachedFile open(Runnable lost) throws StoreException {
+        FileRegion file;
+        try {
+            FileChannel channel = FileChannel.open(path, StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS);
+            file = new FileRegion(path, channel, 0, channel);
+        } catch (IOException e) {
+            lost.run();
+            throw StoreException.of("open", path, e);
+        }
+        VerifiedFile verified = new VerifiedFile(file, bytes, CHUNK_BYTES, new Expected(file));
+        CachedFile opened = new CachedFile(path, verified, failure -> {
+            LOG.warn("not sharing {} any longer: {}", path, failure.getMessage());
+            isDamaged = true;
+            lost.run();
+        });
+        try {
+            hashUpTo(file, Math.min(chunkCount, AHEAD_CHUNKS));
+            return opened;
+        } catch (StoreException e) {
+            opened.evictAfter(e);
+            opened.close();
+            throw e;
+        }
+    }
+
+    /** Releases the lock after each chunk, so that readers of earlier chunks do not wait for a reader of the end. */
+    private void hashUpTo(FileRegion file, int count) throws StoreException {
+        ByteBuf buffer = Unpooled.buffer(0, CHUNK_BYTES);
+        while (hashedCount < count) {
+            synchronized (whole) {
+                int index = hashedCount;
+                if (index < count) {
+                    ByteBuf chunk = read(file, index, buffer);
+                    whole.update(chunk.nioBuffer());
+                    if (index == chunkCount - 1) {
+                        Digests.requireKey(key, whole);
+                    }
+                    checksums.put(index, chunk);
+                    hashedCount = index + 1;
+                }
+            }
+        }
+    }
+
+    private ByteBuf read(FileRegion file, int index, ByteBuf buffer) throws StoreException {
+        long position = (long) index * CHUNK_BYTES;
+        int length = (int) Math.min(CHUNK_BYTES, bytes - position);
+        file.read(position, length, buffer.clear().ensureWritable(length));
+        return buffer;
+    }
+
+    private final class Expected implements VerifiedFile.ChunkDigests {
+        private final FileRegion file;
+
+        Expected(FileRegion file) {
+            this.file = file;
+        }
+
+        @Override
+        public OptionalInt checksum(int index) throws StoreException {
+            hashUpTo(file, index + 1);
+            return checksums.find(index);
+        }
+
+        /** Computed on demand, because a transfer needs only the checksums. */
+        @Override
+        public byte[] of(int index) throws StoreException {
+            ByteBuf chunk = read(file, index, Unpooled.buffer(0, CHUNK_BYTES));
+            if (!ChunkChecksums.matches(checksum(index), chunk)) {
+                throw new StoreException(StoreException.Kind.SOURCE_CHANGED, path + " has changed; check the disk");
+            }
+            return Digests.ofChunk(chunk);
+        }
+    }
+}

@@ -1,0 +1,78 @@
+package dev.banyan.overlay.files.fetch.cache;
+
+import dev.banyan.overlay.base.storage.ContentIndex;
+import dev.banyan.overlay.engine.bulk.disk.Digests;
+import dev.banyan.overlay.files.fetch.origin.core.CacheKeys;
+import java.io.File;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Finds blobs outside the cache, such as the layers of pushed images and of containerd. Anyone who knows a digest can get cached content, so a
+ * blob is hidden until an authorized client has requested it; a download would have put it into the cache at that point. Blocking; thread-safe.
+ */
+public final class StoredBlobs {
+    /** The least recently used blob is forgotten first, and is hashed again at its next use. */
+    private static final int KNOWN_MAX = 1024;
+
+    private static final Pattern PUSHED = Pattern.compile(CacheKeys.PUSHED + Digests.KEY + "(?<image>[0-9a-f]{64}).*");
+
+    /** Distinguishes a damaged file from its replacement. */
+    private record Version(String key, Path path, long bytes, long modifiedMillis) {}
+
+    private final ContentIndex index;
+    private final Map<Version, StoredBlob> known = new LinkedHashMap<>(16, 0.75f, true);
+
+    public StoredBlobs(ContentIndex index) {
+        this.index = index;
+    }
+
+    /** Returns a blob that is not known to be damaged. Without authorization, it finds only what an authorized call has found, and the
+     * pushed blob of a {@link CacheKeys#PUSHED} key. */
+    public Optional<StoredBlob> find(String key, boolean isAuthorized) {
+        String digest = CacheKeys.withoutImage(key);
+        boolean isVisible = isAuthorized || key.startsWith(CacheKeys.PUSHED) || isKnown(key);
+        for (Path path : isVisible ? candidates(key) : List.<Path>of()) {
+            File file = path.toFile();
+            StoredBlob blob = remember(new Version(key, path, file.length(), file.lastModified()), digest);
+            if (!blob.isDamaged()) {
+                return Optional.of(blob);
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Returns whether an authorized call of {@link #find} would have a candidate. */
+    public boolean exists(String key) {
+        return !candidates(key).isEmpty();
+    }
+
+    private List<Path> candidates(String key) {
+        Matcher pushed = PUSHED.matcher(key);
+        if (pushed.matches()) {
+            // The blobs of a stored image are in one directory with its manifest.
+            return index.readable(key.substring(key.lastIndexOf(':') + 1), false).stream()
+                    .filter(path -> Files.exists(path.resolveSibling(pushed.group("image"))))
+                    .toList();
+        }
+        return key.startsWith(Digests.KEY) ? index.readable(key.substring(Digests.KEY.length()), true) : List.of();
+    }
+
+    private synchronized boolean isKnown(String key) {
+        return known.keySet().stream().anyMatch(version -> version.key().equals(key));
+    }
+
+    private synchronized StoredBlob remember(Version version, String digest) {
+        StoredBlob blob = known.computeIfAbsent(version, one -> new StoredBlob(digest, one.path(), one.bytes()));
+        if (known.size() > KNOWN_MAX) {
+            known.remove(known.keySet().iterator().next());
+        }
+        return blob;
+    }
+}

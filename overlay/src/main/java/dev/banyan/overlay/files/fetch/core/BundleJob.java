@@ -1,0 +1,130 @@
+package dev.banyan.overlay.files.fetch.core;
+
+import dev.banyan.overlay.engine.bulk.coordinator.Bundle;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * One node's attempt to get the parts of a {@link Bundle} together, as a pure state machine. It receives them from a member, or downloads each
+ * under the bundle's lease when a client requests it. Parts that are missing at its end become ordinary downloads. Times are monotonic.
+ */
+public final class BundleJob {
+    /** The longest wait for a lease or a transfer, and then for the end of that transfer. */
+    static final Duration TIMEOUT = Duration.ofSeconds(4);
+
+    /** An unused lease is returned after this time, because other members may be waiting for its parts. */
+    static final Duration LEASE_IDLE_MAX = Duration.ofMillis(1500);
+
+    /** No download starts this long after the grant. Other members wait {@link #TIMEOUT} for the bundle, and get no part until the lease ends. */
+    static final Duration LEASE_MAX = Duration.ofSeconds(3);
+
+    /** The progress of a job. */
+    public enum Phase {
+        /** The group has not responded, or another member holds the lease. */
+        CLAIMING,
+        /** This node holds the lease. */
+        LEASED,
+        /** A transfer delivers the parts. */
+        RECEIVING,
+        /** No further download starts. */
+        ENDED,
+        /** The group was too slow. */
+        TIMED_OUT
+    }
+
+    private final Set<String> missing = new TreeSet<>();
+    private final Set<String> downloading = new TreeSet<>();
+    private Phase phase = Phase.CLAIMING;
+    private long deadlineNanos;
+    private long leasedNanos;
+    private long grant;
+
+    public BundleJob(List<Bundle.Part> parts, long nowNanos) {
+        parts.forEach(part -> missing.add(part.key()));
+        deadlineNanos = nowNanos + TIMEOUT.toNanos();
+    }
+
+    /** Returns the current phase. */
+    public Phase phase() {
+        return phase;
+    }
+
+    /** Returns the epoch of the lease; 0 if this node has not had it. */
+    public long grant() {
+        return grant;
+    }
+
+    /** Returns whether nothing more will arrive, so that the lease can be returned. */
+    public boolean isOver() {
+        return (phase == Phase.ENDED || phase == Phase.TIMED_OUT) && downloading.isEmpty();
+    }
+
+    /** Returns whether all parts were stored. */
+    public boolean isComplete() {
+        return missing.isEmpty();
+    }
+
+    /** The group has granted the lease. It is returned at the end even if it came too late to be used. */
+    public void leased(long epoch, long nowNanos) {
+        grant = epoch;
+        if (phase == Phase.CLAIMING) {
+            phase = Phase.LEASED;
+            leasedNanos = nowNanos;
+            deadlineNanos = nowNanos + LEASE_IDLE_MAX.toNanos();
+        }
+    }
+
+    /** The bundle is cached or arriving. Returns whether to unpack it. */
+    public boolean offered(long nowNanos) {
+        if (phase != Phase.CLAIMING) {
+            return false;
+        }
+        phase = Phase.RECEIVING;
+        deadlineNanos = nowNanos + TIMEOUT.toNanos();
+        return true;
+    }
+
+    /** Returns whether the caller downloads the part. It must then call {@link #settled}. */
+    public boolean beginDownload(String part) {
+        return phase == Phase.LEASED && missing.contains(part) && downloading.add(part);
+    }
+
+    /** A part was downloaded or unpacked, or that has failed. */
+    public void settled(String part, boolean isStored, long nowNanos) {
+        downloading.remove(part);
+        if (isStored) {
+            missing.remove(part);
+        }
+        if (missing.isEmpty() || (phase == Phase.LEASED && !isStored)) {
+            end();
+        } else if (phase == Phase.LEASED) {
+            deadlineNanos = nowNanos + LEASE_IDLE_MAX.toNanos();
+        }
+    }
+
+    /** A client needs the part without downloading it under the lease. Returns whether it must wait before it reads the cache. */
+    public boolean needed(String part) {
+        if (phase == Phase.LEASED && missing.contains(part) && !downloading.contains(part)) {
+            // The lease would block this client's own claim.
+            end();
+        }
+        return downloading.contains(part)
+                || (missing.contains(part) && (phase == Phase.CLAIMING || phase == Phase.RECEIVING));
+    }
+
+    /** Applies the deadlines. */
+    public void tick(long nowNanos) {
+        if (phase == Phase.LEASED && nowNanos - leasedNanos >= LEASE_MAX.toNanos()) {
+            end();
+        } else if (nowNanos - deadlineNanos >= 0 && downloading.isEmpty() && !isOver()) {
+            phase = phase == Phase.LEASED ? Phase.ENDED : Phase.TIMED_OUT;
+        }
+    }
+
+    /** Gives up the parts that are not being downloaded. */
+    public void end() {
+        phase = phase == Phase.TIMED_OUT ? phase : Phase.ENDED;
+    }
+}

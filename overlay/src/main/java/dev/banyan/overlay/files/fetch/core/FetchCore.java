@@ -1,0 +1,459 @@
+package dev.banyan.overlay.files.fetch.core;
+
+import dev.banyan.overlay.engine.bulk.coordinator.CoordinatorEffect;
+import dev.banyan.overlay.engine.bulk.coordinator.TransferCoordinator;
+import dev.banyan.overlay.engine.bulk.transfer.MemberState;
+import dev.banyan.overlay.engine.bulk.transfer.OriginFetch;
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.engine.bulk.transfer.TransferId;
+import dev.banyan.overlay.engine.bulk.transfer.TransferKind;
+import dev.banyan.tree.protocol.Effects;
+import dev.banyan.tree.protocol.NodeId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The content that is on its way to one node, or complete and still offered to its group, as a pure state machine. Each input returns what the
+ * shell must do, in order. Times are monotonic.
+ */
+public final class FetchCore {
+    /** Most incomplete content that clients wait for at a time. */
+    private static final int INCOMPLETE_MAX = 256;
+    /** How long content that this node must not download waits for a member to offer it. */
+    private static final Duration GROUP_ONLY_TIMEOUT = Duration.ofSeconds(2);
+
+    /** How long a file is not read in segments after they failed its digest check. Its client may take a while to retry. */
+    private static final Duration WRONG_SEGMENTS_REMEMBERED = Duration.ofHours(1);
+
+    /** What this node does in a transfer of downloaded content. */
+    public enum Role {
+        /** It downloads the content from the origin. */
+        DOWNLOAD,
+        /** It receives the content from the group. */
+        RECEIVE,
+        /** It stores nothing: it sends its cached copy, or only relays. */
+        PASS_ON
+    }
+
+    /** Why a request cannot use the group now, and what its client does instead. */
+    public record Rejection(String reason, Fallback fallback) {}
+
+    private static final class Entry {
+        final long bytes;
+        /** The URL that this node would download from; null while no client allows that. */
+        @Nullable
+        String origin;
+        /** Whether a client has requested it. Content that arrives unrequested must not lock clients out. */
+        boolean requested;
+        /** Whether a preload waits for this node's download. */
+        boolean preloads;
+        /** The grant of this node's download; 0 if none runs. */
+        long grant;
+        /** The transfer that writes the content here. */
+        @Nullable
+        TransferId transfer;
+        /** The transfers that may still rename a file of the content: those that have started and not closed. */
+        final List<TransferId> writers = new ArrayList<>();
+        /** Whether all of it is here and verified. */
+        boolean complete;
+        /** Whether it has also been renamed into the cache. */
+        boolean cached;
+        /** Whether the group's lookup waits for that rename. */
+        boolean sought;
+        /** When and why it fails unless a transfer starts; only without {@link #origin}. */
+        @Nullable
+        Deadline deadline;
+
+        Entry(long bytes) {
+            this.bytes = bytes;
+        }
+    }
+
+    private record Deadline(long atNanos, String reason) {}
+
+    private final NodeId self;
+    private final TreeMap<String, Entry> entries = new TreeMap<>();
+    private final Rejections rejections = new Rejections();
+    private final Effects<FetchEffect> effects = new Effects<>();
+
+    public FetchCore(NodeId self) {
+        this.self = self;
+    }
+
+    // ---- clients
+
+    /** Whether the content has entered the cache, so that a client that missed it there must look again. */
+    public boolean isCached(String key) {
+        Entry entry = entries.get(key);
+        return entry != null && entry.cached;
+    }
+
+    /** Why {@link #request} must not be called; empty if it may. */
+    public Optional<Rejection> rejection(long nowNanos, FetchRequest request) {
+        Entry entry = entries.get(request.key());
+        if (entry != null && entry.bytes != request.bytes()) {
+            return Optional.of(new Rejection(otherLength(request.bytes(), entry.bytes), Fallback.BYPASS));
+        }
+        if (entry == null
+                && entries.values().stream()
+                                .filter(known -> known.requested && !known.complete)
+                                .count()
+                        >= INCOMPLETE_MAX) {
+            return Optional.of(
+                    new Rejection("this node is already downloading " + INCOMPLETE_MAX + " files", Fallback.BYPASS));
+        }
+        return rejections.of(request, nowNanos);
+    }
+
+    private static String otherLength(long expected, long found) {
+        return "the origin reports " + expected + " bytes, and the group's copy has " + found;
+    }
+
+    /** A client waits for content from now on. */
+    public List<FetchEffect> request(long nowNanos, FetchRequest request) {
+        String key = request.key();
+        Entry entry = entries.computeIfAbsent(key, absent -> new Entry(request.bytes()));
+        entry.requested = true;
+        if (entry.complete) {
+            return effects.take();
+        }
+        if (request.mode() == FetchRequest.Mode.GROUP_ONLY) {
+            tell((directory, now) -> directory.want(now, key, false));
+            awaitTransfer(
+                    entry,
+                    "no member has it in its cache, and the request does not allow a download from the origin",
+                    nowNanos);
+            return effects.take();
+        }
+        entry.origin = entry.origin == null ? request.origin() : entry.origin;
+        entry.deadline = null;
+        entry.preloads |= request.mode() == FetchRequest.Mode.PRELOAD;
+        boolean preloads = entry.preloads;
+        tell((directory, now) -> preloads ? directory.preload(now, key) : directory.want(now, key, true));
+        return effects.take();
+    }
+
+    private void awaitTransfer(Entry entry, String otherwise, long nowNanos) {
+        if (entry.origin == null && entry.transfer == null && entry.deadline == null) {
+            entry.deadline = new Deadline(nowNanos + GROUP_ONLY_TIMEOUT.toNanos(), otherwise);
+            effects.add(new FetchEffect.Wake(GROUP_ONLY_TIMEOUT.toNanos()));
+        }
+    }
+
+    /** The delay of a {@link FetchEffect.Wake} has passed. */
+    public List<FetchEffect> tick(long nowNanos) {
+        new TreeMap<>(entries).forEach((key, entry) -> {
+            Deadline deadline = entry.deadline;
+            if (deadline != null && nowNanos - deadline.atNanos() >= 0) {
+                fail(key, deadline.reason(), Fallback.NONE);
+            }
+        });
+        return effects.take();
+    }
+
+    /** An operator ends this node's download. Clients that retry are told the reason. */
+    public List<FetchEffect> cancel(long nowNanos, TransferHeader header, String reason) {
+        if (downloadOf(header) != null) {
+            rejections.add(keyOf(header), Optional.empty(), new Rejection(reason, Fallback.NONE), nowNanos);
+            tell((directory, now) -> directory.end(now, header.id(), reason));
+        }
+        return effects.take();
+    }
+
+    /** This node has left the group. */
+    public List<FetchEffect> close(String reason) {
+        List.copyOf(entries.keySet()).forEach(key -> drop(key, reason, Fallback.NONE));
+        return effects.take();
+    }
+
+    // ---- the cache
+
+    /** The cache was searched for the group's lookup. Content that is about to be renamed into the cache is reported after that. */
+    public List<FetchEffect> lookedUp(String key, boolean found) {
+        Entry entry = entries.get(key);
+        if (entry == null || !entry.complete || entry.bytes == 0) {
+            // An empty entry may record a failed download, which only the shell can tell.
+            respond(key, found && (entry == null || entry.complete));
+        } else if (found || entry.cached) {
+            respond(key, true);
+        } else {
+            entry.sought = true;
+        }
+        return effects.take();
+    }
+
+    private void respondIfSought(String key, Entry entry, boolean found) {
+        if (entry.sought) {
+            entry.sought = false;
+            respond(key, found);
+        }
+    }
+
+    private void respond(String key, boolean found) {
+        tell((directory, now) -> directory.lookedUp(now, key, found));
+    }
+
+    /** Complete content was evicted, so members must not take it from here. */
+    public List<FetchEffect> evicted(String key) {
+        Entry entry = entries.get(key);
+        return entry == null || entry.complete ? damaged(key) : effects.take();
+    }
+
+    /** The node's copy, complete or not, failed verification. */
+    public List<FetchEffect> damaged(String key) {
+        fail(key, "the cached copy is damaged or was removed", Fallback.REJOIN);
+        tell((directory, now) -> directory.release(now, key));
+        return effects.take();
+    }
+
+    // ---- the group
+
+    /** The group has chosen this node to supply the content. */
+    public List<FetchEffect> granted(String key, long grant) {
+        Entry entry = entries.get(key);
+        if (entry == null || !mayDownload(key)) {
+            effects.add(new FetchEffect.ServeCached(key, grant));
+        } else {
+            stopDownload(key, entry);
+            entry.grant = grant;
+            effects.add(new FetchEffect.StartDownload(key, grant, entry.preloads));
+            entry.preloads = false;
+        }
+        return effects.take();
+    }
+
+    /** Whether the content is incomplete, and a client has allowed this node to request it from the origin. */
+    public boolean mayDownload(String key) {
+        Entry entry = entries.get(key);
+        return entry != null && entry.origin != null && !entry.complete;
+    }
+
+    /** Whether the transfer is this node's current download. */
+    public boolean isDownload(TransferHeader header) {
+        return downloadOf(header) != null;
+    }
+
+    private @Nullable Entry downloadOf(TransferHeader header) {
+        Entry entry = entries.get(keyOf(header));
+        boolean isOwn = header.source().equals(self);
+        return entry != null && isOwn && entry.grant == fetchOf(header).grant() ? entry : null;
+    }
+
+    /**
+     * A transfer starts at this node; {@link #role} then says what the node does in it.
+     *
+     * @param mayStore whether the cache accepts content of this length that no client has requested
+     */
+    public List<FetchEffect> started(TransferHeader header, boolean mayStore) {
+        String key = keyOf(header);
+        boolean isOwn = header.source().equals(self);
+        Entry entry = entries.get(key);
+        if (entry == null && mayStore && !isOwn) {
+            entry = new Entry(header.fileBytes());
+            entries.put(key, entry);
+        }
+        if (entry != null && entry.bytes != header.fileBytes()) {
+            fail(key, otherLength(entry.bytes, header.fileBytes()), Fallback.BYPASS);
+        } else if (entry != null && (!isOwn || isDownload(header))) {
+            entry.transfer = header.id();
+            entry.writers.add(header.id());
+            entry.deadline = null;
+        }
+        return effects.take();
+    }
+
+    /** What this node does in a transfer that has {@link #started}. */
+    public Role role(TransferHeader header) {
+        if (entryOf(header) == null) {
+            return Role.PASS_ON;
+        }
+        return header.source().equals(self) ? Role.DOWNLOAD : Role.RECEIVE;
+    }
+
+    /** The entry that the transfer writes; null if there is none, as after a newer transfer has taken over. */
+    private @Nullable Entry entryOf(TransferHeader header) {
+        Entry entry = entries.get(keyOf(header));
+        return entry != null && header.id().equals(entry.transfer) ? entry : null;
+    }
+
+    /** This node's download has received data up to this offset, or is waiting for an origin that has not failed. */
+    public List<FetchEffect> downloadAlive(TransferHeader header, long offset) {
+        if (isDownload(header)) {
+            tell((directory, now) -> directory.fetching(now, keyOf(header), offset));
+        }
+        return effects.take();
+    }
+
+    /** This node's download has failed for good. Another member that waits takes over. */
+    public List<FetchEffect> downloadFailed(
+            long nowNanos, TransferHeader header, DownloadFailure failure, String reason) {
+        Entry entry = downloadOf(header);
+        if (entry == null) {
+            return effects.take();
+        }
+        if (failure == DownloadFailure.WRONG_CONTENT) {
+            rejections.add(
+                    keyOf(header), Optional.ofNullable(entry.origin), new Rejection(reason, Fallback.NONE), nowNanos);
+        }
+        Fallback fallback = switch (failure) {
+            case WRONG_CONTENT, WRONG_AFTER_RESUMING -> Fallback.RETRY_ONCE;
+            // The download used one client's credentials and this node's disk; neither need fail the others.
+            case REJECTED, CACHE -> Fallback.BYPASS;
+            case OUTAGE -> Fallback.NONE;
+        };
+        if (fallback == Fallback.RETRY_ONCE) {
+            tell((directory, now) -> directory.wrongContent(now, header.id()));
+        }
+        fail(keyOf(header), reason, fallback);
+        return effects.take();
+    }
+
+    /** The directory has refused the transfer of this node's download. */
+    public List<FetchEffect> downloadRefused(TransferHeader header, String reason) {
+        Entry entry = downloadOf(header);
+        if (entry != null && entry.transfer != null) {
+            // Another member's transfer has started meanwhile.
+            stopDownload(keyOf(header), entry);
+        } else if (entry != null) {
+            fail(keyOf(header), reason, Fallback.REJOIN);
+        }
+        return effects.take();
+    }
+
+    /** The group supplied content that has another digest than its key. It would do so again, so clients go to the origin for a while. */
+    public List<FetchEffect> receivedWrongContent(long nowNanos, String key, String reason) {
+        rejections.add(key, Optional.empty(), new Rejection(reason, Fallback.BYPASS), nowNanos);
+        fail(key, reason, Fallback.BYPASS);
+        return effects.take();
+    }
+
+    /** A file did not match its digest. Other members may still offer the wrong segment, so requests for the first are rejected for a while. */
+    public List<FetchEffect> receivedWrongSegments(long nowNanos, String firstKey) {
+        rejections.addUntil(
+                firstKey,
+                Optional.empty(),
+                new Rejection("its segments recently failed the digest check", Fallback.BYPASS),
+                nowNanos + WRONG_SEGMENTS_REMEMBERED.toNanos());
+        return effects.take();
+    }
+
+    /** All of the content is here and verified; it is about to be renamed into the cache. */
+    public List<FetchEffect> completed(String key) {
+        Entry entry = entries.get(key);
+        if (entry != null) {
+            entry.complete = true;
+            entry.deadline = null;
+            if (entry.transfer == null) {
+                tell((directory, now) -> directory.unwant(now, key));
+                forgetIfSettled(key, entry);
+            }
+        }
+        return effects.take();
+    }
+
+    /** The state of this node in a transfer has changed. */
+    public List<FetchEffect> stateChanged(TransferHeader header, MemberState state) {
+        String key = keyOf(header);
+        Entry entry = entryOf(header);
+        boolean isOwn = header.source().equals(self);
+        if (entry != null && state instanceof MemberState.Verified) {
+            entry.complete = true;
+            entry.cached = true;
+            tell((directory, now) -> isOwn ? directory.fetched(now, key) : directory.unwant(now, key));
+            respondIfSought(key, entry, true);
+        } else if (entry != null && state instanceof MemberState.Failed failed) {
+            fail(key, failed.reason(), Fallback.BYPASS);
+        }
+        return effects.take();
+    }
+
+    /** A transfer has ended here. Another one may bring the rest. */
+    public List<FetchEffect> ended(long nowNanos, TransferHeader header, CoordinatorEffect.End end) {
+        String key = keyOf(header);
+        Entry entry = entryOf(header);
+        if (entry == null) {
+            return effects.take();
+        }
+        entry.transfer = null;
+        boolean wasDownload = isDownload(header);
+        if (wasDownload) {
+            stopDownload(key, entry);
+        }
+        if (entry.complete) {
+            tell((directory, now) -> directory.unwant(now, key));
+            forgetIfSettled(key, entry);
+        } else if (end.isWrongContent()) {
+            fail(key, end.reason(), Fallback.RETRY_ONCE);
+        } else if (wasDownload && !end.mayReturn()) {
+            fail(key, end.reason(), Fallback.NONE);
+        } else {
+            awaitTransfer(entry, "the member that had cached it stopped sending: " + end.reason(), nowNanos);
+        }
+        return effects.take();
+    }
+
+    /** A transfer that has {@link #started} has closed its files, so it has either renamed its copy into the cache or never will. */
+    public List<FetchEffect> closed(TransferHeader header) {
+        Entry entry = entries.get(keyOf(header));
+        if (entry != null) {
+            entry.writers.remove(header.id());
+            if (entry.complete && entry.transfer == null) {
+                forgetIfSettled(keyOf(header), entry);
+            }
+        }
+        return effects.take();
+    }
+
+    /** Until complete content is renamed, a client misses it in the cache; without the entry it would start another download. */
+    private void forgetIfSettled(String key, Entry entry) {
+        if (entry.cached || entry.writers.isEmpty()) {
+            respondIfSought(key, entry, true);
+            forget(key);
+        }
+    }
+
+    private void fail(String key, String reason, Fallback fallback) {
+        if (entries.containsKey(key)) {
+            drop(key, reason, fallback);
+            tell((directory, now) -> directory.unwant(now, key));
+        }
+    }
+
+    private void drop(String key, String reason, Fallback fallback) {
+        effects.add(new FetchEffect.Fail(key, reason, fallback));
+        forget(key);
+    }
+
+    private void forget(String key) {
+        Entry entry = entries.remove(key);
+        if (entry != null) {
+            stopDownload(key, entry);
+            respondIfSought(key, entry, false);
+            effects.add(new FetchEffect.Forget(key));
+        }
+    }
+
+    private void stopDownload(String key, Entry entry) {
+        if (entry.grant > 0) {
+            entry.grant = 0;
+            effects.add(new FetchEffect.StopDownload(key));
+        }
+    }
+
+    private void tell(TransferCoordinator.Call call) {
+        effects.add(new FetchEffect.TellDirectory(call));
+    }
+
+    private static OriginFetch fetchOf(TransferHeader header) {
+        return TransferKind.Fetched.of(header).fetch();
+    }
+
+    /** The cache key of a transfer of downloaded content. */
+    public static String keyOf(TransferHeader header) {
+        return fetchOf(header).key();
+    }
+}

@@ -1,0 +1,86 @@
+package dev.banyan.overlay.files.fetch.core;
+
+import dev.banyan.overlay.engine.bulk.coordinator.TransferCoordinator;
+
+/** What {@link FetchCore} has its shell do. */
+public sealed interface FetchEffect {
+    /** Dispatches on the kind. */
+    void accept(Visitor visitor);
+
+    /** Passes a call to the group's transfer directory. */
+    record TellDirectory(TransferCoordinator.Call call) implements FetchEffect {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.tellDirectory(this);
+        }
+    }
+
+    /**
+     * Announces a transfer under this grant, and downloads the content into it.
+     *
+     * @param preloads whether the transfer goes to the recipients of the waiting preload
+     */
+    record StartDownload(String key, long grant, boolean preloads) implements FetchEffect {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.startDownload(this);
+        }
+    }
+
+    /** Stops the download of the content. */
+    record StopDownload(String key) implements FetchEffect {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.stopDownload(this);
+        }
+    }
+
+    /** Announces a transfer of the cached copy under this grant, if there is one. */
+    record ServeCached(String key, long grant) implements FetchEffect {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.serveCached(this);
+        }
+    }
+
+    /** Fails the readers of content that is incomplete. {@link Forget} follows. */
+    record Fail(String key, String reason, Fallback fallback) implements FetchEffect {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.fail(this);
+        }
+    }
+
+    /** The core no longer tracks the content. */
+    record Forget(String key) implements FetchEffect {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.forget(this);
+        }
+    }
+
+    /** Calls {@link FetchCore#tick} after this delay. */
+    record Wake(long delayNanos) implements FetchEffect {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.wake(this);
+        }
+    }
+
+    /** One method per kind. */
+    interface Visitor {
+        void tellDirectory(TellDirectory effect);
+
+        void startDownload(StartDownload effect);
+
+        void stopDownload(StopDownload effect);
+
+        void serveCached(ServeCached effect);
+
+        void fail(Fail effect);
+
+        void forget(Forget effect);
+
+        void wake(Wake effect);
+    }
+}

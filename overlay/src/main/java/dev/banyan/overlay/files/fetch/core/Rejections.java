@@ -1,0 +1,34 @@
+package dev.banyan.overlay.files.fetch.core;
+
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Optional;
+
+/** Recent failures that the next requests for the same content must see: clients retry a broken response, and would start over otherwise. */
+final class Rejections {
+    private static final Duration REMEMBERED = Duration.ofSeconds(10);
+    private static final int COUNT_MAX = 100;
+
+    /** @param origin the only URL that it applies to; empty for all */
+    private record Entry(FetchCore.Rejection rejection, Optional<String> origin, long untilNanos) {}
+
+    private final LinkedHashMap<String, Entry> byKey = new LinkedHashMap<>();
+
+    void add(String key, Optional<String> origin, FetchCore.Rejection rejection, long nowNanos) {
+        addUntil(key, origin, rejection, nowNanos + REMEMBERED.toNanos());
+    }
+
+    void addUntil(String key, Optional<String> origin, FetchCore.Rejection rejection, long untilNanos) {
+        byKey.put(key, new Entry(rejection, origin, untilNanos));
+        if (byKey.size() > COUNT_MAX) {
+            byKey.remove(byKey.keySet().iterator().next());
+        }
+    }
+
+    Optional<FetchCore.Rejection> of(FetchRequest request, long nowNanos) {
+        byKey.values().removeIf(entry -> entry.untilNanos() - nowNanos <= 0);
+        return Optional.ofNullable(byKey.get(request.key()))
+                .filter(entry -> entry.origin().map(request.origin()::equals).orElse(true))
+                .map(Entry::rejection);
+    }
+}

@@ -1,0 +1,40 @@
+package dev.banyan.overlay.files.fetch.core;
+
+import java.time.Duration;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+
+/**
+ * Holds back the fastest reader of a file that exceeds the cache, so that the members behind it need no download of their own. Before it evicts a
+ * segment, it waits until as many members have received that as received the previous one. Times are monotonic; one reader.
+ */
+public final class SegmentPace {
+    /** For one segment; below the read timeouts of clients. A slower member is left behind. */
+    static final long WAIT_MAX_NANOS = Duration.ofSeconds(5).toNanos();
+
+    private int followerCount = 1;
+    private OptionalLong deadlineNanos;
+
+    /** No follower is known yet, so the first wait counts from the start. It has usually passed by the first eviction. */
+    public SegmentPace(long startNanos) {
+        this.deadlineNanos = OptionalLong.of(startNanos + WAIT_MAX_NANOS);
+    }
+
+    /**
+     * Returns whether the oldest segment must be kept. After a result of false, the next call concerns the next segment.
+     *
+     * @param deliveries the members that have received it; empty if another node is its source
+     */
+    public boolean mustWait(long nowNanos, OptionalInt deliveries) {
+        if (deliveries.isEmpty()) {
+            // That node reads the file too, so it is worth a full wait if it falls behind.
+            deadlineNanos = OptionalLong.empty();
+            return false;
+        }
+        long deadline = deadlineNanos.orElse(nowNanos + WAIT_MAX_NANOS);
+        boolean waits = deliveries.getAsInt() < followerCount && nowNanos - deadline < 0;
+        deadlineNanos = waits ? OptionalLong.of(deadline) : OptionalLong.empty();
+        followerCount = waits ? followerCount : deliveries.getAsInt();
+        return waits;
+    }
+}

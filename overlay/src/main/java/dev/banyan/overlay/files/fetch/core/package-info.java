@@ -1,0 +1,11 @@
+/**
+ * Decides, for the content that a node's clients request, whether the node downloads it, receives it from the group or serves it from its
+ * cache, and what happens when that fails. The transfer directory's claims decide between members.
+ *
+ * <p>Flows in: requests, grants, the progress of transfers, time. Flows out: calls to the transfer directory, downloads to start and stop, and
+ * failures for clients. Must not be here: I/O, clocks, threads, URLs, credentials.
+ */
+@NullMarked
+package dev.banyan.overlay.files.fetch.core;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,64 @@
+package dev.banyan.overlay.files.fetch.origin;
+
+import dev.banyan.overlay.net.url.HttpUrl;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.apache.hc.client5.http.cookie.BasicCookieStore;
+import org.apache.hc.client5.http.cookie.Cookie;
+import org.apache.hc.client5.http.cookie.CookieOrigin;
+import org.apache.hc.client5.http.cookie.CookieSpec;
+import org.apache.hc.client5.http.cookie.MalformedCookieException;
+import org.apache.hc.client5.http.impl.cookie.RFC6265LaxSpec;
+import org.apache.hc.core5.http.message.BasicHeader;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The cookies of one redirect chain (RFC 6265). One thread. */
+final class CookieJar {
+    private static final Logger LOG = LoggerFactory.getLogger(CookieJar.class);
+
+    /** What RFC 6265, 6.1 requires of clients. */
+    private static final int COUNT_MAX = 50;
+
+    private static final int LINE_CHARS_MAX = 4096;
+
+    private final BasicCookieStore cookies = new BasicCookieStore();
+
+    /** Loaded only when a server sets a cookie. */
+    private static final class Rules {
+        static final CookieSpec SPEC = new RFC6265LaxSpec();
+    }
+
+    /** Stores the cookies of the {@code Set-Cookie} lines that a URL answered with. */
+    void store(HttpUrl url, List<String> lines) {
+        for (String line : lines) {
+            if (line.length() > LINE_CHARS_MAX || cookies.getCookies().size() >= COUNT_MAX) {
+                continue;
+            }
+            try {
+                for (Cookie cookie : Rules.SPEC.parse(new BasicHeader("Set-Cookie", line), origin(url))) {
+                    Rules.SPEC.validate(cookie, origin(url));
+                    cookies.addCookie(cookie);
+                }
+            } catch (MalformedCookieException e) {
+                // Without the exception, which quotes the cookie.
+                LOG.debug("ignoring an invalid cookie of {}", url);
+            }
+        }
+    }
+
+    /** The value of the {@code Cookie} header for a URL; empty if no cookie applies. */
+    Optional<String> header(HttpUrl url) {
+        String line = cookies.getCookies().stream()
+                .filter(cookie -> !cookie.isExpired(Instant.now()) && Rules.SPEC.match(cookie, origin(url)))
+                .map(cookie -> cookie.getName() + "=" + cookie.getValue())
+                .collect(Collectors.joining("; "));
+        return line.isEmpty() ? Optional.empty() : Optional.of(line);
+    }
+
+    private static CookieOrigin origin(HttpUrl url) {
+        return new CookieOrigin(url.bareHost(), url.port(), url.path(), url.isSecure());
+    }
+}

@@ -1,0 +1,53 @@
+package dev.banyan.overlay.files.fetch.origin;
+
+import dev.banyan.overlay.net.url.HttpUrl;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Sends single HTTP requests and follows no redirect. Blocking; any thread. */
+public interface HttpTransport extends AutoCloseable {
+    /** The body of a response. Reads fail with an {@link OriginException}. */
+    abstract class Body extends InputStream {
+        /** Declares that the caller resumes the download if it stalls after the first byte. */
+        void resumable() {}
+
+        @Override
+        public int read() throws IOException {
+            byte[] one = new byte[1];
+            return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
+        }
+
+        @Override
+        public abstract int read(byte[] into, int offset, int length) throws IOException;
+
+        /** Any thread; a blocked read fails. */
+        @Override
+        public abstract void close();
+    }
+
+    /** A response, with all lines of each header. */
+    record Response(int status, Map<String, List<String>> headers, Body body) {}
+
+    /**
+     * Sends a request and waits for the response headers. It must be idempotent, because it is repeated on a stale connection.
+     *
+     * @param route the only addresses that may be connected to
+     * @param timeout for the headers, and for the first byte of the body
+     * @throws OriginException if there is no response
+     */
+    Response send(
+            String method,
+            HttpUrl url,
+            Map<String, String> headers,
+            Optional<byte[]> body,
+            Routes.Route route,
+            Duration timeout)
+            throws OriginException;
+
+    @Override
+    void close();
+}

@@ -1,0 +1,430 @@
+package dev.banyan.overlay.files.fetch.origin;
+
+import dev.banyan.overlay.FetchOptions;
+import dev.banyan.overlay.files.fetch.origin.core.HubFiles;
+import dev.banyan.overlay.files.fetch.origin.core.OriginRequest;
+import dev.banyan.overlay.files.fetch.origin.core.RangeRules;
+import dev.banyan.overlay.files.fetch.origin.core.Representation;
+import dev.banyan.overlay.files.fetch.origin.core.ResponseHead;
+import dev.banyan.overlay.files.fetch.origin.core.SharingRules;
+import dev.banyan.overlay.net.url.HttpUrl;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.apache.hc.client5.http.ClientProtocolException;
+import org.apache.hc.core5.http.HttpStatus;
+import org.apache.hc.core5.http.NoHttpResponseException;
+
+/** The HTTP client for origin servers. {@link SharingRules} decides what their responses prove. Blocking; any thread. */
+public final class Origin implements AutoCloseable {
+    /** Some servers never answer HEAD. A slow one gets its full time with the GET that follows. */
+    private static final Duration HEAD_TIMEOUT = Duration.ofSeconds(5);
+
+    /** A slower origin gets its full time on the single connection that replaces the ranges. */
+    private static final Duration RANGE_TIMEOUT = Duration.ofSeconds(10);
+
+    /** Buffered ranges occupy at most the maximum heap divided by this. */
+    private static final int RANGE_HEAP_DIVISOR = 8;
+
+    private final Semaphore rangePermits = new Semaphore((int) Math.min(
+            RangeRules.CONNECTIONS_MAX,
+            Runtime.getRuntime().maxMemory() / RANGE_HEAP_DIVISOR / RangeRules.RANGE_BYTES_MAX));
+    private final RangeRules ranges;
+    private final HttpTransport transport;
+    private final Routes routes;
+    private final SharingRules rules;
+    private final Duration timeout;
+    private final Function<String, Optional<String>> logins;
+    private volatile Predicate<OriginContent> hasTrustedDigest = content -> false;
+
+    /**
+     * Content, and its body if that has been requested.
+     *
+     * @param body from the first byte on; the receiver closes it
+     */
+    public record Opened(OriginContent content, Optional<InputStream> body) {
+        /** Closes the body, and returns the content. */
+        public OriginContent discardBody() {
+            body.ifPresent(Origin::close);
+            return content;
+        }
+    }
+
+    public Origin(
+            HttpTransport transport, Routes routes, HttpSettings settings, Function<String, Optional<String>> logins) {
+        this.transport = transport;
+        this.routes = routes;
+        this.rules = settings.sharing();
+        this.ranges = settings.ranges();
+        this.timeout = settings.firstByteTimeout();
+        this.logins = logins;
+    }
+
+    /** A client with these settings. It holds connections until it is closed. */
+    public static Origin of(OriginSettings settings) {
+        return of(settings, host -> Optional.empty());
+    }
+
+    /** As the other. {@code logins} gives {@code user:password} for a host without other credentials, also after a redirect. */
+    public static Origin of(OriginSettings settings, Function<String, Optional<String>> logins) {
+        HttpSettings http = settings.http();
+        return new Origin(
+                new ApacheTransport(http, settings.tls()), new Routes(Routes.Resolver.SYSTEM, http), http, logins);
+    }
+
+    /**
+     * Selects the content that is identified by the digest that its hub states. Not every server qualifies, because one that names the digest
+     * of cached content would obtain that content for its client.
+     */
+    public void trustLinkedDigests(Predicate<OriginContent> selection) {
+        hasTrustedDigest = selection;
+    }
+
+    /**
+     * Parses a URL as a user types it. {@link URI#getHost} of the result is null if the host has an underscore.
+     *
+     * @throws IllegalArgumentException if it is not an HTTP URL; the message contains no password and no query
+     */
+    public static URI requireUri(String text) {
+        return HttpUrl.parse(text).toUri();
+    }
+
+    /**
+     * The request for a URL.
+     *
+     * @throws IllegalArgumentException if it is not an HTTP URL
+     */
+    public static OriginRequest request(URI uri, FetchOptions options) {
+        return new OriginRequest(HttpUrl.of(uri), options.headers(), options.digest());
+    }
+
+    /** Whether credentials for the first URL may be sent to the second. */
+    public static boolean isSameServer(URI one, URI other) {
+        return HttpUrl.of(one).sharesCredentialsWith(HttpUrl.of(other));
+    }
+
+    /** The value of an {@code Authorization} header for {@code user:password}. */
+    public static String basicAuthorization(String login) {
+        return "Basic " + Base64.getEncoder().encodeToString(login.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /**
+     * Checks that the origin serves the content to this client now, and identifies it. Content that can be shared is not downloaded; other
+     * content is opened, because only the response that carries it can describe it.
+     *
+     * @throws OriginException if the origin does not serve it
+     */
+    public Opened check(OriginRequest request) throws OriginException {
+        return check(request, true);
+    }
+
+    private Opened check(OriginRequest request, boolean takesLinkedDigest) throws OriginException {
+        if (request.isConditional()) {
+            return get(request);
+        }
+        OriginAnswer answer = head(request).orElse(null);
+        if (answer == null) {
+            return probe(request, Optional.empty());
+        }
+        Representation announced = describe(request, answer);
+        // Some servers report 0 because the response to HEAD has no body.
+        if (announced.length().orElse(0) == 0) {
+            return probe(request, Optional.empty());
+        }
+        if (isMeteredManifest(request, answer.head())) {
+            return new Opened(new OriginContent(request, announced), Optional.empty());
+        }
+        if (HubFiles.isDescribed(request, answer.responses())) {
+            OriginContent plain = content(request, announced, answer);
+            OriginContent content = takesLinkedDigest ? linked(plain, answer) : plain;
+            if (content.cacheKey().isPresent()) {
+                return new Opened(content, Optional.empty());
+            }
+        }
+        return announced.restriction().isPresent()
+                ? keepIfUnshared(get(request))
+                : probe(request, Optional.of(answer.head()));
+    }
+
+    /** Docker Hub authorizes HEAD like GET, and counts every GET of a manifest as a pull. Proxies pass its quota header on. */
+    private static boolean isMeteredManifest(OriginRequest request, ResponseHead head) {
+        return request.isContentAddressed()
+                && request.url().path().matches(".*/manifests/[^/]+")
+                && (request.url().host().endsWith(".docker.io")
+                        || head.header("Docker-RateLimit-Source").isPresent());
+    }
+
+    /** The successful response to HEAD, closed. Other outcomes prove nothing about GET, except that the origin is unreachable or asks to wait. */
+    private Optional<OriginAnswer> head(OriginRequest request) throws OriginException {
+        boolean isShortened = HEAD_TIMEOUT.compareTo(timeout) < 0;
+        try (OriginAnswer answer =
+                chain(request, isShortened ? HEAD_TIMEOUT : timeout).follow("HEAD", Map.of())) {
+            if (asksToWait(answer.head())) {
+                throw OriginException.refused(request.url(), answer.head());
+            }
+            return answer.head().isWhole() ? Optional.of(answer) : Optional.empty();
+        } catch (OriginException e) {
+            if (e.getCause() instanceof NoHttpResponseException
+                    || e.getCause() instanceof ClientProtocolException
+                    || (isShortened && e.isTimeout())) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
+    private Opened probe(OriginRequest request, Optional<ResponseHead> head) throws OriginException {
+        OriginAnswer answer = send(request, "GET", SharingRules.probeHeaders(head));
+        ResponseHead response = answer.head();
+        // A single byte may be the requested range, sent without saying so.
+        if (response.isWhole() && response.contentLength().orElse(Long.MAX_VALUE) > 1) {
+            return keepIfUnshared(opened(request, answer));
+        }
+        answer.close();
+        Optional<Representation> found = Optional.empty();
+        if (response.status() == ResponseHead.PARTIAL_CONTENT) {
+            found = Optional.of(rules.describe(request, response));
+        } else if (response.status() == ResponseHead.NOT_MODIFIED && head.isPresent()) {
+            found = rules.confirm(request, head.get(), response);
+            if (found.isEmpty()) {
+                return probe(request, Optional.empty());
+            }
+        } else if (asksToWait(response) || (request.isContentAddressed() && isDenialOfRegistry(response.status()))) {
+            throw OriginException.refused(request.url(), response);
+        }
+        return found.filter(known -> known.restriction().isEmpty()).isPresent()
+                ? new Opened(content(request, found.get(), answer), Optional.empty())
+                : keepIfUnshared(get(request));
+    }
+
+    private static boolean asksToWait(ResponseHead response) {
+        return response.status() == ResponseHead.TOO_MANY_REQUESTS
+                || (ResponseHead.isTransient(response.status())
+                        && response.header("Retry-After").isPresent());
+    }
+
+    /** Other errors can be a reaction to the probe's range or precondition, so a plain GET follows them. */
+    private static boolean isDenialOfRegistry(int status) {
+        return status == HttpStatus.SC_UNAUTHORIZED || status == HttpStatus.SC_NOT_FOUND;
+    }
+
+    private static Opened keepIfUnshared(Opened opened) {
+        return opened.content().representation().restriction().isPresent()
+                ? opened
+                : new Opened(opened.discardBody(), Optional.empty());
+    }
+
+    /** Closes a body of a download, which never fails. */
+    public static void close(InputStream body) {
+        try {
+            body.close();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /**
+     * Downloads the content as the origin serves it now. The result has a body.
+     *
+     * @throws OriginException if the origin does not serve it
+     */
+    public Opened get(OriginRequest request) throws OriginException {
+        OriginAnswer answer = send(request, "GET", Map.of());
+        boolean isRequestedRange = answer.status() == ResponseHead.PARTIAL_CONTENT && request.isConditional();
+        if (!answer.head().isWhole() && !isRequestedRange) {
+            answer.close();
+            throw OriginException.refused(request.url(), answer.head());
+        }
+        return opened(request, answer);
+    }
+
+    /** Returns the content and the body of a successful response to a plain GET. */
+    public Opened opened(OriginRequest request, OriginAnswer answer) {
+        Representation representation = rules.describe(request, answer.head());
+        InputStream body = representation.identity().isPresent() ? answer.resumableBody() : answer.body();
+        return new Opened(content(request, representation, answer), Optional.of(body));
+    }
+
+    private static OriginContent content(OriginRequest request, Representation found, OriginAnswer answer) {
+        return new OriginContent(request, found, Optional.empty(), answer.targetOf(request));
+    }
+
+    /**
+     * Identifies the file of a trusted hub by its digest, so that all revisions and {@code hf://} share one copy. The uploader states that
+     * digest, so it does not prove that the client may read content that has it.
+     */
+    public OriginContent linked(OriginContent plain, OriginAnswer answer) {
+        OriginRequest request = plain.request();
+        OriginRequest linked = HubFiles.linked(request, answer.responses()).orElse(null);
+        if (linked == null || !SharingRules.isPlain(request, answer.head()) || !hasTrustedDigest.test(plain)) {
+            return plain;
+        }
+        Representation.Identity digest =
+                new Representation.ByDigest(linked.digest().orElseThrow());
+        return new OriginContent(linked, plain.representation().renamed(digest), Optional.empty(), plain.target());
+    }
+
+    /**
+     * Returns the content that a successful response to the request offers. If it is a part without a total, further requests find the length.
+     *
+     * @param answer may be closed
+     */
+    public OriginContent offered(OriginRequest request, OriginAnswer answer) throws OriginException {
+        Representation found = describe(request, answer);
+        if (!answer.head().isWhole()
+                && found.length().isEmpty()
+                && found.identity().isPresent()) {
+            OriginContent checked = check(request).discardBody();
+            if (checked.representation().isSameAs(found)) {
+                return checked;
+            }
+        }
+        return content(request, found, answer);
+    }
+
+    /**
+     * Downloads exactly this content from an offset on.
+     *
+     * @throws OriginException if the origin does not serve it; {@link OriginException#isChanged} if it cannot prove that it serves the same bytes
+     */
+    public InputStream open(OriginContent content, long offset) throws OriginException {
+        RangeRequests requests = rangeRequests(content, timeout);
+        return content.segment().isPresent()
+                ? requests.open(offset, (int) (content.bytes() - offset))
+                : requests.openRest(offset);
+    }
+
+    /**
+     * Like {@link #open}, but over several connections. A read fails if any range fails; {@link #open} may then still succeed. One thread reads
+     * the stream, and closes it with {@link InputStream#close}.
+     *
+     * @param threads runs each range on a thread of its own
+     * @return empty if {@link RangeRules} excludes the content, or other downloads occupy the buffers
+     */
+    public Optional<InputStream> openParallel(OriginContent content, long offset, Executor threads) {
+        // Segments follow each other, so the size of the whole file decides.
+        long remainingBytes = content.representation().length().orElse(0) - offset;
+        // One range at a time would be slower than one response.
+        if (!ranges.applyTo(content.request(), content.representation(), remainingBytes)
+                || rangePermits.availablePermits() < 2
+                || !rangePermits.tryAcquire()) {
+            return Optional.empty();
+        }
+        int rangeBytes = Math.min(
+                ranges.rangeBytes(remainingBytes),
+                content.segment()
+                        .map(part -> ranges.segmentRangeBytes(part.bytes()))
+                        .orElse(Integer.MAX_VALUE));
+        Duration limit = RANGE_TIMEOUT.compareTo(timeout) < 0 ? RANGE_TIMEOUT : timeout;
+        return Optional.of(new ParallelBody(
+                rangeRequests(content, limit),
+                offset,
+                new ParallelBody.Resources(ranges.connections(), rangeBytes, rangePermits, threads)));
+    }
+
+    private RangeRequests rangeRequests(OriginContent content, Duration limit) {
+        return new RangeRequests(content, rules, routes, request -> chain(request, limit));
+    }
+
+    private RedirectChain chain(OriginRequest request, Duration limit) {
+        return new RedirectChain(transport, routes, request, logins, limit);
+    }
+
+    /**
+     * Checks that content can be downloaded in segments, and returns it as its validator identifies it. A digest cannot identify a segment.
+     *
+     * @throws OriginException with the reason if it cannot
+     */
+    public OriginContent checkSegments(OriginContent content) throws OriginException {
+        if (ranges.connections() == 1) {
+            throw new OriginException(
+                    OriginException.Kind.PERMANENT, "banyan.origin.connections = 1 disables range requests");
+        }
+        OriginContent whole = content;
+        if (content.request().digest().isPresent()) {
+            OriginRequest request =
+                    new OriginRequest(content.request().url(), content.request().headers(), Optional.empty());
+            whole = check(request, false).discardBody();
+        }
+        Optional<String> obstacle = whole.representation().restriction();
+        if (obstacle.isPresent() || whole.bytes() != content.bytes()) {
+            throw new OriginException(
+                    OriginException.Kind.PERMANENT, obstacle.orElse("the origin reports different lengths for it"));
+        }
+        try {
+            close(rangeRequests(whole, timeout).open(0, 1));
+            return whole;
+        } catch (OriginException e) {
+            throw e.isOutage()
+                    ? e
+                    : new OriginException(OriginException.Kind.PERMANENT, "the origin does not serve ranges of it", e);
+        }
+    }
+
+    /**
+     * Sends one request, follows redirects, and returns the response whatever its status.
+     *
+     * @param method GET or HEAD
+     * @throws OriginException if there is no response
+     */
+    public OriginAnswer ask(URI uri, FetchOptions options, String method) throws OriginException {
+        return send(request(uri, options), method, Map.of());
+    }
+
+    /**
+     * As {@link #ask} with GET, for a URL that a response named, such as a token service. Its address is guarded like a redirect.
+     *
+     * @param naming may be closed
+     */
+    public OriginAnswer askNamedBy(OriginAnswer naming, URI uri, FetchOptions options) throws OriginException {
+        OriginRequest request = request(uri, options);
+        return chain(request, timeout).follow("GET", Map.of(), routes.toNamed(request.url(), naming.route()));
+    }
+
+    /** Returns what a successful response to the request proves about its content. */
+    public Representation describe(OriginRequest request, OriginAnswer answer) {
+        return rules.describe(request, answer.head());
+    }
+
+    /**
+     * Like {@link #ask}, with headers that do not select the content.
+     *
+     * @param extra sent to every server of a redirect chain, so they must not contain credentials
+     */
+    public OriginAnswer send(OriginRequest request, String method, Map<String, String> extra) throws OriginException {
+        return chain(request, timeout).follow(method, extra);
+    }
+
+    /** Like {@link #send} with HEAD, but returns a redirect that already has what the caller needs. */
+    public OriginAnswer headUntil(OriginRequest request, Map<String, String> extra, Predicate<ResponseHead> suffices)
+            throws OriginException {
+        return chain(request, timeout).stoppingAt(suffices).follow("HEAD", extra);
+    }
+
+    /** Follows a redirect that {@link #headUntil} has returned, and that may be closed. */
+    public OriginAnswer follow(OriginRequest request, OriginAnswer redirect, String method, Map<String, String> extra)
+            throws OriginException {
+        return chain(request, timeout).resume(redirect, method, extra);
+    }
+
+    /** Like {@link #send}, for a POST that only reads. */
+    public OriginAnswer post(OriginRequest request, Map<String, String> extra, byte[] body) throws OriginException {
+        return chain(request, timeout).post(body, extra);
+    }
+
+    /** Closes all connections; requests in progress fail. */
+    @Override
+    public void close() {
+        transport.close();
+    }
+}

@@ -1,0 +1,148 @@
+package dev.banyan.overlay.files.fetch.origin;
+
+import dev.banyan.overlay.files.fetch.origin.core.ResponseHead;
+import dev.banyan.overlay.net.url.HttpUrl;
+import java.io.IOException;
+import java.net.URI;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** A request to an origin failed. The message names the URL without its secrets, the cause and the next step. */
+public final class OriginException extends IOException {
+    private static final long serialVersionUID = 2;
+
+    /** Why a request failed. */
+    public enum Kind {
+        /** The host is unknown, or the connection failed or broke. */
+        UNREACHABLE,
+        /** The response did not start in time. */
+        TIMEOUT,
+        /** The origin answered with an error status. */
+        STATUS,
+        /** The server does not speak TLS although the URL starts with https. */
+        PLAIN_HTTP,
+        /** The origin now serves other content than the download began with. */
+        CHANGED,
+        /** A failure that a retry does not cure, such as an untrusted certificate or a forbidden address. */
+        PERMANENT
+    }
+
+    private final Kind kind;
+    private final transient @Nullable ResponseHead response;
+    private final transient @Nullable HttpUrl location;
+
+    public OriginException(Kind kind, String message) {
+        this(kind, message, null, null, null);
+    }
+
+    public OriginException(Kind kind, String message, Throwable cause) {
+        this(kind, message, cause, null, null);
+    }
+
+    private OriginException(
+            Kind kind,
+            @Nullable String message,
+            @Nullable Throwable cause,
+            @Nullable ResponseHead response,
+            @Nullable HttpUrl location) {
+        super(message, cause);
+        this.kind = kind;
+        this.response = response;
+        this.location = location;
+    }
+
+    /** The origin answered a request for {@code url} with a status other than the expected one. */
+    static OriginException refused(HttpUrl url, ResponseHead response) {
+        boolean isElsewhere = !url.sharesCredentialsWith(response.url());
+        String advice = switch (response.status()) {
+            case 401, 403 ->
+                isElsewhere
+                        ? ": access was denied by " + response.url().authority()
+                                + ", to which it redirects and which does not receive your headers"
+                        : ": access was denied; pass credentials in a header";
+            case 404, 410 -> ": there is no such file";
+            case ResponseHead.TOO_MANY_REQUESTS -> ": the origin limits the request rate";
+            default -> "";
+        };
+        return new OriginException(
+                Kind.STATUS,
+                url + " responded with status " + response.status() + advice,
+                null,
+                response,
+                isElsewhere ? response.url() : null);
+    }
+
+    /** The connection failed or broke. */
+    public static OriginException disconnected(HttpUrl url, IOException cause) {
+        String reason = cause.getMessage() == null ? cause.getClass().getSimpleName() : cause.getMessage();
+        return new OriginException(Kind.UNREACHABLE, url + " cannot be downloaded: " + reason, cause);
+    }
+
+    /** The origin serves other content than before. */
+    public static OriginException changed(HttpUrl url) {
+        return new OriginException(Kind.CHANGED, url + " changed at the origin during the download; download it again");
+    }
+
+    /** The same failure, which occurred at the target of a redirect. */
+    OriginException at(HttpUrl target) {
+        return new OriginException(kind, getMessage(), getCause(), response, target);
+    }
+
+    /** The first of these exceptions in a chain of causes. */
+    public static Optional<OriginException> in(Throwable failure) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof OriginException found) {
+                return Optional.of(found);
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** The status of the response; 0 if there was none. */
+    public int status() {
+        return response == null ? 0 : response.status();
+    }
+
+    /** All {@code WWW-Authenticate} lines of the response. */
+    public List<String> challenges() {
+        return response == null ? List.of() : response.lines("WWW-Authenticate");
+    }
+
+    /** How long the origin asks clients to wait. */
+    public Optional<Duration> retryAfter() {
+        return response == null ? Optional.empty() : response.retryAfter(Instant.now());
+    }
+
+    /** The redirect target at which the request failed, if that is another server. Can hold secrets. */
+    public Optional<URI> location() {
+        return Optional.ofNullable(location).map(HttpUrl::toUri);
+    }
+
+    /** Whether a retry may succeed: there was no response, or its status was 408, 429 or 5xx. Never a failed certificate check. */
+    public boolean isOutage() {
+        return kind == Kind.UNREACHABLE || isTimeout() || (kind == Kind.STATUS && ResponseHead.isTransient(status()));
+    }
+
+    /** Whether the origin did not start its response within {@code banyan.origin.first-byte-timeout}. */
+    public boolean isTimeout() {
+        return kind == Kind.TIMEOUT;
+    }
+
+    /** Whether this is an outage that a prompt retry may outlast. Retrying a timeout would multiply it. */
+    public boolean isWorthRetrying() {
+        return isOutage() && !isTimeout();
+    }
+
+    /** Whether the server does not speak TLS although the URL starts with https. */
+    public boolean isPlainHttp() {
+        return kind == Kind.PLAIN_HTTP;
+    }
+
+    /** Whether the origin now serves other content than the download began with. */
+    public boolean isChanged() {
+        return kind == Kind.CHANGED;
+    }
+}

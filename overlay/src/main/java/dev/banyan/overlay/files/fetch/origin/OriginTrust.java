@@ -1,0 +1,212 @@
+package dev.banyan.overlay.files.fetch.origin;
+
+import dev.banyan.overlay.net.security.PemFile;
+import dev.banyan.overlay.net.url.HttpUrl;
+import java.io.ByteArrayInputStream;
+import java.io.File;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSession;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509TrustManager;
+import org.apache.hc.core5.ssl.SSLContextBuilder;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The CAs that origins are verified against: those of the JVM, of the operating system, and of {@code banyan.origin.ca-file}, and each server's
+ * own {@link TlsFiles}. The files are read again when they change. Blocking; any thread.
+ */
+final class OriginTrust {
+    private static final Logger LOG = LoggerFactory.getLogger(OriginTrust.class);
+
+    /** Debian and Alpine, Red Hat, SUSE. A bundled Java runtime does not see the CAs that an administrator installs there. */
+    private static final List<Path> SYSTEM_BUNDLES = List.of(
+            Path.of("/etc/ssl/certs/ca-certificates.crt"),
+            Path.of("/etc/pki/tls/certs/ca-bundle.crt"),
+            Path.of("/etc/ssl/ca-bundle.pem"));
+
+    private static final Pattern PEM = Pattern.compile("-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----");
+    private static final int FILE_BYTES_MAX = 8 << 20;
+    private static final char[] NO_PASSWORD = {};
+
+    /** Servers without files of their own share one context. */
+    private static final int CONTEXTS_MAX = 64;
+
+    private record Loaded(List<Long> times, SSLContext context) {}
+
+    private final HttpSettings settings;
+    private final TlsFiles.Source servers;
+    private final Map<TlsFiles, Loaded> contexts = new LinkedHashMap<>();
+
+    OriginTrust(HttpSettings settings, TlsFiles.Source servers) {
+        this.settings = settings;
+        this.servers = servers;
+    }
+
+    /** @throws OriginException if the CA file cannot be used */
+    synchronized SSLContext context(HttpUrl server) throws OriginException {
+        TlsFiles own = servers.of(server);
+        List<Long> times = Stream.of(
+                        SYSTEM_BUNDLES, settings.caFile().stream().toList(), settings.caDirectories(), own.paths())
+                .flatMap(List::stream)
+                .map(path -> Files.isReadable(path) ? path.toFile().lastModified() : -1)
+                .toList();
+        Loaded loaded = contexts.get(own);
+        if (loaded == null || !times.equals(loaded.times())) {
+            loaded = new Loaded(times, load(server, own));
+            contexts.put(own, loaded);
+            if (contexts.size() > CONTEXTS_MAX) {
+                contexts.remove(contexts.keySet().iterator().next());
+            }
+        }
+        return loaded.context();
+    }
+
+    /**
+     * Restricts the caching of a response for which the server requested a client certificate, which no request header shows. It is never
+     * served without a check, and only a digest or a strong ETag proves that all clients get the same bytes.
+     */
+    static void markIfAuthenticated(@Nullable SSLSession session, Map<String, List<String>> headers) {
+        if (session != null && session.getLocalCertificates() != null) {
+            boolean hasStrongTag =
+                    headers.getOrDefault("ETag", List.of()).stream().anyMatch(tag -> tag.startsWith("\""));
+            headers.computeIfAbsent("Cache-Control", name -> new ArrayList<>())
+                    .addAll(List.of(hasStrongTag ? "no-cache" : "private", TlsFiles.AUTHENTICATED));
+        }
+    }
+
+    private SSLContext load(HttpUrl server, TlsFiles own) throws OriginException {
+        Set<Certificate> trusted = new LinkedHashSet<>();
+        for (Path file : own.authorities()) {
+            try {
+                trusted.addAll(read(file));
+            } catch (IOException | CertificateException e) {
+                LOG.warn("connecting to {} without the CA file {}: {}", server.authority(), file, e.toString());
+            }
+        }
+        if (settings.caFile().isPresent()) {
+            trusted.addAll(readRequired(settings.caFile().get()));
+        }
+        try {
+            // An explicit trust store restricts trust, so the system's CAs must not widen it.
+            if (System.getProperty("javax.net.ssl.trustStore") == null) {
+                SYSTEM_BUNDLES.forEach(bundle -> trusted.addAll(readOptional(bundle)));
+            }
+            for (Path directory : settings.caDirectories()) {
+                String[] names = directory.toFile().list();
+                Stream.of(names == null ? new String[0] : names)
+                        .forEach(name -> trusted.addAll(readOptional(directory.resolve(name))));
+            }
+            TrustManagerFactory defaults = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+            defaults.init((KeyStore) null);
+            for (TrustManager manager : defaults.getTrustManagers()) {
+                if (manager instanceof X509TrustManager x509) {
+                    trusted.addAll(List.of(x509.getAcceptedIssuers()));
+                }
+            }
+            KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+            store.load(null, null);
+            for (Certificate certificate : trusted) {
+                store.setCertificateEntry("ca-" + store.size(), certificate);
+            }
+            SSLContextBuilder context = SSLContextBuilder.create().loadTrustMaterial(store, null);
+            // Only the JVM's default context reads this client certificate by itself.
+            File keyStore = new File(System.getProperty("javax.net.ssl.keyStore", ""));
+            if (!own.clients().isEmpty()) {
+                context.loadKeyMaterial(clientKeys(server, own), NO_PASSWORD);
+            } else if (keyStore.isFile()) {
+                char[] password =
+                        System.getProperty("javax.net.ssl.keyStorePassword", "").toCharArray();
+                context.loadKeyMaterial(KeyStore.getInstance(keyStore, password), password);
+            }
+            return context.build();
+        } catch (GeneralSecurityException | IOException e) {
+            throw new OriginException(OriginException.Kind.PERMANENT, "cannot set up TLS for origins: " + e, e);
+        }
+    }
+
+    private static KeyStore clientKeys(HttpUrl server, TlsFiles own) throws GeneralSecurityException, IOException {
+        KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+        store.load(null, null);
+        for (TlsFiles.ClientCertificate client : own.clients()) {
+            try {
+                store.setKeyEntry(
+                        "client-" + store.size(),
+                        PemFile.read(client.key()).key(),
+                        NO_PASSWORD,
+                        read(client.certificate()).toArray(Certificate[]::new));
+            } catch (IOException | GeneralSecurityException e) {
+                LOG.warn(
+                        "connecting to {} without the client certificate {}: {}",
+                        server.authority(),
+                        client.certificate(),
+                        e.toString());
+            }
+        }
+        return store;
+    }
+
+    private static List<Certificate> readRequired(Path file) throws OriginException {
+        try {
+            return read(file);
+        } catch (IOException | CertificateException e) {
+            throw new OriginException(
+                    OriginException.Kind.PERMANENT,
+                    "cannot read CA certificates from " + file + " (banyan.origin.ca-file or SSL_CERT_FILE): "
+                            + (e instanceof IOException ? e : "it contains no valid PEM or DER certificate"),
+                    e);
+        }
+    }
+
+    private static List<Certificate> readOptional(Path file) {
+        try {
+            return Files.isRegularFile(file) ? read(file) : List.of();
+        } catch (IOException | CertificateException e) {
+            LOG.debug("skipping CA certificates in {}", file, e);
+            return List.of();
+        }
+    }
+
+    /** Bundles contain comments, keys and certificates that Java rejects; these are skipped if another certificate is usable. */
+    private static List<Certificate> read(Path file) throws IOException, CertificateException {
+        if (Files.size(file) > FILE_BYTES_MAX) {
+            throw new IOException("the file is larger than " + FILE_BYTES_MAX + " bytes");
+        }
+        byte[] bytes = Files.readAllBytes(file);
+        CertificateFactory factory = CertificateFactory.getInstance("X.509");
+        List<Certificate> certificates = new ArrayList<>();
+        // Without its zero bytes, UTF-16 as Windows saves it reads as ASCII.
+        Matcher block = PEM.matcher(new String(bytes, StandardCharsets.ISO_8859_1).replace("\0", ""));
+        while (block.find()) {
+            try {
+                certificates.add(factory.generateCertificate(
+                        new ByteArrayInputStream(block.group().getBytes(StandardCharsets.ISO_8859_1))));
+            } catch (CertificateException e) {
+                LOG.debug("skipping a certificate in {}", file, e);
+            }
+        }
+        return certificates.isEmpty()
+                ? List.of(factory.generateCertificate(new ByteArrayInputStream(bytes)))
+                : certificates;
+    }
+}

@@ -1,0 +1,108 @@
+package dev.banyan.overlay.files.fetch.origin;
+
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InterruptedIOException;
+import java.nio.channels.ClosedChannelException;
+import org.jspecify.annotations.Nullable;
+
+/** One range in memory. One thread downloads it while another reads it. */
+final class RangeBuffer {
+    private final RangeRequests requests;
+    private final byte[] memory;
+    private final long offset;
+    private final int bytes;
+
+    // Guarded by this.
+    private @Nullable InputStream body;
+    private @Nullable OriginException failure;
+    private int filledBytes;
+    private int readBytes;
+
+    RangeBuffer(RangeRequests requests, byte[] memory, long offset, int bytes) {
+        this.requests = requests;
+        this.memory = memory;
+        this.offset = offset;
+        this.bytes = bytes;
+    }
+
+    /** Downloads the range. {@link #read} reports any failure. */
+    void download() {
+        try (InputStream in = requests.open(offset, bytes)) {
+            opened(in);
+            int filled = 0;
+            while (filled < bytes) {
+                int count = in.read(memory, filled, bytes - filled);
+                if (count < 0) {
+                    throw new EOFException("a range ended after " + filled + " of " + bytes + " bytes");
+                }
+                filled += count;
+                publish(filled);
+            }
+        } catch (IOException e) {
+            fail(e);
+        }
+    }
+
+    private synchronized void opened(InputStream in) throws OriginException {
+        if (failure != null) {
+            throw failure;
+        }
+        body = in;
+    }
+
+    private synchronized void publish(int filled) {
+        filledBytes = filled;
+        if (filled == bytes) {
+            // The connection returns to the pool, and must no longer be aborted.
+            body = null;
+        }
+        notifyAll();
+    }
+
+    synchronized void fail(IOException cause) {
+        if (failure == null) {
+            failure = cause instanceof OriginException known
+                    ? known
+                    : OriginException.disconnected(requests.content().request().url(), cause);
+        }
+        notifyAll();
+    }
+
+    /** Waits for at least one byte. Bytes that arrived before a failure are returned first. Not to be called once consumed. */
+    synchronized int read(byte[] into, int at, int length) throws IOException {
+        while (readBytes == filledBytes) {
+            if (failure != null) {
+                throw failure;
+            }
+            try {
+                wait();
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new InterruptedIOException("interrupted");
+            }
+        }
+        int count = Math.min(length, filledBytes - readBytes);
+        System.arraycopy(memory, readBytes, into, at, count);
+        readBytes += count;
+        return count;
+    }
+
+    synchronized boolean isConsumed() {
+        return readBytes == bytes;
+    }
+
+    /** Returns the array, which another range may use once this one is consumed. */
+    byte[] memory() {
+        return memory;
+    }
+
+    /** Aborts the download. A request that is waiting for its response ends when that arrives or times out. */
+    synchronized void cancel() {
+        fail(new ClosedChannelException());
+        if (body != null) {
+            Origin.close(body);
+        }
+    }
+}

@@ -1,0 +1,196 @@
+package dev.banyan.overlay.files.fetch.origin;
+
+import dev.banyan.overlay.files.fetch.origin.core.BodyExtent;
+import dev.banyan.overlay.files.fetch.origin.core.OriginRequest;
+import dev.banyan.overlay.files.fetch.origin.core.Representation;
+import dev.banyan.overlay.files.fetch.origin.core.ResponseHead;
+import dev.banyan.overlay.files.fetch.origin.core.SharingRules;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.TreeMap;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Requests parts of one version of some content. It reuses the target of a redirect until that fails, because hubs limit the rate of
+ * requests and their signed URLs expire. If the redirect no longer leads to that version, it uses the server that offered it. Blocking;
+ * thread-safe.
+ */
+final class RangeRequests {
+    private static final Logger LOG = LoggerFactory.getLogger(RangeRequests.class);
+
+    /** Servers behind one name can have different validators for one file; another attempt may reach the expected one. */
+    private static final int MATCH_ATTEMPTS = 3;
+
+    /** @param bytes empty for all that follow; a complete response is then accepted too */
+    private record Span(long offset, OptionalInt bytes) {}
+
+    private final OriginContent content;
+    private final Representation expected;
+    private final SharingRules rules;
+    private final Routes routes;
+    private final Function<OriginRequest, RedirectChain> chains;
+    private volatile Optional<OriginContent.Target> redirect = Optional.empty();
+    private volatile boolean sendsIfRange = true;
+    private volatile boolean isEndConfirmed;
+
+    RangeRequests(
+            OriginContent content, SharingRules rules, Routes routes, Function<OriginRequest, RedirectChain> chains) {
+        this.content = content;
+        this.expected = content.representation();
+        this.rules = rules;
+        this.routes = routes;
+        this.chains = chains;
+    }
+
+    OriginContent content() {
+        return content;
+    }
+
+    /**
+     * Opens a range, at a position within the content or segment. The caller closes it.
+     *
+     * @throws OriginException unless the origin sends this range of this version
+     */
+    InputStream open(long position, int bytes) throws OriginException {
+        long offset =
+                position + content.segment().map(OriginContent.Segment::offset).orElse(0L);
+        long end = offset + bytes;
+        JoinedParts.Requests parts = from -> find(new Span(from, OptionalInt.of((int) (end - from))))
+                .orElseThrow(() -> new OriginException(
+                        OriginException.Kind.PERMANENT, content.request() + " did not return the requested range"));
+        return new JoinedParts(parts.from(offset), offset, end, parts);
+    }
+
+    /** Opens the content from an offset to its end; see {@link Origin#open}. */
+    InputStream openRest(long offset) throws OriginException {
+        OriginAnswer first = rest(offset);
+        return first.head().isWhole() && offset == 0
+                ? first.resumableBody()
+                : new JoinedParts(first, offset, expected.length().orElseThrow(), this::rest);
+    }
+
+    private OriginAnswer rest(long offset) throws OriginException {
+        // Without a length, a part that ends early could not be told from the rest.
+        boolean isProvable =
+                expected.identity().isPresent() && offset <= expected.length().orElse(0);
+        for (int attempt = 0; attempt < MATCH_ATTEMPTS && isProvable; attempt++) {
+            Optional<OriginAnswer> answer = find(new Span(offset, OptionalInt.empty()));
+            if (answer.isPresent()) {
+                return answer.get();
+            }
+        }
+        throw OriginException.changed(content.request().url());
+    }
+
+    /** Returns a response that has the first byte of the span; empty if the origin sends something else. */
+    private Optional<OriginAnswer> find(Span span) throws OriginException {
+        Optional<OriginAnswer> answer = sendIfKnown(redirect, span);
+        if (answer.isPresent()) {
+            return answer;
+        }
+        OriginRequest request = content.request();
+        try {
+            answer = send(new OriginContent.Target(request, routes.toRequested(request.url())), span);
+        } catch (OriginException e) {
+            if (e.isTimeout() || ResponseHead.isTransient(e.status())) {
+                throw e;
+            }
+            return Optional.of(sendIfKnown(content.target(), span).orElseThrow(() -> e));
+        }
+        return answer.isPresent() ? answer : sendIfKnown(content.target(), span);
+    }
+
+    private Optional<OriginAnswer> sendIfKnown(Optional<OriginContent.Target> target, Span span)
+            throws OriginException {
+        try {
+            return target.isPresent() ? send(target.get(), span) : Optional.empty();
+        } catch (OriginException e) {
+            if (e.isOutage()) {
+                throw e;
+            }
+            LOG.debug("an earlier redirect of {} is no longer valid: {}", content.request(), e.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    private Optional<OriginAnswer> send(OriginContent.Target target, Span span) throws OriginException {
+        Map<String, String> headers = new TreeMap<>(
+                span.bytes().isPresent()
+                        ? SharingRules.rangeHeaders(
+                                expected, span.offset(), span.bytes().getAsInt())
+                        : SharingRules.resumeHeaders(expected, span.offset()));
+        if (!sendsIfRange) {
+            headers.remove("If-Range");
+        }
+        OriginAnswer answer = get(target, headers);
+        ResponseHead head = answer.head();
+        boolean isPartial = head.status() == ResponseHead.PARTIAL_CONTENT;
+        Representation found = rules.describe(content.request(), head);
+        if (expected.isSameAs(found) && covers(head, span) && (!isPartial || isDelimited(answer, found))) {
+            redirect = answer.targetOf(content.request());
+            return Optional.of(answer);
+        }
+        answer.close();
+        if (isPartial && !expected.isSameAs(found) && headers.containsKey("If-Range")) {
+            // RFC 9110, 15.3.7: only without If-Range must a 206 repeat the fields that identify the version.
+            sendsIfRange = false;
+            return send(target, span);
+        }
+        if (isPartial || head.isWhole() || head.status() == ResponseHead.RANGE_NOT_SATISFIABLE) {
+            return Optional.empty();
+        }
+        throw OriginException.refused(content.request().url(), head);
+    }
+
+    private OriginAnswer get(OriginContent.Target target, Map<String, String> headers) throws OriginException {
+        return chains.apply(target.request()).follow("GET", headers, target.route());
+    }
+
+    private boolean covers(ResponseHead head, Span span) {
+        if (head.isWhole()) {
+            // Only its length shows that a 200 ignores the range, and does not serve it.
+            return span.bytes().isEmpty()
+                    && (span.offset() == 0 || head.contentLength().isPresent());
+        }
+        return BodyExtent.of(head)
+                .filter(part -> part.contains(span.offset())
+                        && part.end() <= expected.length().orElse(0))
+                .isPresent();
+    }
+
+    /**
+     * A chunked part could be the whole file under the label of a range, and a part without a total could belong to a longer file. Either
+     * would show only after wrong bytes were delivered, so one request for the last byte rules out both. Closes the part if it throws.
+     */
+    private boolean isDelimited(OriginAnswer part, Representation found) throws OriginException {
+        if (isEndConfirmed
+                || (part.contentLength().isPresent() && found.length().isPresent())) {
+            return true;
+        }
+        OriginRequest request = content.request();
+        long length = expected.length().orElseThrow();
+        try (OriginAnswer last = get(
+                part.targetOf(request).orElseGet(() -> new OriginContent.Target(request, part.route())),
+                Map.of("Range", "bytes=" + (length - 1) + "-"))) {
+            if (ResponseHead.isTransient(last.status())) {
+                throw OriginException.refused(request.url(), last.head());
+            }
+            Optional<BodyExtent> tail = BodyExtent.of(last.head())
+                    .filter(extent -> extent.end() == length && !last.head().isWhole());
+            if (tail.isEmpty()) {
+                return false;
+            }
+            last.body().skipNBytes(length - tail.get().start());
+            isEndConfirmed = last.body().read() < 0;
+            return isEndConfirmed;
+        } catch (IOException e) {
+            part.close();
+            throw e instanceof OriginException known ? known : OriginException.disconnected(request.url(), e);
+        }
+    }
+}

@@ -1,0 +1,194 @@
+package dev.banyan.overlay.files.fetch.origin;
+
+import dev.banyan.overlay.files.fetch.origin.OriginException.Kind;
+import dev.banyan.overlay.files.fetch.origin.core.OriginRequest;
+import dev.banyan.overlay.files.fetch.origin.core.ResponseHead;
+import dev.banyan.overlay.net.url.HttpUrl;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One request with its redirects. The client's credentials go only to the requested server, and cookies last for this chain. One thread. */
+final class RedirectChain {
+    private static final Pattern HEADER_NAME = Pattern.compile("[\\w!#$%&'*+.^`|~-]+");
+
+    private static final Logger LOG = LoggerFactory.getLogger(RedirectChain.class);
+
+    private static final int REDIRECTS_MAX = 10;
+    private static final Set<Integer> REDIRECTS = Set.of(301, 302, 303, 307, 308);
+    private static final Set<Integer> KEEPING_METHOD = Set.of(307, 308);
+    private static final String AUTHORIZATION = "Authorization";
+    /** They hold no secret, and the final server needs them to choose the response. */
+    private static final List<String> FORWARDED = List.of("Accept", "Range", "If-Range", "User-Agent");
+    /** They belong to the connection, or would address another resource than the URL does. */
+    private static final Set<String> RESERVED =
+            Set.of("host", "content-length", "transfer-encoding", "connection", "upgrade", "keep-alive", "trailer");
+
+    private final HttpTransport transport;
+    private final Routes routes;
+    private final OriginRequest request;
+    private final Function<String, Optional<String>> logins;
+    private final Duration timeout;
+    private final CookieJar cookies = new CookieJar();
+    private Predicate<ResponseHead> isFinal = response -> false;
+
+    private final List<ResponseHead> responses = new ArrayList<>();
+
+    /** Makes the next request a POST. */
+    private Optional<byte[]> body = Optional.empty();
+
+    /**
+     * Prepares a chain.
+     *
+     * @param logins gives {@code user:password} for a host to which no other credentials apply
+     * @param timeout for each response to start
+     */
+    RedirectChain(
+            HttpTransport transport,
+            Routes routes,
+            OriginRequest request,
+            Function<String, Optional<String>> logins,
+            Duration timeout) {
+        this.transport = transport;
+        this.routes = routes;
+        this.request = request;
+        this.logins = logins;
+        this.timeout = timeout;
+    }
+
+    /** Makes {@link #follow} return a matching redirect. */
+    RedirectChain stoppingAt(Predicate<ResponseHead> redirect) {
+        isFinal = redirect;
+        return this;
+    }
+
+    /** Continues the chain of a redirect that was not followed. */
+    OriginAnswer resume(OriginAnswer redirect, String method, Map<String, String> extra) throws OriginException {
+        responses.addAll(redirect.responses());
+        return follow(method, extra, redirect.route());
+    }
+
+    /** Like {@link #follow} with POST. Redirects other than 307 and 308 continue with GET. */
+    OriginAnswer post(byte[] content, Map<String, String> extra) throws OriginException {
+        body = Optional.of(content);
+        return follow("GET", extra);
+    }
+
+    /** Sends a client's own request and follows redirects. */
+    OriginAnswer follow(String method, Map<String, String> extra) throws OriginException {
+        return follow(method, extra, routes.toRequested(request.url()));
+    }
+
+    /**
+     * Sends the request and follows redirects.
+     *
+     * @param extra range and preconditions, for every server of the chain
+     * @param first the route to the requested URL
+     */
+    OriginAnswer follow(String method, Map<String, String> extra, Routes.Route first) throws OriginException {
+        requireValidHeaders();
+        HttpUrl url = request.url();
+        Routes.Route route = first;
+        for (ResponseHead redirect : responses) {
+            cookies.store(redirect.url(), redirect.lines("Set-Cookie"));
+            url = next(redirect.url(), redirect.header("Location").orElseThrow());
+        }
+        while (responses.size() <= REDIRECTS_MAX) {
+            OriginAnswer answer;
+            try {
+                route = responses.isEmpty() ? first : routes.toNamed(url, route);
+                answer = send(method, url, extra, route);
+            } catch (OriginException e) {
+                throw request.url().sharesCredentialsWith(url) ? e : e.at(url);
+            }
+            Optional<String> location = answer.header("Location");
+            if (!REDIRECTS.contains(answer.status()) || location.isEmpty() || isFinal.test(answer.head())) {
+                return answer;
+            }
+            answer.close();
+            body = KEEPING_METHOD.contains(answer.status()) ? body : Optional.empty();
+            cookies.store(url, answer.headers("Set-Cookie"));
+            url = next(url, location.get());
+        }
+        throw new OriginException(
+                Kind.PERMANENT, request + " is redirected more than " + REDIRECTS_MAX + " times, perhaps in a loop");
+    }
+
+    private void requireValidHeaders() throws OriginException {
+        for (Map.Entry<String, String> header : request.headers().entrySet()) {
+            String name = header.getKey();
+            if (!HEADER_NAME.matcher(name).matches()) {
+                // The name is not shown: a misplaced colon can make a token part of it.
+                throw new OriginException(Kind.PERMANENT, "a header name contains a space or a delimiter; correct it");
+            }
+            if (RESERVED.contains(name.toLowerCase(Locale.ROOT))) {
+                throw new OriginException(Kind.PERMANENT, "the header '" + name + "' cannot be set; omit it");
+            }
+            if (header.getValue().chars().anyMatch(character -> character < ' ' && character != '\t')) {
+                throw new OriginException(
+                        Kind.PERMANENT, "the header '" + name + "' cannot be sent: its value has a line break");
+            }
+        }
+    }
+
+    private static HttpUrl next(HttpUrl url, String location) throws OriginException {
+        HttpUrl target;
+        try {
+            target = url.resolve(location);
+        } catch (IllegalArgumentException e) {
+            throw new OriginException(Kind.PERMANENT, url + " has an invalid redirect: " + e.getMessage(), e);
+        }
+        if (url.isSecure() && !target.isSecure()) {
+            LOG.warn("{} redirects to {}, which is not encrypted; specify a digest to verify the content", url, target);
+        }
+        return target;
+    }
+
+    private OriginAnswer send(String method, HttpUrl url, Map<String, String> extra, Routes.Route route)
+            throws OriginException {
+        Map<String, String> ofClient = clientHeaders(url, route);
+        Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        headers.put("User-Agent", "banyan");
+        headers.put("Accept", "*/*");
+        // Content that is compressed on the way has other bytes than its digest and its ranges refer to.
+        headers.put("Accept-Encoding", "identity");
+        headers.putAll(ofClient);
+        headers.putAll(extra);
+        HttpTransport.Response response =
+                transport.send(body.isPresent() ? "POST" : method, url, headers, body, route, timeout);
+        ResponseHead head = new ResponseHead(url, response.status(), response.headers(), ofClient);
+        responses.add(headers.containsKey("Range") ? head.toRangeRequest() : head);
+        return new OriginAnswer(responses, route, response.body());
+    }
+
+    private Map<String, String> clientHeaders(HttpUrl url, Routes.Route route) {
+        Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        boolean isRequestedServer = request.url().sharesCredentialsWith(url);
+        // A redirect must not lure a stored password onto an unencrypted connection.
+        boolean mayLogIn = isRequestedServer
+                || url.isSecure()
+                || (route.isPrivate() && !request.url().isSecure());
+        url.credentials()
+                .or(() -> isRequestedServer ? request.url().credentials() : Optional.empty())
+                .or(() -> mayLogIn ? logins.apply(url.bareHost()) : Optional.empty())
+                .ifPresent(login -> headers.put(AUTHORIZATION, Origin.basicAuthorization(login)));
+        if (isRequestedServer) {
+            headers.putAll(request.headers());
+        } else {
+            FORWARDED.forEach(name ->
+                    Optional.ofNullable(request.headers().get(name)).ifPresent(value -> headers.put(name, value)));
+        }
+        cookies.header(url).ifPresent(line -> headers.merge("Cookie", line, (own, set) -> own + "; " + set));
+        return headers;
+    }
+}

@@ -1,0 +1,97 @@
+package dev.banyan.overlay.files.fetch.origin;
+
+import dev.banyan.tree.backoff.Backoff;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/** When to retry a download, with exponential back-off. The time limits start again whenever the download advances. Any thread. */
+public final class Retries {
+    /** Before the first byte, a server that cannot be reached is more likely a mistyped URL than an outage. */
+    private static final Duration UNREACHABLE_MAX = Duration.ofSeconds(2);
+    /** Before the first byte, for a server that answers 429 or 5xx without Retry-After. */
+    private static final Duration OVERLOADED_MAX = Duration.ofSeconds(10);
+
+    private static final Duration INTERRUPTED_MAX = Duration.ofMinutes(1);
+    private static final Backoff BACKOFF = Backoff.of(Duration.ofMillis(500), Duration.ofSeconds(8));
+
+    private final Duration retryAfterMax;
+    private final boolean reportsEarly;
+    private long position = -1;
+    /** When that position was reached, or the first failure occurred. */
+    private long sinceNanos;
+
+    private int failures;
+
+    private Retries(Duration retryAfterMax, boolean reportsEarly) {
+        this.retryAfterMax = retryAfterMax;
+        this.reportsEarly = reportsEarly;
+    }
+
+    /** For a node. Before the first byte it reports an outage soon, with its {@code Retry-After}: the client knows how long it can wait. */
+    public static Retries ofNode() {
+        return new Retries(INTERRUPTED_MAX, true);
+    }
+
+    /** For a client, which obeys {@code Retry-After} for up to this time without progress. */
+    public static Retries upTo(Duration retryAfterMax) {
+        return new Retries(retryAfterMax, false);
+    }
+
+    /**
+     * Records how much has arrived, from whatever source.
+     *
+     * @param nowNanos monotonic time
+     */
+    public synchronized void came(long bytes, long nowNanos) {
+        if (bytes > position) {
+            position = bytes;
+            sinceNanos = nowNanos;
+            failures = 0;
+        }
+    }
+
+    /**
+     * The wait before the next attempt; empty to give up.
+     *
+     * @param bytes that have arrived
+     * @param nowNanos monotonic time
+     */
+    public Optional<Duration> after(OriginException failure, long bytes, long nowNanos) {
+        return failure.isWorthRetrying()
+                ? afterOutage(failure.status() > 0, failure.retryAfter(), bytes, nowNanos)
+                : Optional.empty();
+    }
+
+    /**
+     * As {@link #after}, for a failure that may pass.
+     *
+     * @param answered whether the origin sent a status
+     */
+    public synchronized Optional<Duration> afterOutage(
+            boolean answered, Optional<Duration> retryAfter, long bytes, long nowNanos) {
+        came(bytes, nowNanos);
+        Duration waited = Duration.ofNanos(nowNanos - sinceNanos);
+        Duration backOff = Duration.ofNanos(BACKOFF.delayNanos(failures++));
+        boolean isEarly = reportsEarly && bytes == 0;
+        if (retryAfter.isPresent()) {
+            Duration wait = retryAfter.get().compareTo(backOff) > 0 ? retryAfter.get() : backOff;
+            boolean fits = waited.plus(wait).compareTo(isEarly ? UNREACHABLE_MAX : retryAfterMax) <= 0;
+            return fits ? Optional.of(wait) : Optional.empty();
+        }
+        Duration limit = answered && !isEarly ? OVERLOADED_MAX : UNREACHABLE_MAX;
+        return waited.compareTo(bytes > 0 ? INTERRUPTED_MAX : limit) < 0 ? Optional.of(backOff) : Optional.empty();
+    }
+
+    /** Blocks this thread; an interrupt ends the wait with an exception. */
+    public static void pause(Duration time) throws IOException {
+        try {
+            TimeUnit.NANOSECONDS.sleep(time.toNanos());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted");
+        }
+    }
+}

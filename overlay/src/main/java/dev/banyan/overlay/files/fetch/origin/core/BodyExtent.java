@@ -1,0 +1,34 @@
+package dev.banyan.overlay.files.fetch.origin.core;
+
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * The bytes of a representation that a response carries.
+ *
+ * @param end the offset after the last byte
+ */
+public record BodyExtent(long start, long end) {
+    /** Returns empty if the response has no content, does not delimit it, or is longer than its {@code Content-Range}. */
+    public static Optional<BodyExtent> of(ResponseHead response) {
+        OptionalLong length = response.contentLength();
+        if (response.isWhole() && length.isPresent()) {
+            return Optional.of(new BodyExtent(0, length.getAsLong()));
+        }
+        if (response.status() != ResponseHead.PARTIAL_CONTENT
+                || response.firstByte().isEmpty()) {
+            return Optional.empty();
+        }
+        long start = response.firstByte().getAsLong();
+        long labelledBytes = response.lastByte().orElseThrow() + 1 - start;
+        long bytes = length.orElse(labelledBytes);
+        return bytes > 0 && bytes <= labelledBytes
+                ? Optional.of(new BodyExtent(start, start + bytes))
+                : Optional.empty();
+    }
+
+    /** Returns whether the byte at this offset is among them. */
+    public boolean contains(long offset) {
+        return start <= offset && offset < end;
+    }
+}

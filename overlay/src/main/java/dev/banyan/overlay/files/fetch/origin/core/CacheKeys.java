@@ -1,0 +1,59 @@
+package dev.banyan.overlay.files.fetch.origin.core;
+
+import dev.banyan.overlay.base.digest.Sha256;
+import java.util.regex.Pattern;
+
+/**
+ * The text of cache keys: {@code ADDRESS LENGTH VALIDATOR [variant HASH]}. Keys are stored on disk and sent to all members, so queries and
+ * request headers enter them only as hashes.
+ *
+ * <p>For a URL without query, redirect or variant the key is the one that earlier releases compute, so they share such content with this one.
+ */
+public final class CacheKeys {
+    /** A longer key ends in a hash of the excess. In UTF-8 the result stays below the 1,024 bytes that members accept. */
+    private static final int CHARS_MAX = 400;
+
+    /** The prefix of the keys of content whose origin does not state its length. */
+    public static final String UNSIZED = "unsized ";
+
+    /**
+     * The prefix of the digests of a pushed image and of one of its blobs. No client can request such a key, so a digest alone does not open a
+     * pushed image. The key names the image because a manifest can list blobs that its author does not have, such as foreign layers.
+     */
+    public static final String PUSHED = "pushed ";
+
+    private static final Pattern SEGMENT = Pattern.compile(" segment \\d+\\+\\d+$");
+
+    private CacheKeys() {}
+
+    /** Returns the digest of the blob in a {@link #PUSHED} key, and any other key as it is. */
+    public static String withoutImage(String key) {
+        return key.startsWith(PUSHED) ? key.substring(key.lastIndexOf(' ') + 1) : key;
+    }
+
+    /** Returns the key of a byte range of the content with this key. */
+    public static String ofSegment(String whole, long offset, int bytes) {
+        return whole + " segment " + offset + "+" + bytes;
+    }
+
+    /** Returns whether the key has the form of {@link #ofSegment}. */
+    public static boolean isSegment(String key) {
+        return SEGMENT.matcher(key).find();
+    }
+
+    static String of(Representation.ByValidator identity, long length) {
+        return bounded(identity.address() + " " + length + " "
+                + identity.validator().text() + (identity.variant().isEmpty() ? "" : " variant " + identity.variant()));
+    }
+
+    static String bounded(String key) {
+        return key.length() <= CHARS_MAX
+                ? key
+                : key.substring(0, CHARS_MAX) + " " + Sha256.hex(key.substring(CHARS_MAX));
+    }
+
+    /** Whether {@link #bounded} may have shortened the key. */
+    static boolean isShortened(String key) {
+        return key.length() > CHARS_MAX;
+    }
+}

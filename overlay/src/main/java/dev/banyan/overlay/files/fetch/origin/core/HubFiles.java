@@ -1,0 +1,82 @@
+package dev.banyan.overlay.files.fetch.origin.core;
+
+import dev.banyan.overlay.base.digest.Sha256;
+import dev.banyan.overlay.net.url.HttpUrl;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Recognizes the files of a Hugging Face Hub, whose responses name their content independently of the requested revision. */
+public final class HubFiles {
+    private static final Pattern PATH = Pattern.compile("(/.+?/resolve/)(?!refs/|resolve/)([^/]+)(/.+)");
+    private static final Pattern GIT_NAME = Pattern.compile("[0-9a-f]{40}");
+    private static final Pattern SHA_256 = Pattern.compile("[0-9a-f]{64}");
+
+    private HubFiles() {}
+
+    /** Returns whether the URL has the form of a hub's file. */
+    public static boolean isAt(HttpUrl url) {
+        return PATH.matcher(url.path()).matches();
+    }
+
+    /** Returns whether the URL names a file of a commit, which never changes. */
+    public static boolean isAtCommit(HttpUrl url) {
+        return commitOf(url).isPresent();
+    }
+
+    /** Returns the commit that the URL of a file names. */
+    public static Optional<String> commitOf(HttpUrl url) {
+        Matcher path = PATH.matcher(url.path());
+        return path.matches() ? Optional.of(path.group(2)).filter(GIT_NAME.asMatchPredicate()) : Optional.empty();
+    }
+
+    /** Returns whether the requested server has responded as a hub, which authorizes HEAD like GET. */
+    public static boolean isDescribed(OriginRequest request, List<ResponseHead> responses) {
+        return responses.stream().anyMatch(response -> commit(request, response).isPresent());
+    }
+
+    /** Returns the same request for the resolved commit and with the digest, if the hub has redirected it to large file storage. */
+    public static Optional<OriginRequest> linked(OriginRequest request, List<ResponseHead> responses) {
+        return responses.stream()
+                .flatMap(response -> commit(request, response)
+                        .flatMap(commit -> tag(response, "X-Linked-Etag", SHA_256)
+                                .map(hex -> new OriginRequest(
+                                        at(request.url(), commit),
+                                        request.headers(),
+                                        Optional.of(Sha256.PREFIX + hex))))
+                        .stream())
+                .findFirst()
+                .filter(linked ->
+                        request.digest().isEmpty() && responses.stream().allMatch(HubFiles::mayBeStored));
+    }
+
+    /** Returns the validator of a file that is stored in Git: the name of its blob, which holds for every revision. */
+    static Optional<Validator> blob(OriginRequest request, ResponseHead response) {
+        return commit(request, response)
+                .filter(commit -> mayBeStored(response))
+                .flatMap(commit -> tag(response, "ETag", GIT_NAME))
+                .map(hex -> new Validator(Optional.of('"' + hex + '"'), Optional.empty()));
+    }
+
+    /** Returns the URL of a file with another revision. */
+    static HttpUrl at(HttpUrl url, String revision) {
+        String path = PATH.matcher(url.path()).replaceFirst("$1" + revision + "$3");
+        return new HttpUrl(url.scheme(), url.userInfo(), url.host(), url.port(), path, url.query());
+    }
+
+    /** {@code private} is no obstacle: all clients get the same bytes, and the hub authorizes each of them. */
+    private static boolean mayBeStored(ResponseHead response) {
+        return response.header("Location").isPresent()
+                || !response.elements("Cache-Control").contains("no-store");
+    }
+
+    private static Optional<String> commit(OriginRequest request, ResponseHead response) {
+        return tag(response, "X-Repo-Commit", GIT_NAME)
+                .filter(commit -> isAt(request.url()) && request.url().sharesCredentialsWith(response.url()));
+    }
+
+    private static Optional<String> tag(ResponseHead response, String header, Pattern form) {
+        return response.header(header).map(tag -> tag.replaceAll("^W/|\"", "")).filter(form.asMatchPredicate());
+    }
+}

@@ -1,0 +1,43 @@
+package dev.banyan.overlay.files.fetch.origin.core;
+
+/**
+ * Decides which downloads use parallel range requests, and how large the ranges are.
+ *
+ * @param connections per download; 1 to {@link #CONNECTIONS_MAX}, where 1 disables range requests
+ * @param withCredentials whether clients' credentials are known to outlast their downloads
+ * @param thresholdBytes smaller downloads use one connection; positive
+ */
+public record RangeRules(int connections, boolean withCredentials, long thresholdBytes) {
+    /** For one download, and for all parallel downloads of a node. */
+    public static final int CONNECTIONS_MAX = 16;
+
+    /** Each connection buffers one range on the heap. */
+    public static final int RANGE_BYTES_MAX = 8 << 20;
+
+    /** Members receive the content in order, so ranges that are buffered delay them. This limits the delay to 1/16 of the download. */
+    private static final int RANGES_PER_CONNECTION_MIN = 16;
+
+    /** Each segment allocates its own buffers, so each of them should serve several ranges. */
+    private static final int SEGMENT_RANGES_PER_CONNECTION = 4;
+
+    private static final int SEGMENT_RANGE_BYTES_MIN = 256 << 10;
+
+    /** Returns whether to download the last {@code remainingBytes} of the content in parallel. */
+    public boolean applyTo(OriginRequest request, Representation content, long remainingBytes) {
+        // Origins check credentials when a request starts. One long response outlives a token; a series may not.
+        return remainingBytes >= thresholdBytes
+                && content.identity().isPresent()
+                && connections > 1
+                && (withCredentials || Credentials.areAbsent(request.url(), request.headers()));
+    }
+
+    /** Returns the size of a range, from 1 to {@link #RANGE_BYTES_MAX}. */
+    public int rangeBytes(long remainingBytes) {
+        return (int) Math.max(1, Math.min(RANGE_BYTES_MAX, remainingBytes / connections / RANGES_PER_CONNECTION_MIN));
+    }
+
+    /** Returns the maximum size of a range within a segment. */
+    public int segmentRangeBytes(int segmentBytes) {
+        return Math.max(SEGMENT_RANGE_BYTES_MIN, segmentBytes / connections / SEGMENT_RANGES_PER_CONNECTION);
+    }
+}

@@ -1,0 +1,79 @@
+package dev.banyan.overlay.files.fetch.origin.core;
+
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * What a response proves about its content. Holds no secrets.
+ *
+ * @param length of the whole content in bytes; empty if the origin does not state it
+ * @param identity identifies the bytes; empty if nothing in the response does
+ * @param restriction why the content must not be cached or given to other clients; empty if it may. Always present if length or identity is
+ *     empty
+ * @param formerKey the cache key that earlier releases derive from the same response; empty if it is the same
+ */
+public record Representation(
+        OptionalLong length, Optional<Identity> identity, Optional<String> restriction, Optional<String> formerKey) {
+    /** The restriction of content that has no other one. */
+    static final String UNKNOWN_LENGTH = "the origin does not state its length";
+
+    /** Identifies bytes, together with their length. */
+    public sealed interface Identity {}
+
+    /** The digest that the client requires: {@code sha256:} and 64 hexadecimal digits */
+    public record ByDigest(String digest) implements Identity {}
+
+    /**
+     * A strong validator, and what it applies to.
+     *
+     * @param address of the requested resource, as {@link SharingRules#address} gives it
+     * @param variant a hash of the redirect target and of the request headers that select the content; empty if there are none
+     */
+    public record ByValidator(String address, Validator validator, String variant) implements Identity {}
+
+    /** Without a former key. */
+    public Representation(OptionalLong length, Optional<Identity> identity, Optional<String> restriction) {
+        this(length, identity, restriction, Optional.empty());
+    }
+
+    /** The same content, of known length, under an identity that more requests share. */
+    public Representation renamed(Identity other) {
+        return new Representation(length, Optional.of(other), Optional.empty(), cacheKey());
+    }
+
+    /** The digest that the content must have; empty if the client gave none. */
+    public Optional<String> digest() {
+        return identity.filter(ByDigest.class::isInstance).map(known -> ((ByDigest) known).digest());
+    }
+
+    /** The strong validator, if that identifies the content. */
+    Optional<Validator> validator() {
+        return identity.filter(ByValidator.class::isInstance).map(known -> ((ByValidator) known).validator());
+    }
+
+    /** A text that is equal only for equal bytes; empty if nothing identifies them. */
+    public Optional<String> version() {
+        return identity.map(known -> known instanceof ByValidator byValidator
+                ? CacheKeys.of(byValidator, length.orElse(-1))
+                : ((ByDigest) known).digest());
+    }
+
+    /** The name of the content in caches and between members; empty if it must not be shared. */
+    public Optional<String> cacheKey() {
+        return restriction.isPresent() ? Optional.empty() : version();
+    }
+
+    /** The cache key of content that lacks only a length, and can be shared once it is complete; otherwise empty. */
+    public Optional<String> unsizedKey() {
+        return restriction
+                .filter(UNKNOWN_LENGTH::equals)
+                .flatMap(reason -> version())
+                .map(CacheKeys.UNSIZED::concat);
+    }
+
+    /** Whether the other provably has the same bytes, so that their parts may be combined (RFC 9110, 15.3.7.3). */
+    public boolean isSameAs(Representation other) {
+        boolean lengthsAgree = length.isEmpty() || other.length.isEmpty() || length.equals(other.length);
+        return identity.isPresent() && identity.equals(other.identity) && lengthsAgree;
+    }
+}

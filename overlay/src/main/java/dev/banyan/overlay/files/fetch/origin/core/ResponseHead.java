@@ -1,0 +1,185 @@
+package dev.banyan.overlay.files.fetch.origin.core;
+
+import dev.banyan.overlay.net.url.HttpUrl;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The status and headers of a response.
+ *
+ * @param url that answered, after redirects
+ * @param headers all lines of each header; looked up without regard to case
+ * @param sent the client's headers, credentials and cookies that were sent to {@code url}; looked up without regard to case
+ */
+public record ResponseHead(HttpUrl url, int status, Map<String, List<String>> headers, Map<String, String> sent) {
+    public static final int OK = 200;
+    public static final int PARTIAL_CONTENT = 206;
+    public static final int NOT_MODIFIED = 304;
+    public static final int RANGE_NOT_SATISFIABLE = 416;
+    public static final int TOO_MANY_REQUESTS = 429;
+    public static final int SERVER_ERROR = 500;
+
+    private static final int NON_AUTHORITATIVE = 203;
+    private static final int REQUEST_TIMEOUT = 408;
+    private static final Pattern NUMBER = Pattern.compile("\\d{1,18}");
+    private static final Pattern CONTENT_RANGE =
+            Pattern.compile("(?i)bytes[ =]\\s*(?<first>\\d{1,18})-(?<last>\\d{1,18})/(?:(?<total>\\d{1,18})|\\*)");
+
+    private static final Pattern NEXT_PAGE = Pattern.compile("<([^>]*)>[^<]*?;\\s*rel=\"?next\\b");
+    private static final Pattern RFC_850_DATE = Pattern.compile("^(\\d\\d)-(\\w{3})-(\\d\\d) ");
+    private static final Pattern ASCTIME_DATE = Pattern.compile("^\\w{3} (\\w{3}) +(\\d\\d?) (\\S+) (\\d{4})$");
+
+    /** Earlier two-digit years are in the 21st century. */
+    private static final int EPOCH_YEAR = 70;
+
+    public ResponseHead {
+        headers = caseless(headers);
+        sent = caseless(sent);
+    }
+
+    static <T> Map<String, T> caseless(Map<String, T> values) {
+        TreeMap<String, T> sorted = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        sorted.putAll(values);
+        return Collections.unmodifiableMap(sorted);
+    }
+
+    /** All lines of a header. */
+    public List<String> lines(String name) {
+        return headers.getOrDefault(name, List.of());
+    }
+
+    /** The first line of a header, unless it is blank. */
+    public Optional<String> header(String name) {
+        return lines(name).stream().findFirst().map(String::strip).filter(value -> !value.isEmpty());
+    }
+
+    /** The elements of a comma-separated header over all its lines, in lower case. */
+    public List<String> elements(String name) {
+        return lines(name).stream()
+                .flatMap(line -> Arrays.stream(line.split(",", -1)))
+                .map(element -> element.strip().toLowerCase(Locale.ROOT))
+                .filter(element -> !element.isEmpty())
+                .toList();
+    }
+
+    /** A header that holds an HTTP date; empty if it is absent or malformed. */
+    public Optional<Instant> date(String name) {
+        return header(name).flatMap(ResponseHead::parseDate);
+    }
+
+    /** Parses an HTTP date; empty if it is malformed. */
+    public static Optional<Instant> parseDate(String text) {
+        try {
+            // Without the day of the week, which servers get wrong and nothing depends on.
+            String date =
+                    inCurrentDateFormat(text.substring(text.indexOf(',') + 1).strip());
+            return Optional.of(OffsetDateTime.parse(date, DateTimeFormatter.RFC_1123_DATE_TIME)
+                    .toInstant());
+        } catch (DateTimeParseException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Translates the two obsolete formats of RFC 9110, 5.6.7. */
+    private static String inCurrentDateFormat(String text) {
+        return RFC_850_DATE
+                .matcher(ASCTIME_DATE.matcher(text).replaceFirst("$2 $1 $4 $3 GMT"))
+                .replaceFirst(date -> Integer.parseInt(date.group(3)) < EPOCH_YEAR ? "$1 $2 20$3 " : "$1 $2 19$3 ");
+    }
+
+    /** The target of the link to the next page in the lines of a {@code Link} header (RFC 8288). */
+    public static Optional<String> nextPage(List<String> links) {
+        return NEXT_PAGE.matcher(String.join(", ", links)).results().findFirst().map(link -> link.group(1));
+    }
+
+    /** Whether the body is the whole representation. */
+    public boolean isWhole() {
+        return status == OK || status == NON_AUTHORITATIVE;
+    }
+
+    /** Whether the status reports a failure that may pass: a timeout, rate limiting or a server error. */
+    public static boolean isTransient(int status) {
+        return status == REQUEST_TIMEOUT || status == TOO_MANY_REQUESTS || status >= SERVER_ERROR;
+    }
+
+    /** The length of the body in bytes; empty if the response does not state it. */
+    public OptionalLong contentLength() {
+        Optional<String> length = header("Content-Length").filter(NUMBER.asMatchPredicate());
+        return length.isEmpty() || header("Transfer-Encoding").isPresent()
+                ? OptionalLong.empty()
+                : OptionalLong.of(Long.parseLong(length.get()));
+    }
+
+    /** The length of the whole representation in bytes; empty if the response does not state it. */
+    OptionalLong totalLength() {
+        return status == PARTIAL_CONTENT ? contentRange("total") : contentLength();
+    }
+
+    /** The offset of the body in the representation; empty for a partial response with a malformed range. */
+    public OptionalLong firstByte() {
+        return status == PARTIAL_CONTENT ? contentRange("first") : OptionalLong.of(0);
+    }
+
+    /** The offset of the last byte of a partial response; empty if its range is malformed. */
+    OptionalLong lastByte() {
+        return contentRange("last");
+    }
+
+    private OptionalLong contentRange(String group) {
+        Matcher range = CONTENT_RANGE.matcher(header("Content-Range").orElse(""));
+        return range.matches() && range.group(group) != null
+                ? OptionalLong.of(Long.parseLong(range.group(group)))
+                : OptionalLong.empty();
+    }
+
+    /** The wait that {@code Retry-After} requests. A date is compared with the response's {@code Date}, else with {@code now}. */
+    public Optional<Duration> retryAfter(Instant now) {
+        return header("Retry-After")
+                .filter(value -> value.matches("\\d{1,9}"))
+                .map(seconds -> Duration.ofSeconds(Long.parseLong(seconds)))
+                .or(() -> date("Retry-After")
+                        .map(until -> Duration.between(date("Date").orElse(now), until))
+                        .map(wait -> wait.isNegative() ? Duration.ZERO : wait));
+    }
+
+    /** These headers with another status. */
+    public ResponseHead withStatus(int other) {
+        return new ResponseHead(url, other, headers, sent);
+    }
+
+    /** This response as one to a request with {@code Range}: some servers send the range with status 200. */
+    public ResponseHead toRangeRequest() {
+        return isWhole() && header("Content-Range").isPresent() ? withStatus(PARTIAL_CONTENT) : this;
+    }
+
+    /** This response with the header values of a 304 that confirmed it (RFC 9111, 3.2). */
+    ResponseHead updatedBy(ResponseHead notModified) {
+        TreeMap<String, List<String>> updated = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        updated.putAll(headers);
+        notModified.headers.forEach((name, lines) -> {
+            if (!name.equalsIgnoreCase("Content-Length") && !name.equalsIgnoreCase("Transfer-Encoding")) {
+                updated.put(name, lines);
+            }
+        });
+        return new ResponseHead(notModified.url, status, updated, notModified.sent);
+    }
+
+    /** Status and URL, without secrets. */
+    @Override
+    public String toString() {
+        return status + " from " + url;
+    }
+}

@@ -1,0 +1,271 @@
+package dev.banyan.overlay.files.fetch.origin.core;
+
+import dev.banyan.overlay.base.digest.Sha256;
+import dev.banyan.overlay.net.url.HttpUrl;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.StringJoiner;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+
+/**
+ * Decides which responses may be shared between clients and members, under which cache key, and which may continue a partial download.
+ *
+ * <p>Content is shared only if it is provably the same: it has the digest that the client requires, or the same strong validator for the same
+ * resource and variant. Each client's request is still sent to the origin; the response to that request names the key.
+ *
+ * @param signatures query parameters that do not select content
+ */
+public record SharingRules(SignatureParameters signatures) {
+    private static final String QUERY_HASH = "?#";
+    private static final int QUERY_HASH_CHARS = 32;
+    private static final Pattern PASSWORD_PARAMETER = Pattern.compile("(?i)(^|&)(pass(word|wd)?|pwd)=");
+
+    /** What a successful response (200 or 206) proves about the content. */
+    public Representation describe(OriginRequest request, ResponseHead response) {
+        Representation found = describeAny(request, response);
+        return HubFiles.blob(request, response)
+                .filter(blob -> request.digest().isEmpty() && isPlain(request, response))
+                .map(blob -> new Representation.ByValidator(address(HubFiles.at(request.url(), "-")), blob, ""))
+                .map(found::renamed)
+                .orElse(found);
+    }
+
+    /** Whether the response describes the whole content with its length, and without an encoding. */
+    public static boolean isPlain(OriginRequest request, ResponseHead response) {
+        return !request.isConditional()
+                && response.totalLength().isPresent()
+                && encodings(response).isEmpty();
+    }
+
+    private Representation describeAny(OriginRequest request, ResponseHead response) {
+        OptionalLong length = request.isConditional() ? response.contentLength() : response.totalLength();
+        Optional<String> unknownLength =
+                length.isPresent() ? Optional.empty() : Optional.of(unknownLength(request, response));
+        if (request.isConditional()) {
+            return unidentified(length, "the request has a Range header or a precondition");
+        }
+        if (request.digest().isPresent()) {
+            // The client could not know the digest of content that was made for somebody else.
+            Optional<String> encoded = encodings(response).isEmpty()
+                    ? Optional.empty()
+                    : Optional.of("the origin sends it with a Content-Encoding, to which the digest may not refer");
+            return new Representation(
+                    length, request.digest().map(Representation.ByDigest::new), encoded.or(() -> unknownLength));
+        }
+        if (response.elements("Vary").contains("*")) {
+            return unidentified(length, "the origin marks it 'Vary: *'");
+        }
+        Optional<String> forbidden = forbiddingDirective(response);
+        Optional<Validator> validator = Validator.of(response);
+        if (validator.isEmpty()) {
+            return unidentified(
+                    length,
+                    unknownLength
+                            .or(() -> forbidden)
+                            .orElse("the origin sends neither a strong ETag nor a reliable Last-Modified date"));
+        }
+        TreeMap<String, String> selectors = selectors(request, response, validator.get(), forbidden.isPresent());
+        // Members could guess a password from its hash in the key.
+        boolean hasPassword = selectors.getOrDefault("authorization", "").regionMatches(true, 0, "Basic ", 0, 6)
+                || request.url()
+                        .query()
+                        .filter(PASSWORD_PARAMETER.asPredicate())
+                        .isPresent();
+        return new Representation(
+                length,
+                Optional.of(new Representation.ByValidator(
+                        address(request.url()), validator.get(), hash(request, selectors))),
+                forbidden
+                        .or(() -> Optional.of("it depends on a password").filter(reason -> hasPassword))
+                        .or(() -> unknownLength),
+                formerKey(request, response, validator.get(), selectors));
+    }
+
+    /** Earlier releases have one key for each server of a redirector. */
+    private Optional<String> formerKey(
+            OriginRequest request, ResponseHead response, Validator validator, TreeMap<String, String> selectors) {
+        TreeMap<String, String> former = new TreeMap<>(selectors);
+        former.replace(":target", address(response.url()));
+        return validator.isContentHash() || former.equals(selectors)
+                ? Optional.empty()
+                : Optional.of(CacheKeys.of(
+                        new Representation.ByValidator(address(request.url()), validator, hash(request, former)),
+                        response.totalLength().orElse(-1)));
+    }
+
+    /** A body that ends with its connection cannot be told from a truncated one, except by a digest. */
+    private static String unknownLength(OriginRequest request, ResponseHead response) {
+        boolean hasEnd = request.digest().isPresent()
+                || response.elements("Transfer-Encoding").contains("chunked");
+        return Representation.UNKNOWN_LENGTH + (hasEnd ? "" : " or mark its end");
+    }
+
+    private static String hash(OriginRequest request, TreeMap<String, String> selectors) {
+        StringJoiner lines = new StringJoiner("\n").add(request.url().toString());
+        selectors.forEach((name, value) -> lines.add(name + ": " + value));
+        return selectors.isEmpty() ? "" : Sha256.hex(lines.toString());
+    }
+
+    private static Representation unidentified(OptionalLong length, String reason) {
+        return new Representation(length, Optional.empty(), Optional.of(reason));
+    }
+
+    /** RFC 9111, 5.2.2.5 and 5.2.2.7. A {@code private} that lists header fields does not concern the body, but few caches rely on that. */
+    private static Optional<String> forbiddingDirective(ResponseHead response) {
+        if (isPrivateByDefault(response)) {
+            return Optional.empty();
+        }
+        return response.elements("Cache-Control").stream()
+                .map(directive -> directive.split("=", 2)[0].strip())
+                .filter(name -> name.equals("private") || name.equals("no-store"))
+                .findFirst()
+                .map(name -> "the origin marks it 'Cache-Control: " + name + "'");
+    }
+
+    /**
+     * Google Cloud Storage marks every object that is not public in this way. All authorized clients get the same bytes, as from other object
+     * stores, and each one is checked at the origin.
+     */
+    private static boolean isPrivateByDefault(ResponseHead response) {
+        return response.header("x-goog-generation").isPresent()
+                && response.elements("Cache-Control").equals(List.of("private", "max-age=0"))
+                && Validator.of(response).filter(known -> !known.isDate()).isPresent();
+    }
+
+    private static List<String> encodings(ResponseHead response) {
+        return response.elements("Content-Encoding").stream()
+                .filter(encoding -> !encoding.equals("identity"))
+                .toList();
+    }
+
+    /** Everything besides URL and validator that selects the bytes. */
+    private TreeMap<String, String> selectors(
+            OriginRequest request, ResponseHead response, Validator validator, boolean isPrivate) {
+        TreeMap<String, String> selectors = new TreeMap<>();
+        // A validator holds for one resource only, and a redirect leads to another.
+        if (!address(response.url()).equals(address(request.url()))) {
+            selectors.put(":target", target(request, response, validator));
+        }
+        List<String> encodings = encodings(response);
+        if (!encodings.isEmpty()) {
+            selectors.put(":encoding", String.join(",", encodings));
+        }
+        // RFC 9111, 3.5: responses for different users can have the same date without saying that they vary.
+        boolean allHeadersSelect = isPrivate || validator.isDate();
+        if (isPrivate) {
+            selectors.put(":private", "");
+        }
+        if (allHeadersSelect && isSigned(request.url())) {
+            selectors.put(":query", request.url().query().orElseThrow());
+        }
+        List<String> varies = response.elements("Vary");
+        response.sent().forEach((name, value) -> {
+            String field = name.toLowerCase(Locale.ROOT);
+            if (allHeadersSelect || varies.contains(field)) {
+                selectors.put(field, value);
+            }
+        });
+        return selectors;
+    }
+
+    /**
+     * The part of a redirect's target that selects the bytes. The public servers of a redirector count as servers behind one name if they also
+     * agree on path and date. With credentials, the host could stand for a tenant.
+     */
+    private String target(OriginRequest request, ResponseHead response, Validator validator) {
+        HttpUrl target = response.url();
+        if (validator.isContentHash()) {
+            return target.path();
+        }
+        boolean isPublicReplica = !request.url().sharesCredentialsWith(target)
+                && Credentials.areAbsent(request.url(), request.headers())
+                && Credentials.areAbsent(target, response.sent())
+                && Validator.hasStrongDate(response);
+        return isPublicReplica
+                ? target.scheme() + " " + target.path() + " "
+                        + response.date("Last-Modified").orElseThrow()
+                : address(target);
+    }
+
+    /** The URL as cache keys have it: without credentials and signature, and with a hash in place of the remaining query. */
+    public String address(HttpUrl url) {
+        String query = url.query().map(signatures::strip).orElse("");
+        return url
+                + (query.isEmpty()
+                        ? ""
+                        : QUERY_HASH + Sha256.hex(url + "?" + query).substring(0, QUERY_HASH_CHARS));
+    }
+
+    /** Whether the URL carries a signature, which origins refuse to accept together with other credentials. */
+    public boolean isSigned(HttpUrl url) {
+        return url.query()
+                .filter(query -> !signatures.strip(query).equals(query))
+                .isPresent();
+    }
+
+    /** The current key of content that an earlier release cached under a key with the query in clear text. Other keys are unchanged. */
+    public String upgradeKey(String key) {
+        String[] parts = key.split(" ", 2);
+        if (!key.startsWith("http") || parts.length < 2 || parts[0].contains(QUERY_HASH)) {
+            return key;
+        }
+        try {
+            return CacheKeys.isShortened(key)
+                    ? obscured(key)
+                    : CacheKeys.bounded(address(HttpUrl.parse(parts[0])) + " " + parts[1]);
+        } catch (IllegalArgumentException e) {
+            return obscured(key);
+        }
+    }
+
+    /** For a key that cannot be translated: no request will match the result, but it shows no query. */
+    private static String obscured(String key) {
+        int query = key.indexOf('?');
+        return query < 0 ? key : key.substring(0, query) + QUERY_HASH + " " + Sha256.hex(key);
+    }
+
+    /**
+     * The headers of the GET that checks a request without downloading the content. HEAD alone is not enough: origins authorize it differently,
+     * and omit or misreport headers in the response.
+     *
+     * @param head the response to HEAD, if it succeeded
+     */
+    public static Map<String, String> probeHeaders(Optional<ResponseHead> head) {
+        TreeMap<String, String> headers = new TreeMap<>();
+        headers.put("Range", "bytes=0-0");
+        // An origin that ignores ranges would otherwise start to send everything.
+        head.flatMap(Validator::of)
+                .map(Validator::ifUnchanged)
+                .ifPresent(condition -> headers.put(condition.getKey(), condition.getValue()));
+        return headers;
+    }
+
+    /** What HEAD reported, if a 304 to the probe confirms it for the same resource and validator; empty otherwise. */
+    public Optional<Representation> confirm(OriginRequest request, ResponseHead head, ResponseHead notModified) {
+        ResponseHead confirmed = head.updatedBy(notModified);
+        boolean isSameResource = address(head.url()).equals(address(notModified.url()));
+        boolean isSameVersion = Validator.of(confirmed).equals(Validator.of(head));
+        return isSameResource && isSameVersion ? Optional.of(describe(request, confirmed)) : Optional.empty();
+    }
+
+    /** The headers that request content from an offset on; none for offset 0. */
+    public static Map<String, String> resumeHeaders(Representation content, long offset) {
+        return offset > 0 ? conditionalRange(content, offset + "-") : new TreeMap<>();
+    }
+
+    /** The headers that request a positive number of bytes at an offset. */
+    public static Map<String, String> rangeHeaders(Representation content, long offset, int bytes) {
+        return conditionalRange(content, offset + "-" + (offset + bytes - 1));
+    }
+
+    private static Map<String, String> conditionalRange(Representation content, String range) {
+        TreeMap<String, String> headers = new TreeMap<>();
+        headers.put("Range", "bytes=" + range);
+        content.validator().flatMap(Validator::ifRange).ifPresent(value -> headers.put("If-Range", value));
+        return headers;
+    }
+}

@@ -1,0 +1,77 @@
+package dev.banyan.overlay.files.fetch.origin.core;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * A strong validator (RFC 9110, 8.8.1): two responses for one resource that have the same one have the same bytes.
+ *
+ * @param entityTag the {@code ETag}, strong or weak
+ * @param modified {@code Last-Modified}; present only if there is no strong entity tag, and the date is strong
+ */
+public record Validator(Optional<String> entityTag, Optional<String> modified) {
+    /** Reproducible builds stamp every version with one date: 1970 (Nix), 1980 (ZIP), 1985 (npm), or one of Bazel's two. */
+    private static final Instant FIRST_REAL_DATE = Instant.parse("1991-01-01T00:00:00Z");
+
+    private static final List<Instant> FIXED_DATES =
+            List.of(Instant.parse("2000-01-01T00:00:00Z"), Instant.parse("2010-01-01T00:00:00Z"));
+
+    /** At least 128 bits in hexadecimal, as object stores derive from the content; S3 appends the number of parts. */
+    private static final Pattern CONTENT_HASH = Pattern.compile("\"?(sha\\d+[:-])?\\p{XDigit}{32,}(-\\d+)?\"?");
+
+    /** The strong validator of a response; empty if it has none. */
+    static Optional<Validator> of(ResponseHead response) {
+        Optional<String> tag = response.header("ETag").filter(value -> !value.equals("\"\""));
+        if (tag.isPresent() && !tag.get().regionMatches(true, 0, "W/", 0, 2)) {
+            return Optional.of(new Validator(tag, Optional.empty()));
+        }
+        return hasStrongDate(response)
+                ? Optional.of(new Validator(tag, response.header("Last-Modified")))
+                : Optional.empty();
+    }
+
+    /** RFC 9110, 8.8.2.2: a file can change twice within the second of its date, so that second must be over. */
+    static boolean hasStrongDate(ResponseHead response) {
+        Optional<Instant> now = response.date("Date");
+        return response.date("Last-Modified")
+                .filter(date -> !date.isBefore(FIRST_REAL_DATE) && !FIXED_DATES.contains(date))
+                .filter(date -> now.isPresent() && now.get().isAfter(date))
+                .isPresent();
+    }
+
+    /** Whether it is a date, which unlike an entity tag does not distinguish the variants of a resource. */
+    boolean isDate() {
+        return modified.isPresent();
+    }
+
+    /** Whether it is a hash, which identifies the bytes on every server that has them. */
+    boolean isContentHash() {
+        return !isDate() && entityTag.filter(CONTENT_HASH.asMatchPredicate()).isPresent();
+    }
+
+    /** The value for {@code If-Range}. Empty beside a weak entity tag, which rules out both (RFC 9110, 13.1.5). */
+    Optional<String> ifRange() {
+        if (isDate()) {
+            return entityTag.isPresent() ? Optional.empty() : modified;
+        }
+        return entityTag;
+    }
+
+    /** The header that makes the origin answer 304 if the content is unchanged. */
+    Map.Entry<String, String> ifUnchanged() {
+        return entityTag
+                .map(tag -> Map.entry("If-None-Match", tag))
+                .orElseGet(() -> Map.entry("If-Modified-Since", modified.orElseThrow()));
+    }
+
+    /** Its part of a cache key. */
+    String text() {
+        Optional<String> tag = entityTag.map(value -> "etag " + value);
+        return modified.map(
+                        date -> "modified " + date + tag.map(weak -> " " + weak).orElse(""))
+                .orElseGet(tag::orElseThrow);
+    }
+}

@@ -1,0 +1,72 @@
+package dev.banyan.overlay.files.hook;
+
+import dev.banyan.overlay.engine.bulk.transfer.HookRun;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Consumer;
+
+/** Runs the health checks and lifecycle hooks of deployments, which bypass the {@link HookQueue}. Thread-safe; no method blocks. */
+public final class DeploymentPrograms {
+    private final HookRecords records;
+    private final HookThreads threads;
+    private final HookLauncher launcher;
+
+    DeploymentPrograms(HookRecords records, HookThreads threads, HookLauncher launcher) {
+        this.records = records;
+        this.threads = threads;
+        this.launcher = launcher;
+    }
+
+    /**
+     * Runs a health check once.
+     *
+     * @param listener receives the result, unless the node stops first; must not block
+     */
+    public void check(Invocation invocation, Consumer<HookRun> listener) {
+        runBriefly(HookProcess.Role.HEALTH_CHECK, invocation, listener);
+    }
+
+    /** Runs the program whose output accompanies a failure, with the time limit of a health check. The result is reported as for {@link #check}. */
+    public void explain(Invocation invocation, Consumer<HookRun> listener) {
+        runBriefly(HookProcess.Role.FAILURE_OUTPUT, invocation, listener);
+    }
+
+    private void runBriefly(HookProcess.Role role, Invocation invocation, Consumer<HookRun> listener) {
+        threads.forDeployments()
+                .execute(() ->
+                        runOnce(role, invocation, UUID.randomUUID().toString()).ifPresent(listener));
+    }
+
+    /** Runs a lifecycle hook. If the node dies, its next start ends the hook. The result is reported as for {@link #check}. */
+    public void runLifecycle(Invocation invocation, Consumer<HookRun> listener) {
+        String run = UUID.randomUUID().toString();
+        HookRecord record = new HookRecord(
+                HookRecord.FORMAT,
+                invocation.target.toString(),
+                HookRecord.DEPLOYMENT + run,
+                invocation.source,
+                invocation.version,
+                0,
+                false,
+                run,
+                Optional.empty());
+        // Through the scheduler, which ends the hooks of the previous start first.
+        threads.schedule(() -> threads.forDeployments().execute(() -> {
+            records.writeIfPossible(record);
+            runOnce(HookProcess.Role.HOOK, invocation, run).ifPresent(result -> {
+                records.remove(record);
+                listener.accept(result);
+            });
+        }));
+    }
+
+    private Optional<HookRun> runOnce(HookProcess.Role role, Invocation invocation, String run) {
+        try {
+            return launcher.run(role, invocation, run);
+        } catch (IOException e) {
+            return Optional.of(HookRun.failed("it did not run: " + e, List.of()));
+        }
+    }
+}

@@ -1,0 +1,98 @@
+package dev.banyan.overlay.files.hook;
+
+import dev.banyan.overlay.base.digest.Sha256;
+import dev.banyan.overlay.engine.bulk.transfer.HookRun;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Runs hooks and health checks as processes, and ends them when the node stops. Thread-safe. */
+final class HookLauncher {
+    /** The time limit for one run of a health check. */
+    private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(10);
+
+    private final Duration hookTimeout;
+    private final Set<HookProcess> running = ConcurrentHashMap.newKeySet();
+    private volatile boolean stopping;
+    private volatile boolean abandoned;
+
+    HookLauncher(Duration hookTimeout) {
+        this.hookTimeout = hookTimeout;
+    }
+
+    /**
+     * Runs a program and waits for it.
+     *
+     * @param run a unique ID, by which the next start of the node finds leftover processes
+     * @return empty if the node stops first
+     * @throws IOException if the received file cannot be read to compute its digest
+     */
+    Optional<HookRun> run(HookProcess.Role role, Invocation invocation, String run) throws IOException {
+        Duration timeout = role == HookProcess.Role.HOOK ? hookTimeout : CHECK_TIMEOUT;
+        HookProcess process = new HookProcess(
+                role, invocation.program, environment(invocation, run), timeout, invocation::isCancelled);
+        running.add(process);
+        if (stopping) {
+            process.stop();
+        }
+        try {
+            return process.run();
+        } finally {
+            invocation.ended(process.output());
+            running.remove(process);
+        }
+    }
+
+    private static Map<String, String> environment(Invocation invocation, String run) throws IOException {
+        Map<String, String> variables = new HashMap<>();
+        variables.put("BANYAN_NAME", String.valueOf(invocation.target.getFileName()));
+        variables.put("BANYAN_PATH", invocation.target.toString());
+        variables.put("BANYAN_DIGEST", invocation.version.isEmpty() ? digest(invocation.target) : invocation.version);
+        variables.put("BANYAN_SOURCE", invocation.source);
+        variables.put(HookProcesses.VARIABLE, run);
+        variables.putAll(invocation.variables);
+        return variables;
+    }
+
+    /** As {@code sha256sum} prints it. */
+    private static String digest(Path file) throws IOException {
+        MessageDigest digest = Sha256.create();
+        try (InputStream in = Files.newInputStream(file);
+                OutputStream out = new DigestOutputStream(OutputStream.nullOutputStream(), digest)) {
+            in.transferTo(out);
+        }
+        return HexFormat.of().formatHex(digest.digest());
+    }
+
+    /** Terminates the running programs, and prevents further runs. */
+    void stop() {
+        stopping = true;
+        running.forEach(HookProcess::stop);
+    }
+
+    /** Prevents further runs, and leaves the running programs alive, as a crash would. */
+    void abandon() {
+        abandoned = true;
+        stopping = true;
+        running.forEach(HookProcess::abandon);
+    }
+
+    boolean isStopping() {
+        return stopping;
+    }
+
+    boolean isAbandoned() {
+        return abandoned;
+    }
+}

@@ -1,0 +1,162 @@
+package dev.banyan.overlay.files.hook;
+
+import dev.banyan.overlay.base.platform.Programs;
+import dev.banyan.overlay.engine.bulk.transfer.HookRun;
+import dev.banyan.tree.config.Durations;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+
+/** One run of the operator's program, on the thread that waits for it. */
+final class HookProcess {
+    private static final long LOOK_EVERY_MILLIS = 20;
+    private static final int PART_BYTES = 16 * 1024;
+    /** Of what is there when the program has ended: another one that it has left may go on writing. */
+    private static final int REST_PARTS_MAX = 64;
+
+    /** The kinds of program, as messages name them. */
+    enum Role {
+        HOOK("the hook", " (banyan.receive.hook-timeout)"),
+        HEALTH_CHECK("the health check", ""),
+        FAILURE_OUTPUT("the program", "");
+
+        private final String text;
+        private final String timeoutSetting;
+
+        Role(String text, String timeoutSetting) {
+            this.text = text;
+            this.timeoutSetting = timeoutSetting;
+        }
+    }
+
+    private final Role role;
+    private final Invocation.Program program;
+    private final Map<String, String> environment;
+    private final Duration timeout;
+    private final BooleanSupplier cancelled;
+    private final LastLines output = new LastLines();
+    private volatile boolean stopped;
+    private volatile boolean abandoned;
+
+    /** @param environment besides that of the node; has {@link HookProcesses#VARIABLE} */
+    HookProcess(
+            Role role,
+            Invocation.Program program,
+            Map<String, String> environment,
+            Duration timeout,
+            BooleanSupplier cancelled) {
+        this.role = role;
+        this.program = program;
+        this.environment = environment;
+        this.timeout = timeout;
+        this.cancelled = cancelled;
+    }
+
+    /** Ends the program and all that it has started, soon. Any thread. */
+    void stop() {
+        stopped = true;
+    }
+
+    /** The end of the output, after {@link #run}. */
+    List<String> output() {
+        return output.lines();
+    }
+
+    /** Waits for the program no longer, and leaves it alone. Any thread. */
+    void abandon() {
+        abandoned = true;
+    }
+
+    private Process start() throws IOException {
+        ProcessBuilder builder = Programs.builder(program.command()).redirectErrorStream(true);
+        program.directory().ifPresent(directory -> builder.directory(directory.toFile()));
+        builder.environment().putAll(environment);
+        builder.environment().remove("BANYAN_JOIN_TOKEN");
+        builder.environment().remove("BANYAN_TOKEN");
+        // systemd would take the notifications of a hook for those of the node.
+        builder.environment().remove("NOTIFY_SOCKET");
+        return builder.start();
+    }
+
+    /** Runs it. @return how it has ended; empty if that was not by itself or by the time limit */
+    Optional<HookRun> run() {
+        if (cancelled.getAsBoolean()) {
+            return Optional.of(HookRun.failed("cancelled", List.of()));
+        }
+        Process process;
+        try {
+            process = start();
+            process.getOutputStream().close();
+        } catch (IOException e) {
+            return Optional.of(
+                    HookRun.failed("cannot start " + role.text + ": " + e.getMessage() + advice(e), List.of()));
+        }
+        long startedNanos = System.nanoTime();
+        try (InputStream written = process.getInputStream()) {
+            while (true) {
+                boolean wrote = read(written);
+                if (abandoned) {
+                    return Optional.empty();
+                }
+                if (stopped) {
+                    end(process);
+                    return Optional.empty();
+                }
+                if (cancelled.getAsBoolean()) {
+                    HookProcesses.cancel(environment.getOrDefault(HookProcesses.VARIABLE, ""), process.toHandle());
+                    return Optional.of(HookRun.failed("cancelled", output.lines()));
+                }
+                if (System.nanoTime() - startedNanos > timeout.toNanos()) {
+                    end(process);
+                    return Optional.of(HookRun.failed(
+                            "timed out after " + Durations.text(timeout) + role.timeoutSetting, output.lines()));
+                }
+                if (!wrote && process.waitFor(LOOK_EVERY_MILLIS, TimeUnit.MILLISECONDS)) {
+                    readRest(written);
+                    return Optional.of(HookRun.ended(process.exitValue(), output.lines()));
+                }
+            }
+        } catch (IOException e) {
+            end(process);
+            return Optional.of(
+                    HookRun.failed("cannot read the output of " + role.text + ": " + e.getMessage(), output.lines()));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            end(process);
+            return Optional.empty();
+        }
+    }
+
+    /** The JVM starts programs through a helper in its installation, which refuses to work for another version of Java. */
+    private static String advice(IOException failure) {
+        return String.valueOf(failure.getMessage()).contains("spawn")
+                ? "; if Java was updated while the node was running, restart the node"
+                : "";
+    }
+
+    /** Never waits: a program that the hook has left behind may hold the other end open. */
+    private boolean read(InputStream written) throws IOException {
+        int there = Math.min(PART_BYTES, written.available());
+        if (there > 0) {
+            byte[] part = written.readNBytes(there);
+            output.add(part, part.length);
+        }
+        return there > 0;
+    }
+
+    private void readRest(InputStream written) throws IOException {
+        for (int part = 0; part < REST_PARTS_MAX && read(written); part++) {
+            // It is kept by then.
+        }
+    }
+
+    private void end(Process process) {
+        HookProcesses.end(environment.getOrDefault(HookProcesses.VARIABLE, ""), Stream.of(process.toHandle()));
+    }
+}

@@ -1,0 +1,110 @@
+package dev.banyan.overlay.files.hook;
+
+import dev.banyan.overlay.base.platform.ProcFiles;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The processes of one run: the hook's own, and all that it has started. They have a variable of their environment in common, which also a later
+ * life of the node finds them by. Where the system does not show environments, the hook's own process and its descendants are known, and only as long
+ * as that process lives. Blocking.
+ */
+final class HookProcesses {
+    /** The variable. */
+    static final String VARIABLE = "BANYAN_HOOK_RUN";
+
+    private static final Logger LOG = LoggerFactory.getLogger(HookProcesses.class);
+    private static final boolean SHOWS_ENVIRONMENTS =
+            ProcFiles.read("self/environ").isPresent();
+    /** From the friendly signal to the last one. */
+    private static final Duration GRACE = Duration.ofSeconds(5);
+
+    /** The same time for a hook that delays a rollback. */
+    private static final Duration CANCEL_GRACE = Duration.ofSeconds(1);
+
+    private static final long LOOK_EVERY_MILLIS = 20;
+    /** How long to look for processes that were started while others were killed. */
+    private static final Duration KILL_TIME = Duration.ofSeconds(2);
+
+    private HookProcesses() {}
+
+    /**
+     * Ends all of a run: those that have not ended some seconds after SIGTERM get SIGKILL.
+     *
+     * @param run value of the variable
+     * @param own the hook's process, if this life of the node has started it
+     */
+    static void end(String run, Stream<ProcessHandle> own) {
+        Set<ProcessHandle> started = own.flatMap(process -> SHOWS_ENVIRONMENTS
+                        ? Stream.of(process)
+                        : Stream.concat(Stream.of(process), process.descendants()))
+                .collect(Collectors.toSet());
+        end(run, started, GRACE);
+    }
+
+    /** Ends a run quickly, including descendants that have cleared their environment. */
+    static void cancel(String run, ProcessHandle own) {
+        end(run, Stream.concat(Stream.of(own), own.descendants()).collect(Collectors.toSet()), CANCEL_GRACE);
+    }
+
+    private static void end(String run, Set<ProcessHandle> started, Duration grace) {
+        if (endsAfter(ProcessHandle::destroy, run, started, grace, false)) {
+            return;
+        }
+        if (!endsAfter(ProcessHandle::destroyForcibly, run, started, KILL_TIME, true)) {
+            LOG.warn(
+                    "cannot terminate processes started by a hook; they may belong to another user: {}",
+                    living(run, started));
+        }
+    }
+
+    private static boolean endsAfter(
+            Consumer<ProcessHandle> signal, String run, Set<ProcessHandle> started, Duration time, boolean again) {
+        Set<ProcessHandle> living = living(run, started);
+        living.forEach(signal);
+        long startedNanos = System.nanoTime();
+        while (!living.isEmpty() && System.nanoTime() - startedNanos < time.toNanos()) {
+            pause();
+            living = living(run, started);
+            if (again) {
+                living.forEach(signal);
+            }
+        }
+        return living.isEmpty();
+    }
+
+    private static void pause() {
+        try {
+            TimeUnit.MILLISECONDS.sleep(LOOK_EVERY_MILLIS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private static Set<ProcessHandle> living(String run, Set<ProcessHandle> started) {
+        Stream<ProcessHandle> marked =
+                SHOWS_ENVIRONMENTS ? ProcessHandle.allProcesses().filter(process -> isOf(run, process)) : Stream.of();
+        return Stream.concat(started.stream(), marked)
+                .filter(process -> process.isAlive() && !isZombie(process))
+                .collect(Collectors.toSet());
+    }
+
+    /** In a container without an init process, nobody reaps an orphan. */
+    private static boolean isZombie(ProcessHandle process) {
+        return ProcFiles.read(process.pid() + "/stat")
+                .filter(status -> status.startsWith(") Z", status.lastIndexOf(')')))
+                .isPresent();
+    }
+
+    private static boolean isOf(String run, ProcessHandle process) {
+        return ProcFiles.read(process.pid() + "/environ")
+                .filter(environment -> ("\0" + environment).contains("\0" + VARIABLE + "=" + run + "\0"))
+                .isPresent();
+    }
+}

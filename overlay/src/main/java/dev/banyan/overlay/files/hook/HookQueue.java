@@ -1,0 +1,278 @@
+package dev.banyan.overlay.files.hook;
+
+import dev.banyan.overlay.engine.bulk.transfer.HookRun;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The durable queue of receive hooks. Each name has at most one running and one waiting job, and a newer job replaces the waiting one. Confined
+ * to the scheduler thread of {@link HookThreads}, except for {@link #execute}.
+ */
+final class HookQueue {
+    private static final Logger LOG = LoggerFactory.getLogger(HookQueue.class);
+    /** Names with a running or waiting job. */
+    private static final int NAMES_MAX = 1000;
+    /** The number of runs between sweeps of the records of deleted files. */
+    static final int SWEEP_EVERY = 64;
+
+    private final HookSettings settings;
+    private final HookRecords records;
+    private final HookThreads threads;
+    private final HookLauncher launcher;
+    private final BiConsumer<Path, String> succeeded;
+    private final Map<String, Slot> slots = new HashMap<>();
+    private int runsSinceSweep;
+    private Set<HookRecord> orphans = Set.of();
+
+    /** @param listener receives the result; must not block */
+    record Job(HookRecord record, Consumer<HookRun> listener, Optional<Invocation> deployed) {
+        Job(HookRecord record, Consumer<HookRun> listener) {
+            this(record, listener, Optional.empty());
+        }
+
+        boolean isOfSameTransfer(Job other) {
+            return record.transfer().equals(other.record.transfer());
+        }
+    }
+
+    /** The running and the waiting job of one name. */
+    private static final class Slot {
+        private Job current;
+        private @Nullable Job next;
+
+        Slot(Job current) {
+            this.current = current;
+        }
+    }
+
+    HookQueue(
+            HookSettings settings,
+            HookRecords records,
+            HookThreads threads,
+            HookLauncher launcher,
+            BiConsumer<Path, String> succeeded) {
+        this.settings = settings;
+        this.records = records;
+        this.threads = threads;
+        this.launcher = launcher;
+        this.succeeded = succeeded;
+    }
+
+    /** Terminates the leftover processes of the previous start, and queues its pending runs. */
+    void resume(List<HookRecord> stored) {
+        for (HookRecord record : stored) {
+            if (record.result().isPresent()) {
+                if (!Files.exists(record.path(), LinkOption.NOFOLLOW_LINKS)) {
+                    records.remove(record);
+                }
+                // Older nodes recorded the success nowhere else.
+                recordSuccess(record, record.result().get());
+                continue;
+            }
+            if (!record.run().isEmpty()) {
+                HookProcesses.end(record.run(), Stream.empty());
+            }
+            if (record.transfer().startsWith(HookRecord.DEPLOYMENT)) {
+                // The deployment runs it again, unless it has been aborted meanwhile.
+                records.remove(record);
+            } else if (record.hasItsName() && settings.isStartedBy(record.source())) {
+                submit(new Job(record, result -> {}));
+            } else {
+                LOG.warn(
+                        "dropping the unfinished hook for {} from {}: {}",
+                        record.target(),
+                        record.source(),
+                        record.hasItsName()
+                                ? "banyan.receive no longer enables it for this source"
+                                : "the path has since been replaced");
+                records.remove(record);
+            }
+        }
+    }
+
+    /** See {@link Hooks#report}. */
+    void report(String target, String transfer, HookRun last, Consumer<HookRun> listener) {
+        Optional<HookRecord> record = records.find(target, transfer);
+        Slot slot = slots.get(target);
+        Job waiting = record.map(known -> new Job(known, listener)).orElse(null);
+        if (waiting != null && slot != null && slot.current.isOfSameTransfer(waiting)) {
+            slot.current = new Job(slot.current.record(), listener);
+        } else if (waiting != null && slot != null && slot.next != null && slot.next.isOfSameTransfer(waiting)) {
+            slot.next = waiting;
+        } else {
+            HookRun unfinished =
+                    HookRun.failed("the node stopped before the hook finished; send the file again", List.of());
+            listener.accept(record.flatMap(HookRecord::result).orElse(last.over() ? last : unfinished));
+        }
+    }
+
+    void submit(Job job) {
+        String target = job.record().target();
+        Slot slot = slots.get(target);
+        if (job.record().isReplacedVersion()) {
+            // Transfers report on threads of their own, so an earlier version can arrive here after a later one.
+            skip(job);
+        } else if (slot == null && slots.size() >= NAMES_MAX) {
+            records.remove(job.record());
+            job.listener()
+                    .accept(HookRun.failed(
+                            "the hook queue is full (" + NAMES_MAX + " other names are waiting); send it again",
+                            List.of()));
+        } else if (slot == null) {
+            slots.put(target, new Slot(job));
+            begin(job);
+        } else if (slot.current.isOfSameTransfer(job)) {
+            slot.current = new Job(slot.current.record(), job.listener());
+        } else {
+            Job skipped = slot.next;
+            slot.next = job;
+            if (skipped != null && !skipped.isOfSameTransfer(job)) {
+                skip(skipped);
+            }
+        }
+    }
+
+    /** Fails a job that a newer version has superseded. */
+    void skip(Job job) {
+        records.remove(job.record());
+        job.listener().accept(HookRun.failed("another version arrived before the hook could run", List.of()));
+    }
+
+    private void begin(Job job) {
+        HookRecord record = job.record();
+        if (launcher.isStopping()) {
+            ended(record, Optional.empty());
+        } else {
+            (job.deployed().isPresent() ? threads.forDeployments() : threads.forTransfers()).execute(() -> {
+                Optional<HookRun> result = execute(record, job.deployed());
+                threads.schedule(() -> ended(record, result));
+            });
+        }
+    }
+
+    /** Runs the hook on a worker thread. Returns empty if the node stops first, which leaves the run pending. */
+    private Optional<HookRun> execute(HookRecord record, Optional<Invocation> deployed) {
+        Optional<HookRun> known = knownResult(record);
+        if (known.isPresent() || launcher.isStopping()) {
+            return known;
+        }
+        String run = UUID.randomUUID().toString();
+        Invocation invocation =
+                deployed.orElseGet(() -> new Invocation(record.source(), record.path(), record.version(), Map.of()));
+        if (invocation.program.command().isEmpty()) {
+            invocation = invocation.of(new Invocation.Program(settings.command(), Optional.empty()));
+        }
+        try {
+            if (deployed.isPresent()) {
+                records.writeIfPossible(record.begun(run));
+            } else {
+                records.write(record.begun(run));
+            }
+            // This run may undo the effect of an earlier successful one.
+            removeOtherFinished(record);
+            LOG.info("running the hook for {} from {}", record.target(), record.source());
+            Optional<HookRun> result = launcher.run(HookProcess.Role.HOOK, invocation, run);
+            result.ifPresent(ended -> log(record, ended));
+            return result;
+        } catch (IOException e) {
+            HookRun failure = HookRun.failed("the hook did not run: " + e, List.of());
+            log(record, failure);
+            return Optional.of(failure);
+        }
+    }
+
+    private void removeOtherFinished(HookRecord record) {
+        records.of(record.target()).stream()
+                .filter(other -> other.result().isPresent() && !other.transfer().equals(record.transfer()))
+                .forEach(records::remove);
+    }
+
+    /** The recorded result for this transfer, or an earlier success for the same unchanged content. */
+    private Optional<HookRun> knownResult(HookRecord record) {
+        if (record.result().isPresent() || !record.wasThere() || record.inode() == 0) {
+            return record.result();
+        }
+        return records.of(record.target()).stream()
+                .filter(earlier -> earlier.inode() == record.inode())
+                .flatMap(earlier -> earlier.result().stream())
+                .filter(HookRun::worked)
+                .findFirst();
+    }
+
+    private void ended(HookRecord record, Optional<HookRun> result) {
+        Slot slot = slots.get(record.target());
+        if (launcher.isAbandoned() || slot == null) {
+            return;
+        }
+        if (result.isEmpty()) {
+            slot.current
+                    .listener()
+                    .accept(HookRun.failed(
+                            "the node stopped while the hook was running; it will run again when the node starts",
+                            List.of()));
+            return;
+        }
+        try {
+            records.write(record.ended(result.get()));
+            removeOtherFinished(record);
+        } catch (IOException e) {
+            LOG.warn(
+                    "cannot record the result of the hook for {}, so it will run again when the node starts: {}",
+                    record.target(),
+                    e.toString());
+        }
+        recordSuccess(record, result.get());
+        slot.current.listener().accept(result.get());
+        Job next = slot.next;
+        if (next == null) {
+            slots.remove(record.target());
+        } else {
+            slot.current = next;
+            slot.next = null;
+            begin(next);
+        }
+        if (++runsSinceSweep == SWEEP_EVERY) {
+            runsSinceSweep = 0;
+            sweep();
+        }
+    }
+
+    /** Removes the finished records whose files were gone at the previous sweep too, when their results were long reported. */
+    private void sweep() {
+        Map<Boolean, Set<HookRecord>> byAge = records.all().stream()
+                .filter(record ->
+                        record.result().isPresent() && !Files.exists(record.path(), LinkOption.NOFOLLOW_LINKS))
+                .collect(Collectors.partitioningBy(orphans::contains, Collectors.toSet()));
+        byAge.getOrDefault(true, Set.of()).forEach(records::remove);
+        orphans = byAge.getOrDefault(false, Set.of());
+    }
+
+    private void recordSuccess(HookRecord record, HookRun result) {
+        if (result.worked() && !record.version().isEmpty()) {
+            succeeded.accept(record.path(), record.version());
+        }
+    }
+
+    private static void log(HookRecord record, HookRun result) {
+        if (result.worked()) {
+            LOG.info("the hook for {} succeeded", record.target());
+        } else {
+            LOG.warn("the hook for {} failed (exit code {}): {}", record.target(), result.exitCode(), result.output());
+        }
+    }
+}

@@ -1,0 +1,77 @@
+package dev.banyan.overlay.files.hook;
+
+import dev.banyan.overlay.base.platform.UnixAttributes;
+import dev.banyan.overlay.engine.bulk.transfer.HookRun;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/**
+ * The durable record of a hook run, written before the content is committed. The components are JSON fields on disk.
+ *
+ * @param format of this record
+ * @param target path of the received file or directory
+ * @param transfer ID of the transfer that delivered it
+ * @param source name of the node that sent it
+ * @param version of a directory; empty for a file
+ * @param inode shows whether the target has since been replaced; 0 if the file system has no inodes
+ * @param wasThere whether the target already had this content
+ * @param run identifies the processes of the last run that started; empty before the first
+ * @param result of the hook; empty while it is pending
+ */
+record HookRecord(
+        int format,
+        String target,
+        String transfer,
+        String source,
+        String version,
+        long inode,
+        boolean wasThere,
+        String run,
+        Optional<HookRun> result) {
+    static final int FORMAT = 1;
+
+    /** Precedes the ID of a deployment's run in {@link #transfer}. No node name contains a colon. */
+    static final String DEPLOYMENT = "deployment:";
+
+    /** @param what is about to get the name */
+    static HookRecord owed(String transfer, String source, Path target, Path what, String version, boolean wasThere)
+            throws IOException {
+        return new HookRecord(
+                FORMAT,
+                target.toString(),
+                transfer,
+                source,
+                version,
+                UnixAttributes.inode(what),
+                wasThere,
+                "",
+                Optional.empty());
+    }
+
+    HookRecord begun(String newRun) {
+        return new HookRecord(format, target, transfer, source, version, inode, wasThere, newRun, Optional.empty());
+    }
+
+    HookRecord ended(HookRun how) {
+        return new HookRecord(format, target, transfer, source, version, inode, wasThere, run, Optional.of(how));
+    }
+
+    Path path() {
+        return Path.of(target);
+    }
+
+    /** Whether this is a version of a directory that another one has replaced since. */
+    boolean isReplacedVersion() {
+        return !version.isEmpty() && !hasItsName();
+    }
+
+    /** Whether what arrived has the name now. */
+    boolean hasItsName() {
+        try {
+            return UnixAttributes.inode(path()) == inode;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+}

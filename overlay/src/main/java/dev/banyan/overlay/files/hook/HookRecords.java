@@ -1,0 +1,128 @@
+package dev.banyan.overlay.files.hook;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
+import dev.banyan.overlay.base.digest.Checksum;
+import dev.banyan.overlay.base.platform.AtomicFile;
+import dev.banyan.overlay.engine.bulk.disk.Digests;
+import java.io.IOException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Stores each {@link HookRecord} in the file {@code NAME-TRANSFER.json}, where both parts are digests. For each name it keeps the pending
+ * records and at most one finished one. Blocking; any thread.
+ */
+final class HookRecords {
+    private static final Logger LOG = LoggerFactory.getLogger(HookRecords.class);
+    private static final String SUFFIX = ".json";
+
+    /** Loaded at first use, since most nodes have no hook. */
+    private static final class Json {
+        static final ObjectMapper MAPPER = JsonMapper.builder()
+                .addModule(new Jdk8Module())
+                .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+                .build();
+    }
+
+    private final Path directory;
+
+    /** @param directory made when the first note is written */
+    HookRecords(Path directory) {
+        this.directory = directory;
+    }
+
+    private Path fileOf(String target, String transfer) {
+        return directory.resolve(Digests.token(target) + "-" + Digests.token(transfer) + SUFFIX);
+    }
+
+    /** Waits until the note is on disk. */
+    void write(HookRecord note) throws IOException {
+        AtomicFile.at(directory).createDirectories();
+        AtomicFile.at(fileOf(note.target(), note.transfer()))
+                .write(Checksum.append(Json.MAPPER.writeValueAsBytes(note)));
+    }
+
+    /** Only logs a failure. A deployment repeats an unfinished run on its own, and its rollback must work on a full disk. */
+    void writeIfPossible(HookRecord record) {
+        try {
+            write(record);
+        } catch (IOException e) {
+            LOG.warn("cannot record the hook for {}; running it nevertheless: {}", record.target(), e.toString());
+        }
+    }
+
+    void remove(HookRecord note) {
+        try {
+            AtomicFile.at(fileOf(note.target(), note.transfer())).delete();
+        } catch (IOException e) {
+            LOG.warn("cannot delete the hook record for {}: {}", note.target(), e.toString());
+        }
+    }
+
+    Optional<HookRecord> find(String target, String transfer) {
+        return read(fileOf(target, transfer));
+    }
+
+    /** Those of a name. */
+    List<HookRecord> of(String target) {
+        return all(Digests.token(target) + "-*" + SUFFIX);
+    }
+
+    List<HookRecord> all() {
+        return all("*" + SUFFIX);
+    }
+
+    private List<HookRecord> all(String pattern) {
+        List<HookRecord> notes = new ArrayList<>();
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, pattern)) {
+            files.forEach(file -> read(file).ifPresent(notes::add));
+        } catch (NoSuchFileException e) {
+            return List.of();
+        } catch (IOException | DirectoryIteratorException e) {
+            LOG.error("pending hooks will not run: cannot read {}: {}", directory, e.toString());
+        }
+        return notes;
+    }
+
+    private static void discard(Path file) {
+        try {
+            Files.deleteIfExists(file);
+        } catch (IOException e) {
+            LOG.warn("cannot delete the hook record {}: {}", file, e.toString());
+        }
+    }
+
+    private static Optional<HookRecord> read(Path file) {
+        try {
+            JsonNode tree = Json.MAPPER.readValue(Checksum.verify(Files.readAllBytes(file)), JsonNode.class);
+            // Checked first, so that a later format is not mistaken for damage.
+            int format = tree.path("format").asInt();
+            if (format != HookRecord.FORMAT) {
+                throw new IOException("unsupported format " + format + ", expected " + HookRecord.FORMAT);
+            }
+            return Optional.of(Json.MAPPER.treeToValue(tree, HookRecord.class));
+        } catch (NoSuchFileException e) {
+            return Optional.empty();
+        } catch (Checksum.MismatchException | JsonProcessingException e) {
+            LOG.error("a pending hook may not run: discarding the damaged record {}: {}", file, e.getMessage());
+            discard(file);
+            return Optional.empty();
+        } catch (IOException e) {
+            LOG.error("a pending hook may not run: cannot read {}: {}", file, e.toString());
+            return Optional.empty();
+        }
+    }
+}

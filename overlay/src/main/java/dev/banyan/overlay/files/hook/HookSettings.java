@@ -1,0 +1,55 @@
+package dev.banyan.overlay.files.hook;
+
+import dev.banyan.tree.config.Names;
+import dev.banyan.tree.config.Section;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * Settings of {@code banyan.receive}.
+ *
+ * @param command program and arguments; empty for none
+ * @param from names of the nodes whose files start it
+ * @param timeout longest time that it may run
+ */
+public record HookSettings(List<String> command, List<String> from, Duration timeout) {
+    /** The keys of the hooks that only deployments run. */
+    static final List<String> LIFECYCLE_HOOKS = List.of("before-rollout", "before-switch", "after-healthy");
+
+    public HookSettings {
+        command = List.copyOf(command);
+        from = List.copyOf(from);
+    }
+
+    /** Reads the section {@code banyan.receive}. */
+    public static HookSettings from(Section receive) {
+        List<String> command = command(receive, "hook");
+        List<String> from = receive.texts("hook-from");
+        for (String name : from) {
+            if (!Names.NODE.matcher(name).matches()) {
+                throw receive.bad(
+                        "hook-from", "must list node names, such as [\"build-1\"], but contains '" + name + "'");
+            }
+        }
+        return new HookSettings(command, from, receive.positiveDuration("hook-timeout"));
+    }
+
+    /** Whether what a node sends starts it. */
+    public boolean isStartedBy(String source) {
+        return !command.isEmpty() && from.contains(source);
+    }
+
+    /** Whether anything starts it. */
+    public boolean isUsed() {
+        return !command.isEmpty() && !from.isEmpty();
+    }
+
+    /** Reads a program and its arguments; empty for none. */
+    public static List<String> command(Section receive, String key) {
+        List<String> command = LIFECYCLE_HOOKS.contains(key) ? receive.texts(key, List.of()) : receive.texts(key);
+        if (!command.isEmpty() && command.get(0).isBlank()) {
+            throw receive.bad(key, "must begin with a program, such as [\"/usr/local/bin/deploy\"], was " + command);
+        }
+        return command;
+    }
+}

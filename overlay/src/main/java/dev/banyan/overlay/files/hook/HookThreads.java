@@ -1,0 +1,88 @@
+package dev.banyan.overlay.files.hook;
+
+import dev.banyan.overlay.base.threads.LibraryThreads;
+import dev.banyan.tree.config.Durations;
+import java.time.Duration;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The threads that schedule and run a node's hooks. They start on demand and end when idle. Thread-safe. */
+final class HookThreads {
+    private static final Logger LOG = LoggerFactory.getLogger(HookThreads.class);
+    /** Concurrent hooks of transfers, each for a different name. */
+    private static final int RUNS_MAX = 4;
+    /** Concurrent programs of deployments. */
+    private static final int DEPLOYED_RUNS_MAX = 1024;
+
+    private static final Duration IDLE = Duration.ofSeconds(10);
+    /** Longer than it takes to kill a program that ignores SIGTERM. */
+    private static final Duration STOP_TIME = Duration.ofSeconds(10);
+
+    private final ThreadPoolExecutor scheduler;
+    private final ThreadPoolExecutor runs;
+    private final ThreadPoolExecutor deployedRuns;
+
+    HookThreads(String node) {
+        this.scheduler = pool(1, "banyan-" + node + "-hooks");
+        this.runs = pool(RUNS_MAX, "banyan-" + node + "-hook");
+        this.deployedRuns = new ThreadPoolExecutor(
+                0,
+                DEPLOYED_RUNS_MAX,
+                2 * IDLE.toSeconds(),
+                TimeUnit.SECONDS,
+                new SynchronousQueue<>(),
+                runs.getThreadFactory(),
+                (task, full) -> runs.execute(task));
+    }
+
+    private static ThreadPoolExecutor pool(int count, String name) {
+        ThreadPoolExecutor threads = new ThreadPoolExecutor(
+                count,
+                count,
+                IDLE.toSeconds(),
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(),
+                task -> LibraryThreads.daemon(name, task),
+                // Discarded work resumes at the next start.
+                new ThreadPoolExecutor.DiscardPolicy());
+        threads.allowCoreThreadTimeOut(true);
+        return threads;
+    }
+
+    /** Runs a task on the scheduler thread, in order of submission. */
+    void schedule(Runnable task) {
+        scheduler.execute(task);
+    }
+
+    Executor forTransfers() {
+        return runs;
+    }
+
+    /** Separate from {@link #forTransfers}, so that hanging hooks delay no health check or rollback. */
+    Executor forDeployments() {
+        return deployedRuns;
+    }
+
+    /** Waits for the submitted tasks. The scheduler ends last, because it records the results of the others. */
+    void stop() {
+        end(runs);
+        end(deployedRuns);
+        end(scheduler);
+    }
+
+    private static void end(ThreadPoolExecutor threads) {
+        threads.shutdown();
+        try {
+            if (!threads.awaitTermination(STOP_TIME.toMillis(), TimeUnit.MILLISECONDS)) {
+                LOG.warn("hooks did not stop within {}", Durations.text(STOP_TIME));
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,199 @@
+package dev.banyan.overlay.files.hook;
+
+import dev.banyan.overlay.engine.bulk.disk.StoreException;
+import dev.banyan.overlay.engine.bulk.transfer.HookRun;
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.files.hook.HookQueue.Job;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+/**
+ * Runs the operator's hook for the content that one node receives. Runs for the same name never overlap. If several versions arrive during
+ * a run, the hook runs once more, for the newest. If the node stops before a run for committed content has finished, the hook runs again at
+ * the next start.
+ *
+ * <p>Any thread, unless a method states otherwise.
+ */
+public final class Hooks implements AutoCloseable {
+    private final HookSettings settings;
+    private final HookRecords records;
+    private final HookThreads threads;
+    private final HookLauncher launcher;
+    private final HookQueue queue;
+    private final DeploymentPrograms programs;
+    /** The commits whose transfers have yet to report, oldest first; one per running transfer. Confined to the scheduler thread. */
+    private final List<Owed> unreported = new ArrayList<>();
+
+    /** A pending run for content that is about to be committed; see {@link Hooks#owe}. */
+    public static final class Owed {
+        private final HookRecord record;
+        /** Whether a later send of the name has reported first. Confined to the scheduler thread. */
+        private boolean overtaken;
+
+        private Owed(HookRecord record) {
+            this.record = record;
+        }
+    }
+
+    /**
+     * Starts no thread until there is work.
+     *
+     * @param directory stores the records of runs; created on demand
+     * @param node the node's name, for thread names
+     * @param succeeded receives the name and version of a directory for which the hook has succeeded, perhaps repeatedly; may block
+     */
+    public Hooks(HookSettings settings, Path directory, String node, BiConsumer<Path, String> succeeded) {
+        this.settings = settings;
+        this.records = new HookRecords(directory);
+        this.threads = new HookThreads(node);
+        this.launcher = new HookLauncher(settings.timeout());
+        this.queue = new HookQueue(settings, records, threads, launcher, succeeded);
+        this.programs = new DeploymentPrograms(records, threads, launcher);
+    }
+
+    public DeploymentPrograms programs() {
+        return programs;
+    }
+
+    /** Resumes the runs that were pending when the node last stopped. Blocking. Call once, before any content arrives. */
+    public void resume() {
+        // A later listing could include the record of content that is being committed, and run or drop its hook.
+        List<HookRecord> stored = records.all();
+        threads.schedule(() -> queue.resume(stored));
+    }
+
+    /** Whether the hook runs for this transfer. */
+    public boolean areStartedBy(TransferHeader header) {
+        return header.kind().runsHooks() && areStartedBy(header.source().name());
+    }
+
+    /** Whether this node has a hook, but the source of the transfer may not start it. */
+    public boolean areSkippedBy(TransferHeader header) {
+        return header.kind().runsHooks() && !settings.command().isEmpty() && !areStartedBy(header);
+    }
+
+    /** Whether the hook runs for content from this sender. */
+    public boolean areStartedBy(String sender) {
+        return settings.isStartedBy(sender);
+    }
+
+    /**
+     * Records a pending run for content that is about to be committed. Blocking.
+     *
+     * @param what the current location of the content
+     * @param version ID of a directory's version; empty for a file
+     * @param wasThere whether the target already had this content; if so, a hook that succeeded for it is not repeated
+     * @throws StoreException if the record cannot be written
+     */
+    public Owed owe(TransferHeader header, Path target, Path what, String version, boolean wasThere)
+            throws StoreException {
+        try {
+            HookRecord record =
+                    HookRecord.owed(header.id().toString(), header.source().name(), target, what, version, wasThere);
+            Optional<HookRecord> known = recorded(record);
+            if (known.isEmpty()) {
+                records.write(record);
+            }
+            Owed owed = new Owed(known.orElse(record));
+            threads.schedule(() -> {
+                unreported.removeIf(other -> other.record.transfer().equals(record.transfer())
+                        && other.record.target().equals(record.target()));
+                unreported.add(owed);
+            });
+            return owed;
+        } catch (IOException e) {
+            throw StoreException.of("record the pending hook for", target, e);
+        }
+    }
+
+    private Optional<HookRecord> recorded(HookRecord record) {
+        return records.find(record.target(), record.transfer()).filter(earlier -> earlier.inode() == record.inode());
+    }
+
+    /**
+     * Runs the hook for a deployed version that is current, unless that run has a recorded result. Blocks briefly.
+     *
+     * @param run identifies the run across restarts
+     * @param what the directory or file to which the name points
+     * @param listener as for {@link #run}
+     */
+    public void runDeployed(String run, Invocation invocation, Path what, Consumer<HookRun> listener)
+            throws IOException {
+        HookRecord record = HookRecord.owed(
+                HookRecord.DEPLOYMENT + run, invocation.source, invocation.target, what, invocation.version, false);
+        Job job = new Job(recorded(record).orElse(record), listener, Optional.of(invocation));
+        threads.schedule(() -> queue.submit(job));
+    }
+
+    /** Discards a pending run whose content was not committed. */
+    public void forget(Owed owed) {
+        threads.schedule(() -> drop(owed));
+    }
+
+    private void drop(Owed owed) {
+        unreported.remove(owed);
+        records.remove(owed.record);
+    }
+
+    /**
+     * Queues a pending run whose content was committed.
+     *
+     * @param listener receives the result on the scheduler thread; must not block
+     */
+    public void run(Owed owed, Consumer<HookRun> listener) {
+        threads.schedule(() -> committed(owed, listener));
+    }
+
+    /** As {@link #run} if the content was committed, and otherwise as {@link #forget}. While the node stops, the run stays pending. */
+    public void runIfCommitted(Owed owed, Consumer<HookRun> listener) {
+        threads.schedule(() -> {
+            if (owed.record.hasItsName()) {
+                committed(owed, listener);
+            } else {
+                drop(owed);
+            }
+        });
+    }
+
+    /** The inode does not show every later send: one with the same content keeps it, and the file system reuses it. */
+    private void committed(Owed owed, Consumer<HookRun> listener) {
+        unreported.subList(0, Math.max(0, unreported.indexOf(owed))).stream()
+                .filter(earlier -> earlier.record.target().equals(owed.record.target()))
+                .forEach(earlier -> earlier.overtaken = true);
+        unreported.remove(owed);
+        Job job = new Job(owed.record, listener);
+        if (owed.overtaken) {
+            queue.skip(job);
+        } else {
+            queue.submit(job);
+        }
+    }
+
+    /**
+     * Reports the run for a transfer that was finished earlier, without starting another one.
+     *
+     * @param last what is otherwise known of that run
+     * @param listener as for {@link #run}
+     */
+    public void report(String target, String transfer, HookRun last, Consumer<HookRun> listener) {
+        threads.schedule(() -> queue.report(target, transfer, last, listener));
+    }
+
+    /** Terminates the running hooks, which stay pending. Blocks for several seconds at most. */
+    @Override
+    public void close() {
+        launcher.stop();
+        threads.stop();
+    }
+
+    /** Stops as a crash would, leaving the running programs alive. */
+    public void abandon() {
+        launcher.abandon();
+        threads.stop();
+    }
+}

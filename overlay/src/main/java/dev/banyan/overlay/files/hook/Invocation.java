@@ -1,0 +1,76 @@
+package dev.banyan.overlay.files.hook;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/** One requested run of a deployment's program. Thread-safe. */
+public final class Invocation {
+    /**
+     * A program with its arguments.
+     *
+     * @param directory the working directory; empty for that of the node
+     */
+    public record Program(List<String> command, Optional<Path> directory) {}
+
+    /** The name of the deployer. */
+    final String source;
+
+    /** The deployed name. */
+    final Path target;
+
+    final String version;
+
+    /** Added to the variables of every hook, and may replace them. */
+    final Map<String, String> variables;
+
+    final Program program;
+
+    private final AtomicBoolean cancelled;
+    private volatile List<String> output = List.of();
+
+    /** A run of the configured hook; {@link #of} names another program. */
+    public Invocation(String source, Path target, String version, Map<String, String> variables) {
+        this(source, target, version, variables, new Program(List.of(), Optional.empty()), new AtomicBoolean());
+    }
+
+    private Invocation(
+            String source,
+            Path target,
+            String version,
+            Map<String, String> variables,
+            Program program,
+            AtomicBoolean cancelled) {
+        this.program = program;
+        this.cancelled = cancelled;
+        this.source = source;
+        this.target = target;
+        this.version = version;
+        this.variables = Map.copyOf(variables);
+    }
+
+    /** A run of a program with these variables. Cancelling either invocation cancels both. */
+    public Invocation of(Program program) {
+        return new Invocation(source, target, version, variables, program, cancelled);
+    }
+
+    /** The lines in the last 4 KiB of the output, once the program has ended. They may contain control characters. */
+    public List<String> output() {
+        return output;
+    }
+
+    void ended(List<String> lines) {
+        output = lines;
+    }
+
+    /** Ends the program and its children, or keeps it from starting. The run fails, unless it has already ended. */
+    public void cancel() {
+        cancelled.set(true);
+    }
+
+    public boolean isCancelled() {
+        return cancelled.get();
+    }
+}

@@ -1,0 +1,36 @@
+package dev.banyan.overlay.files.hook;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/** Keeps the end of what a program writes, however much that is. */
+final class LastLines {
+    private static final int BYTES_MAX = 4096;
+    /** Colours and the like, which many programs write to everybody. */
+    private static final Pattern TERMINAL_CONTROL = Pattern.compile("\u001B\\[[0-?]*[ -/]*[@-~]");
+
+    private byte[] end = new byte[0];
+    private boolean isCut;
+
+    void add(byte[] bytes, int length) {
+        int kept = Math.min(end.length, Math.max(0, BYTES_MAX - length));
+        int added = Math.min(length, BYTES_MAX);
+        isCut |= kept < end.length || added < length;
+        byte[] next = Arrays.copyOf(Arrays.copyOfRange(end, end.length - kept, end.length), kept + added);
+        System.arraycopy(bytes, length - added, next, kept, added);
+        end = next;
+    }
+
+    /** Without empty ones; whatever is no text in UTF-8 has a sign in its place. */
+    List<String> lines() {
+        String text = TERMINAL_CONTROL
+                .matcher(new String(end, StandardCharsets.UTF_8))
+                .replaceAll("");
+        List<String> lines =
+                text.lines().map(String::strip).filter(line -> !line.isEmpty()).toList();
+        // The first is the rest of a line, unless there is no other.
+        return isCut && lines.size() > 1 ? lines.subList(1, lines.size()) : lines;
+    }
+}

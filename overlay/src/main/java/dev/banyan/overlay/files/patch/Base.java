@@ -1,0 +1,46 @@
+package dev.banyan.overlay.files.patch;
+
+import dev.banyan.overlay.base.digest.Sha256;
+import dev.banyan.overlay.engine.bulk.disk.FileOpener;
+import dev.banyan.overlay.engine.bulk.disk.SourceContent;
+import dev.banyan.overlay.engine.bulk.disk.SourceFile;
+import dev.banyan.overlay.engine.bulk.disk.StoreException;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.io.IOException;
+import java.nio.file.Path;
+
+/**
+ * A version that a patch may start from.
+ *
+ * @param id its cache key or its {@link #fingerprint}
+ * @param isNamesake whether it is stored under the very name of the new version
+ */
+record Base(String id, boolean isNamesake, Opener opener) {
+    private static final int SAMPLES = 16;
+    private static final int SAMPLE_BYTES = 4096;
+    private static final int DIGITS = 32;
+
+    /** Opens the content, which the caller closes. Blocks. */
+    @FunctionalInterface
+    interface Opener {
+        SourceContent open() throws IOException;
+    }
+
+    /** Reads a file without verifying it; what a patch restores is verified instead. */
+    static Opener file(Path path) {
+        return () -> SourceFile.open(path, FileOpener.SYSTEM);
+    }
+
+    /** Identifies content by its length and a few samples, in constant time. Confusing two versions costs only the chunks in which they differ. Blocks. */
+    static String fingerprint(SourceContent content) throws StoreException {
+        int length = (int) Math.min(SAMPLE_BYTES, content.sizeBytes());
+        byte[] samples = new byte[SAMPLES * length];
+        ByteBuf into = Unpooled.wrappedBuffer(samples).clear();
+        for (int sample = 0; sample < SAMPLES && length > 0; sample++) {
+            content.read((content.sizeBytes() - length) * sample / (SAMPLES - 1), length, into);
+        }
+        return content.sizeBytes() + "-"
+                + Sha256.of(samples).substring(Sha256.PREFIX.length()).substring(0, DIGITS);
+    }
+}

@@ -1,0 +1,326 @@
+package dev.banyan.overlay.files.patch;
+
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.base.digest.Sha256;
+import dev.banyan.overlay.engine.bulk.disk.SourceContent;
+import dev.banyan.overlay.engine.bulk.transfer.OriginFetch;
+import dev.banyan.overlay.engine.bulk.transfer.RecipientSet;
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.engine.bulk.transfer.TransferId;
+import dev.banyan.overlay.engine.bulk.transfer.UntrustedText;
+import dev.banyan.overlay.engine.state.core.Value;
+import dev.banyan.overlay.files.transfers.GroupTransfers;
+import dev.banyan.overlay.files.transfers.OutgoingTransfer;
+import dev.banyan.overlay.files.transfers.PatchHandler;
+import dev.banyan.overlay.files.transfers.TransferWiring;
+import dev.banyan.overlay.group.GroupContext;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The source's side: sends its offers, and makes and sends each patch that a member wants. On the group's event loop, except where noted. */
+final class PatchMaker {
+    private static final Logger LOG = LoggerFactory.getLogger(PatchMaker.class);
+    private static final int JOBS_MAX = 512;
+    private static final int NAME_CHARS_MAX = 50;
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(10);
+
+    /** Members that join together share one repetition of an offer. */
+    private static final Duration GATHER = Duration.ofMillis(200);
+
+    /** One transfer of this node. */
+    static final class Job {
+        private final TransferHeader header;
+
+        private final Optional<SourceContent> content;
+
+        /** Completes when this node has the whole new version. */
+        final CompletableFuture<Void> complete = new CompletableFuture<>();
+        /** Completes when a member has chosen a patch. */
+        final CompletableFuture<Void> chosen = new CompletableFuture<>();
+        /** The keys of the patches that members have chosen. */
+        private final Set<String> wanted = new HashSet<>();
+
+        private Offer offer;
+        private List<Base> bases;
+        private long limitBitsPerSecond;
+        private int makingCount;
+        private boolean repeats;
+        private volatile boolean over;
+
+        /** @param content empty if the new version is a cache entry */
+        Job(
+                TransferHeader header,
+                Offer offer,
+                List<Base> bases,
+                Optional<SourceContent> content,
+                long limitBitsPerSecond) {
+            this.header = header;
+            this.offer = offer;
+            this.bases = bases;
+            this.content = content;
+            this.limitBitsPerSecond = limitBitsPerSecond;
+        }
+    }
+
+    private final Patches.Wiring wiring;
+    private final GroupContext group;
+    /** Converted once, because each conversion is retained until the group ends. */
+    private final CompletableFuture<?> groupEnded;
+
+    private final Bases stored;
+    private final Map<TransferId, Job> jobs = new LinkedHashMap<>();
+    /** This node's transfers of patches, by key. The coordinator bounds their number. */
+    private final Map<String, TransferId> offered = new ConcurrentHashMap<>();
+
+    /** The keys of the bases that patches wait for, once for each patch. */
+    private final Queue<String> awaitedBases = new ConcurrentLinkedQueue<>();
+
+    PatchMaker(Patches.Wiring wiring, Bases stored) {
+        this.wiring = wiring;
+        this.group = wiring.transfers().group();
+        this.groupEnded = group.ended().toCompletableFuture();
+        this.stored = stored;
+    }
+
+    /** Sends the first offer. It precedes, on every tree link, an announcement that the caller submits afterwards. Any thread. */
+    void begin(Job job) {
+        Offer first = job.offer;
+        group.later(() -> {
+            jobs.put(job.header.id(), job);
+            if (jobs.size() > JOBS_MAX) {
+                ended(jobs.keySet().iterator().next());
+            }
+        });
+        send(job, first);
+    }
+
+    private void send(Job job, Offer offer) {
+        if (isOver(job) || offer.choices().isEmpty()) {
+            return;
+        }
+        try {
+            wiring.queries()
+                    .poll(
+                            Patches.OFFER,
+                            bytesMax -> offer.encode(),
+                            RESPONSE_TIMEOUT,
+                            Optional.empty(),
+                            response -> response.value()
+                                    .map(Value::bytes)
+                                    .filter(index -> index.length == 1)
+                                    .ifPresent(index -> group.later(() -> chosen(job, response.member(), index[0]))));
+        } catch (OverlayException e) {
+            LOG.debug("cannot offer patches for {}", job.header.id(), e);
+        }
+    }
+
+    private boolean isOver(Job job) {
+        return job.over || groupEnded.isDone();
+    }
+
+    /**
+     * Repeats an offer for a member that has heard none. Returns whether there is one.
+     *
+     * @param proposed the cache keys of that member's bases, which count if this node has none
+     */
+    boolean repeat(TransferId id, List<String> proposed) {
+        Job job = jobs.get(id);
+        if (job == null) {
+            return false;
+        }
+        if (job.bases.isEmpty()) {
+            job.bases = proposed.stream()
+                    .map(OriginFetch::requireKey)
+                    .map(stored::entry)
+                    .toList();
+            job.offer = job.offer.with(choices(job.header, job.bases));
+        }
+        if (!job.repeats) {
+            job.repeats = true;
+            group.later(GATHER, () -> {
+                job.repeats = false;
+                send(job, job.offer);
+            });
+        }
+        return !job.bases.isEmpty();
+    }
+
+    private void chosen(Job job, String member, int index) {
+        if (job.over
+                || index < 0
+                || index >= job.bases.size()
+                || !(job.header.isOpen() || job.header.recipients().include(member))) {
+            return;
+        }
+        job.chosen.complete(null);
+        String key = job.offer.choices().get(index).key();
+        if (!job.wanted.add(key) || offered.containsKey(key)) {
+            return;
+        }
+        if (job.makingCount++ == 0) {
+            scheduleHeartbeat(job);
+        }
+        Base base = job.bases.get(index);
+        CompletionStage<?> baseIsHere = job.header.isOpen() ? obtain(base.id()) : job.complete;
+        var unused = baseIsHere
+                .thenCompose(ready -> job.complete)
+                .thenCompose(ready -> PatchResources.run(
+                        wiring.resources().encoder.apply(job.header.fileBytes()), () -> encode(job, base)))
+                .whenComplete((patch, failure) -> {
+                    if (failure != null) {
+                        group.later(() -> failed(job, key, failure));
+                    } else if (!group.later(() -> made(job, key, patch))) {
+                        patch.ifPresent(wiring.transfers().factory()::abandon);
+                    }
+                });
+    }
+
+    private CompletionStage<?> obtain(String base) {
+        awaitedBases.add(base);
+        return wiring.downloads().get().ensureCached(base).whenComplete((cached, failure) -> awaitedBases.remove(base));
+    }
+
+    /** Whether a patch of this node waits for the content with this cache key. */
+    boolean awaitsBase(String key) {
+        return awaitedBases.contains(key);
+    }
+
+    private void scheduleHeartbeat(Job job) {
+        group.later(Offer.HEARTBEAT, () -> {
+            if (job.makingCount > 0 && !isOver(job)) {
+                send(job, job.offer);
+                scheduleHeartbeat(job);
+            }
+        });
+    }
+
+    /** On the encoder's thread. */
+    private Optional<SourceContent> encode(Job job, Base base) throws IOException {
+        PatchFiles files = new PatchFiles(wiring.resources(), () -> isOver(job));
+        if (job.content.isPresent()) {
+            return files.encode(base, job.content.get());
+        }
+        try (SourceContent target = stored.entry(job.header.kind().cacheKey().orElseThrow())
+                .opener()
+                .open()) {
+            return files.encode(base, target);
+        }
+    }
+
+    private void failed(Job job, String key, Throwable failure) {
+        job.makingCount--;
+        if (!isOver(job)) {
+            LOG.warn("sending {} without a patch: {}", job.header.fileName(), failure.getMessage());
+            refuse(job, key, "the source could not make it; see its log");
+        }
+    }
+
+    private void made(Job job, String key, Optional<SourceContent> patch) {
+        job.makingCount--;
+        if (patch.isEmpty()) {
+            refuse(job, key, "the versions differ too much");
+        } else if (job.over || offered.containsKey(key)) {
+            wiring.transfers().factory().abandon(patch.get());
+        } else {
+            announce(job, key, patch.get());
+        }
+    }
+
+    private void announce(Job job, String key, SourceContent patch) {
+        TransferWiring transfers = wiring.transfers();
+        long bytes = patch.sizeBytes();
+        TransferHeader header = transfers.downloadHeader(
+                "patch for " + UntrustedText.abbreviate(job.header.fileName(), NAME_CHARS_MAX),
+                bytes,
+                1,
+                RecipientSet.ALL,
+                new OriginFetch(key, group.core().nextGrant(key)));
+        LOG.info(
+                "made a patch of {} bytes for the {} bytes of {}",
+                bytes,
+                job.header.fileBytes(),
+                job.header.fileName());
+        offered.put(key, header.id());
+        wiring.announcer()
+                .send(
+                        new GroupTransfers.Sending(patch, new OutgoingTransfer(header, transfers)),
+                        Optional.empty(),
+                        job.limitBitsPerSecond);
+        transfers.tell((coordinator, now) -> coordinator.fetched(now, key));
+    }
+
+    private void refuse(Job job, String key, String reason) {
+        job.offer = job.offer.refusing(key, reason);
+        send(job, job.offer);
+    }
+
+    /** Applies a transfer's new rate limit to its patches. */
+    void limited(TransferId id, long bitsPerSecond) {
+        Job job = jobs.get(id);
+        if (job != null) {
+            job.limitBitsPerSecond = bitsPerSecond;
+            job.wanted.stream()
+                    .flatMap(key -> Stream.ofNullable(offered.get(key)))
+                    .forEach(patch -> wiring.transfers()
+                            .tell((coordinator, now) -> coordinator.limit(now, patch, bitsPerSecond)));
+        }
+    }
+
+    /** This node's download is in its cache. */
+    void downloaded(TransferId id) {
+        Optional.ofNullable(jobs.get(id)).ifPresent(job -> job.complete.complete(null));
+    }
+
+    /** Any transfer has ended. */
+    void ended(TransferId id) {
+        Job job = jobs.remove(id);
+        if (job != null) {
+            job.over = true;
+            if (!isReusable(job.header)) {
+                job.wanted.stream()
+                        .flatMap(key -> Stream.ofNullable(offered.remove(key)))
+                        .forEach(patch ->
+                                wiring.transfers().tell((coordinator, now) -> coordinator.end(now, patch, "finished")));
+            }
+        }
+        offered.forEach((key, patch) -> {
+            if (patch.equals(id)) {
+                offered.remove(key);
+                jobs.values().stream()
+                        .filter(other -> other.wanted.contains(key))
+                        .forEach(other -> refuse(other, key, "the source no longer offers it"));
+            }
+        });
+    }
+
+    /** Names the patches from these bases. Any thread. */
+    static List<Offer.Choice> choices(TransferHeader header, List<Base> bases) {
+        return bases.stream()
+                .map(base -> new Offer.Choice(base.id(), keyOf(header, base), ""))
+                .toList();
+    }
+
+    private static String keyOf(TransferHeader header, Base base) {
+        String target = isReusable(header) ? header.fileKey() : header.id().toString();
+        return PatchHandler.KEY_PREFIX + Sha256.hex(header.source() + " " + target + " " + base.id());
+    }
+
+    /** Whether the header identifies the content, so that later transfers of it can use the same patch. */
+    private static boolean isReusable(TransferHeader header) {
+        return header.isOpen() || header.kind().isRequestedCopy();
+    }
+}

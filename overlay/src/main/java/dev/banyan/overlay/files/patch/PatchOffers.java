@@ -1,0 +1,186 @@
+package dev.banyan.overlay.files.patch;
+
+import dev.banyan.overlay.TransferProgress;
+import dev.banyan.overlay.engine.bulk.PatchMode;
+import dev.banyan.overlay.engine.bulk.disk.SourceContent;
+import dev.banyan.overlay.engine.bulk.disk.StoreException;
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.engine.bulk.transfer.TransferId;
+import dev.banyan.overlay.files.transfers.OutgoingTransfer;
+import dev.banyan.overlay.files.transfers.PatchHandler;
+import dev.banyan.overlay.files.transfers.TransferWiring;
+import dev.banyan.overlay.group.GroupContext;
+import dev.banyan.overlay.group.GroupHost;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Finds the bases for a transfer that this node is about to announce. Any thread. */
+final class PatchOffers implements PatchHandler.Offers {
+    private static final Logger LOG = LoggerFactory.getLogger(PatchOffers.class);
+
+    private final PatchResources resources;
+    private final TransferWiring transfers;
+    private final Supplier<? extends Map<String, String>> sites;
+    private final Bases stored;
+    private final PatchMaker maker;
+
+    PatchOffers(Patches.Wiring wiring, Bases stored, PatchMaker maker) {
+        this.resources = wiring.resources();
+        this.transfers = wiring.transfers();
+        this.sites = wiring.sites();
+        this.stored = stored;
+        this.maker = maker;
+    }
+
+    @Override
+    public boolean hasSent(String name) {
+        return !stored.sent(name).isEmpty();
+    }
+
+    @Override
+    public Optional<SourceContent> lastSent(String name) throws IOException {
+        List<Base> sent = stored.sent(name);
+        return sent.isEmpty()
+                ? Optional.empty()
+                : Optional.of(sent.get(0).opener().open());
+    }
+
+    @Override
+    public void sending(OutgoingTransfer transfer, SourceContent content, long limitBitsPerSecond) {
+        TransferHeader header = transfer.header();
+        String name = header.fileName();
+        fingerprint(header, content).ifPresent(target -> {
+            List<Base> bases = new ArrayList<>(stored.sent(name));
+            // Another node may have sent the last version.
+            List<Base> received = received(name, target);
+            bases.addAll(Math.min(bases.size(), Offer.BASES_MAX - 1), received);
+            transfer.onRetention(() -> resources.sent.ifPresent(versions -> versions.retain(name, target, content)));
+            offer(new Subject(header, name, target, Optional.of(content)), bases.stream(), limitBitsPerSecond)
+                    .ifPresent(job -> {
+                        var unused = job.chosen.thenRun(transfer::retain);
+                    });
+            retainIfSlow(transfer, describeSelf(limitBitsPerSecond));
+        });
+    }
+
+    /** The copy cannot wait for the end of the transfer, because the application may then overwrite the file. */
+    private void retainIfSlow(OutgoingTransfer transfer, PatchPolicy.Source self) {
+        TransferHeader header = transfer.header();
+        Duration delay = PatchPolicy.retentionDelay(self, header.fileBytes());
+        GroupContext group = transfers.group();
+        group.later(() -> {
+            if (delay.isZero() || crossesSites(header)) {
+                transfer.retain();
+            } else {
+                group.later(delay, () -> {
+                    TransferProgress progress = transfer.progressNow();
+                    if (!progress.done() && progress.verified() + progress.failed() < Math.max(1, progress.members())) {
+                        transfer.retain();
+                    }
+                });
+            }
+        });
+    }
+
+    private boolean crossesSites(TransferHeader header) {
+        Map<String, String> siteOf = sites.get();
+        String own = siteOf.getOrDefault(header.source().name(), "");
+        return siteOf.entrySet().stream()
+                .anyMatch(member ->
+                        !member.getValue().equals(own) && header.recipients().include(member.getKey()));
+    }
+
+    private List<Base> received(String name, String target) {
+        return stored.received(name).stream()
+                .filter(base -> !base.id().equals(target))
+                .toList();
+    }
+
+    @Override
+    public void supplying(TransferHeader header, SourceContent content, Path name) {
+        fingerprint(header, content)
+                .ifPresent(target -> offer(
+                        new Subject(header, String.valueOf(name.getFileName()), target, Optional.of(content)),
+                        Bases.at(name).stream().filter(base -> !base.id().equals(target)),
+                        0));
+    }
+
+    @Override
+    public void sharing(TransferHeader header, List<String> bases, long limitBitsPerSecond) {
+        if (resources.mode != PatchMode.NEVER) {
+            offer(
+                    new Subject(header, "", header.kind().cacheKey().orElseThrow(), Optional.empty()),
+                    bases.stream().limit(Offer.BASES_MAX).flatMap(key -> stored.cached(key).stream()),
+                    limitBitsPerSecond);
+        }
+    }
+
+    @Override
+    public void withdraw(TransferId id) {
+        transfers.group().later(() -> maker.ended(id));
+    }
+
+    /** Empty if the transfer gets no patches. */
+    private Optional<String> fingerprint(TransferHeader header, SourceContent content) {
+        if (resources.mode == PatchMode.NEVER
+                || !header.isWorthReusing()
+                || !header.kind().sendsChunks()) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(Base.fingerprint(content));
+        } catch (StoreException e) {
+            LOG.debug("cannot read {}; its transfer will report that", content.path(), e);
+            return Optional.empty();
+        }
+    }
+
+    /** The new version, with the fields of its {@link Offer}. */
+    private record Subject(TransferHeader header, String name, String target, Optional<SourceContent> content) {}
+
+    private Optional<PatchMaker.Job> offer(Subject subject, Stream<Base> candidates, long limitBitsPerSecond) {
+        Map<String, Base> distinct = new LinkedHashMap<>();
+        candidates.forEach(base -> distinct.putIfAbsent(base.id(), base));
+        List<Base> bases = distinct.values().stream().limit(Offer.BASES_MAX).toList();
+        // The members may yet name bases of a download, which this node can obtain from them.
+        if (bases.isEmpty() && !subject.header().isOpen()) {
+            return Optional.empty();
+        }
+        TransferHeader header = subject.header();
+        Offer offer = new Offer(
+                header.id(),
+                subject.name(),
+                subject.target(),
+                describeSelf(limitBitsPerSecond),
+                PatchMaker.choices(header, bases));
+        PatchMaker.Job job = new PatchMaker.Job(header, offer, bases, subject.content(), limitBitsPerSecond);
+        if (subject.content().isPresent() || stored.cached(subject.target()).isPresent()) {
+            job.complete.complete(null);
+        }
+        maker.begin(job);
+        return Optional.of(job);
+    }
+
+    private PatchPolicy.Source describeSelf(long transferLimit) {
+        GroupHost host = transfers.group().host();
+        long limit = LongStream.of(
+                        transferLimit,
+                        transfers.factory().sourceLimitBitsPerSecond(),
+                        host.links().upLimitBitsPerSecond())
+                .filter(rate -> rate > 0)
+                .min()
+                .orElse(0);
+        return new PatchPolicy.Source(resources.mode == PatchMode.ALWAYS, host.isOnLoopback(), limit);
+    }
+}

@@ -1,0 +1,78 @@
+package dev.banyan.overlay.files.patch;
+
+import dev.banyan.overlay.engine.bulk.PatchMode;
+import dev.banyan.overlay.engine.bulk.transfer.AccessRate;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/** Decides whether a patch is worth its CPU time. No clock, no IO; not thread-safe. */
+final class PatchPolicy {
+    static final String DISABLED = "banyan.bulk.patch is never";
+
+    /** About the rate at which a layer is diffed and then restored. */
+    static final long FAST_BITS_PER_SECOND = 400_000_000;
+
+    private static final long RATE_VALID_NANOS = Duration.ofDays(1).toNanos();
+
+    /**
+     * The source's mode and link conditions.
+     *
+     * @param always whether its {@code banyan.bulk.patch} is {@code always}
+     * @param onLoopback whether it is reachable only from its own machine
+     * @param limitBitsPerSecond the lowest limit on its sending; 0 if there is none
+     */
+    record Source(boolean always, boolean onLoopback, long limitBitsPerSecond) {
+        /** Whether members use its patches, however fast their links are. */
+        boolean ignoresRates() {
+            return always || isSlow(limitBitsPerSecond);
+        }
+    }
+
+    private final PatchMode mode;
+    private OptionalLong lastFastNanos = OptionalLong.empty();
+
+    PatchPolicy(PatchMode mode) {
+        this.mode = mode;
+    }
+
+    /** This node has received at this rate. A low rate proves nothing, because the sender or a CPU may have been the limit. */
+    void measured(long nowNanos, long bitsPerSecond) {
+        if (bitsPerSecond >= FAST_BITS_PER_SECOND) {
+            lastFastNanos = OptionalLong.of(nowNanos);
+        }
+    }
+
+    /**
+     * Returns why this member declines patches from the source.
+     *
+     * @param downLimit this node's limit in bits per second; 0 if there is none
+     */
+    Optional<String> objection(long nowNanos, Source source, boolean crossesSites, long downLimit) {
+        if (mode == PatchMode.NEVER) {
+            return Optional.of(DISABLED);
+        }
+        if (mode == PatchMode.ALWAYS || source.ignoresRates() || crossesSites || isSlow(downLimit)) {
+            return Optional.empty();
+        }
+        boolean isFast = lastFastNanos.isPresent() && nowNanos - lastFastNanos.getAsLong() < RATE_VALID_NANOS;
+        return isFast || source.onLoopback()
+                ? Optional.of("the link is faster than a patch (banyan.bulk.patch = auto)")
+                : Optional.empty();
+    }
+
+    /**
+     * Returns how long a transfer must have run before its content is worth retaining as a base. That is the time of a patch, which could not shorten a
+     * quicker transfer. It is zero for content that is too small to show the members that their links are fast.
+     */
+    static Duration retentionDelay(Source source, long bytes) {
+        long patchNanos = (long) (bytes * 8e9 / FAST_BITS_PER_SECOND);
+        return source.ignoresRates() || patchNanos < AccessRate.WINDOW_NANOS
+                ? Duration.ZERO
+                : Duration.ofNanos(patchNanos);
+    }
+
+    private static boolean isSlow(long limit) {
+        return limit > 0 && limit < FAST_BITS_PER_SECOND;
+    }
+}

@@ -1,0 +1,102 @@
+package dev.banyan.overlay.files.patch;
+
+import dev.banyan.overlay.base.platform.Scratch;
+import dev.banyan.overlay.base.storage.DiskBudget;
+import dev.banyan.overlay.base.threads.LibraryThreads;
+import dev.banyan.overlay.engine.bulk.PatchMode;
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.files.transfers.SendSettings;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongFunction;
+
+/** The threads and directories that the patches of all of a node's groups share. Threads exist only while there is work. Any thread. */
+public final class PatchResources {
+    /** Holds the retained versions, in the state directory. */
+    public static final String SENT_DIRECTORY = "sent";
+
+    private static final int TASKS_MAX = 256;
+    private static final int IDLE_SECONDS = 2;
+
+    final PatchMode mode;
+    /** Holds the unnamed files of patches and their intermediate data. */
+    final Path scratch;
+
+    final Optional<SentVersions> sent;
+    final DiskBudget budget;
+    /**
+     * By the size of the content: one thread for small and one for large content, which bounds the heap. They are never interrupted, because that
+     * would close the files of a transfer.
+     */
+    final LongFunction<Executor> encoder;
+
+    final LongFunction<Executor> decoder;
+    final Executor finder;
+
+    /** Schedules the pruning of the retained versions. */
+    public PatchResources(
+            String node, PatchMode mode, SendSettings settings, Optional<Path> stateDirectory, DiskBudget budget) {
+        this.mode = mode;
+        this.budget = budget;
+        this.scratch = settings.spool().directory().or(() -> stateDirectory).orElseGet(Scratch::directory);
+        this.encoder = lanes(node, "encoder");
+        this.decoder = lanes(node, "decoder");
+        this.finder = thread(node, "finder");
+        Executor writer = thread(node, "writer");
+        Optional<Path> directory = stateDirectory.map(path -> path.resolve(SENT_DIRECTORY));
+        this.sent = directory.map(path ->
+                new SentVersions(path, mode == PatchMode.NEVER ? 0 : settings.retainedBytesMax(), writer, budget));
+        sent.ifPresent(budget::add);
+        if (directory.filter(Files::isDirectory).isPresent()) {
+            writer.execute(sent.orElseThrow()::sweep);
+        }
+    }
+
+    private static LongFunction<Executor> lanes(String node, String role) {
+        Executor small = thread(node, role);
+        Executor large = thread(node, role);
+        return bytes -> bytes <= TransferHeader.SMALL_BYTES_MAX ? small : large;
+    }
+
+    private static Executor thread(String node, String role) {
+        return LibraryThreads.drainedWithLastNode(new ThreadPoolExecutor(
+                0,
+                1,
+                IDLE_SECONDS,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(TASKS_MAX),
+                LibraryThreads.factory("banyan-" + node + "-patch-" + role, true)));
+    }
+
+    /** Runs blocking work. The result also fails if too many tasks are waiting. */
+    static <T> CompletableFuture<T> run(Executor executor, Callable<T> work) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        try {
+            executor.execute(() -> {
+                try {
+                    result.complete(work.call());
+                } catch (Exception | Error e) {
+                    result.completeExceptionally(e);
+                }
+            });
+        } catch (RejectedExecutionException e) {
+            result.completeExceptionally(new IOException("more than " + TASKS_MAX + " patches are waiting", e));
+        }
+        return result;
+    }
+
+    /** Creates a file without a name, which therefore does not outlive the process. */
+    FileChannel openScratch() throws IOException {
+        return Scratch.open(scratch, ".banyan-", ".patch");
+    }
+}

@@ -1,0 +1,180 @@
+package dev.banyan.overlay.files.patch;
+
+import dev.banyan.overlay.base.digest.FieldReader;
+import dev.banyan.overlay.base.threads.Lazy;
+import dev.banyan.overlay.engine.bulk.ContentSink;
+import dev.banyan.overlay.engine.bulk.PatchMode;
+import dev.banyan.overlay.engine.bulk.PatchSupplier;
+import dev.banyan.overlay.engine.bulk.TransferRunner;
+import dev.banyan.overlay.engine.bulk.transfer.AccessRate;
+import dev.banyan.overlay.engine.bulk.transfer.MemberState;
+import dev.banyan.overlay.engine.bulk.transfer.TransferCore;
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.engine.bulk.transfer.TransferId;
+import dev.banyan.overlay.engine.state.QueryService;
+import dev.banyan.overlay.files.fetch.FetchRequests;
+import dev.banyan.overlay.files.fetch.cache.ContentCache;
+import dev.banyan.overlay.files.transfers.Announcer;
+import dev.banyan.overlay.files.transfers.PatchHandler;
+import dev.banyan.overlay.files.transfers.TransferWiring;
+import java.nio.file.Path;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/** The patches of one session of a group. On the group's event loop, except where noted. */
+public final class Patches implements PatchHandler {
+    /** The query that carries an {@link Offer}. */
+    public static final String OFFER = QueryService.RESERVED + "patch-offer";
+
+    /** The query that asks a source to repeat its offer. It has the transfer's ID and, for a download, the keys of the member's bases. */
+    public static final String REPEAT = QueryService.RESERVED + "patch-repeat";
+
+    private static final int MISSED_MAX = 512;
+
+    /**
+     * The collaborators.
+     *
+     * @param sites the site of each member, by name
+     */
+    public record Wiring(
+            TransferWiring transfers,
+            Announcer announcer,
+            PatchResources resources,
+            QueryService queries,
+            Supplier<? extends Map<String, String>> sites,
+            Supplier<FetchRequests> downloads,
+            Supplier<Optional<Path>> receiveDirectory,
+            Supplier<Optional<ContentCache>> cache) {}
+
+    /** The parts that make and apply patches. A node that only receives files without offers does not need them. */
+    private static final class Workers {
+        final PatchResources resources;
+        final PatchMaker maker;
+        final PatchOffers offers;
+        final HeardOffers heard;
+        final PatchReceiver receiver;
+
+        Workers(Wiring wiring, PatchPolicy policy) {
+            this.resources = wiring.resources();
+            Bases stored = new Bases(wiring);
+            this.maker = new PatchMaker(wiring, stored);
+            this.offers = new PatchOffers(wiring, stored, maker);
+            this.heard = new HeardOffers(wiring, stored, policy);
+            this.receiver = new PatchReceiver(wiring, heard, stored, maker);
+        }
+    }
+
+    private final TransferWiring transfers;
+    private final PatchMode mode;
+    private final PatchPolicy policy;
+    private final Lazy<Workers> workers;
+    private final Set<TransferId> missed = new LinkedHashSet<>();
+
+    /** Calls {@code wiring} when this node first offers a patch, or may receive one. */
+    public Patches(TransferWiring transfers, PatchMode mode, Supplier<Wiring> wiring) {
+        this.transfers = transfers;
+        this.mode = mode;
+        this.policy = new PatchPolicy(mode);
+        this.workers = new Lazy<>(() -> new Workers(wiring.get(), policy));
+    }
+
+    /** The source's side. Any thread. */
+    public Offers offers() {
+        return workers.get().offers;
+    }
+
+    /** Responds to {@link #OFFER}. Throws {@link IllegalArgumentException} if the query is malformed. */
+    public CompletableFuture<byte[]> offered(byte[] query) {
+        Offer offer = Offer.decode(query);
+        if (offer.transfer().source().equals(transfers.self().name())
+                || workers.get().maker.awaitsBase(offer.target())) {
+            return CompletableFuture.completedFuture(new byte[0]);
+        }
+        return workers.get().heard.add(offer).thenApply(decision -> {
+            transfers.group().later(workers.get().receiver::advance);
+            return decision.base().isPresent() ? new byte[] {(byte) decision.index()} : new byte[0];
+        });
+    }
+
+    /** Responds to {@link #REPEAT}: with one byte if there is an offer. Throws {@link IllegalArgumentException} if the query is malformed. */
+    public CompletableFuture<byte[]> repeat(byte[] query) {
+        FieldReader in = new FieldReader(query);
+        boolean exists = workers.get().maker.repeat(TransferId.parse(in.text()), in.texts(Offer.BASES_MAX));
+        return CompletableFuture.completedFuture(new byte[exists ? 1 : 0]);
+    }
+
+    @Override
+    public void missedOffer(TransferHeader header) {
+        if (missed.add(header.id()) && missed.size() > MISSED_MAX) {
+            missed.remove(missed.iterator().next());
+        }
+    }
+
+    @Override
+    public PatchSupplier supplier(TransferHeader header) {
+        if (PatchHandler.carriesPatch(header) || header.isRelayedOnlyBy(transfers.self())) {
+            return PatchSupplier.NONE;
+        }
+        if (mode == PatchMode.NEVER) {
+            return PatchSupplier.none(PatchPolicy.DISABLED);
+        }
+        if (!header.kind().announcesLength()) {
+            return PatchSupplier.none("piped input");
+        }
+        if (!header.isWorthReusing()) {
+            return PatchSupplier.NONE;
+        }
+        boolean isOffered = workers.ifStarted()
+                .flatMap(started -> started.heard.of(header.id()))
+                .isPresent();
+        return isOffered || missed.contains(header.id()) || header.isOpen()
+                ? workers.get().receiver.supplier(header)
+                : PatchSupplier.none(PatchReceiver.NO_OFFER);
+    }
+
+    @Override
+    public ContentSink openSink(TransferHeader header) {
+        return header.source().equals(transfers.self())
+                ? ContentSink.NONE
+                : workers.get().receiver.started(header);
+    }
+
+    @Override
+    public TransferRunner receive(TransferRunner.Wiring parts, TransferCore core) {
+        return workers.get().receiver.admits(core.header())
+                ? TransferRunner.spool(parts, core, workers.get().resources.scratch)
+                : TransferRunner.relay(parts, core, "this node has not requested the patch");
+    }
+
+    @Override
+    public void limited(TransferId id, long bitsPerSecond) {
+        workers.ifStarted().ifPresent(started -> started.maker.limited(id, bitsPerSecond));
+    }
+
+    @Override
+    public void measured(AccessRate rate) {
+        policy.measured(transfers.nowNanos(), rate.down());
+    }
+
+    @Override
+    public void stateChanged(TransferHeader header, MemberState state) {
+        workers.ifStarted().ifPresent(started -> {
+            started.receiver.stateChanged(header, state);
+            if (state instanceof MemberState.Verified) {
+                started.maker.downloaded(header.id());
+            }
+        });
+    }
+
+    @Override
+    public void ended(TransferId id) {
+        workers.ifStarted().ifPresent(started -> {
+            started.maker.ended(id);
+            started.receiver.ended(id);
+        });
+    }
+}

@@ -1,0 +1,195 @@
+package dev.banyan.overlay.files.patch;
+
+import dev.banyan.overlay.base.digest.Sha256;
+import dev.banyan.overlay.base.platform.AtomicFile;
+import dev.banyan.overlay.base.storage.Claim;
+import dev.banyan.overlay.base.storage.DiskBudget;
+import dev.banyan.overlay.base.storage.StorageArea;
+import dev.banyan.overlay.base.storage.StorageKind;
+import dev.banyan.overlay.base.storage.StoredItem;
+import dev.banyan.overlay.engine.bulk.disk.SourceContent;
+import dev.banyan.overlay.engine.bulk.disk.VersionedName;
+import io.netty.buffer.Unpooled;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Copies of the versions that this node has sent, as bases for the next ones. Each is the stream of a transfer, in a file named {@code 1.FAMILY.FINGERPRINT},
+ * where 1 is the format. They are not synced, because recipients verify what a patch restores. Blocking; any thread.
+ */
+final class SentVersions implements StorageArea {
+    private static final Logger LOG = LoggerFactory.getLogger(SentVersions.class);
+    private static final int FILES_MAX = 256;
+    private static final Duration AGE_MAX = Duration.ofDays(30);
+
+    private static final int BLOCK_BYTES = 256 * 1024;
+
+    /** How long a send waits for the copy of its predecessor. */
+    private static final int COPY_WAIT_SECONDS = 5;
+
+    private record Copy(Path path, String name, long bytes, long millis) {}
+
+    private final Path directory;
+    private final long bytesMax;
+    private final Executor writer;
+    private final DiskBudget budget;
+    /** The last copy of each family that the writer has yet to finish. */
+    private final Map<String, CompletableFuture<Void>> pending = new ConcurrentHashMap<>();
+
+    /** @param writer runs one task at a time; may reject it */
+    SentVersions(Path directory, long bytesMax, Executor writer, DiskBudget budget) {
+        this.budget = budget;
+        this.directory = directory;
+        this.bytesMax = bytesMax;
+        this.writer = writer;
+    }
+
+    private static String prefix(String name) {
+        return "1." + Sha256.hex(VersionedName.family(name)) + ".";
+    }
+
+    /** The versions of a name and of the names that differ only in a version, newest first. */
+    List<Base> of(String name) {
+        String prefix = prefix(name);
+        Optional.ofNullable(pending.get(prefix))
+                .ifPresent(copied -> copied.handle((done, failure) -> true)
+                        .completeOnTimeout(false, COPY_WAIT_SECONDS, TimeUnit.SECONDS)
+                        .join());
+        return copies().stream()
+                .filter(copy -> copy.name().startsWith(prefix))
+                .map(copy -> new Base(copy.name().substring(prefix.length()), false, Base.file(copy.path())))
+                .toList();
+    }
+
+    /** Copies content in the background, if there is room for it and its predecessor. */
+    void retain(String name, String fingerprint, SourceContent content) {
+        if (content.sizeBytes() > bytesMax / 2) {
+            return;
+        }
+        String prefix = prefix(name);
+        try {
+            CompletableFuture<Void> copied =
+                    CompletableFuture.runAsync(() -> write(prefix, fingerprint, content), writer);
+            pending.put(prefix, copied);
+            var unused = copied.whenComplete((done, failure) -> pending.remove(prefix, copied));
+        } catch (RejectedExecutionException e) {
+            LOG.debug("too many copies are waiting to retain {}", name);
+        }
+    }
+
+    private void write(String prefix, String fingerprint, SourceContent content) {
+        long bytes = content.sizeBytes();
+        try {
+            AtomicFile.at(directory).withPermissions("rwx------").createDirectories();
+            prune(bytesMax - bytes, prefix);
+            try (Claim room = budget.claimIfFree(temporary(), 2 * bytes)
+                    .orElseThrow(() -> new IOException("the disk is nearly full"))) {
+                room.require(bytes);
+                AtomicFile.writeUnsynced(directory.resolve(prefix + fingerprint), temporary(), out -> {
+                    byte[] block = new byte[BLOCK_BYTES];
+                    for (long position = 0; position < bytes; position += BLOCK_BYTES) {
+                        int length = (int) Math.min(BLOCK_BYTES, bytes - position);
+                        content.read(
+                                position, length, Unpooled.wrappedBuffer(block).clear());
+                        room.write(length);
+                        out.write(block, 0, length);
+                    }
+                });
+            }
+        } catch (IOException e) {
+            LOG.info("cannot retain {} in {} as a base for patches: {}", content.path(), directory, e.getMessage());
+        }
+    }
+
+    private Path temporary() {
+        return directory.resolve(AtomicFile.TEMPORARY_SUFFIX);
+    }
+
+    /** Removes what a crash has left, and applies the limits. On the writer. */
+    void sweep() {
+        try {
+            Files.deleteIfExists(temporary());
+            prune(bytesMax, "/");
+        } catch (IOException e) {
+            LOG.warn("cannot prune {}: {}", directory, e.toString());
+        }
+    }
+
+    /** Keeps the newest copy of every family before the second newest of any, and that of the family being sent before all. */
+    private void prune(long roomBytes, String sentPrefix) throws IOException {
+        Map<String, Integer> counts = new HashMap<>();
+        List<List<Copy>> byRank = new ArrayList<>();
+        for (Copy copy : copies()) {
+            String prefix = copy.name().substring(0, copy.name().lastIndexOf('.') + 1);
+            int rank = counts.merge(prefix, 1, Integer::sum) - 1;
+            if (rank == byRank.size()) {
+                byRank.add(new ArrayList<>());
+            }
+            byRank.get(rank)
+                    .add(prefix.equals(sentPrefix) ? 0 : byRank.get(rank).size(), copy);
+        }
+        long oldestMillis = System.currentTimeMillis() - AGE_MAX.toMillis();
+        long freeBytes = roomBytes;
+        int kept = 0;
+        for (int rank = 0; rank < byRank.size(); rank++) {
+            for (Copy copy : byRank.get(rank)) {
+                boolean isExpired = copy.millis() < oldestMillis && !copy.name().startsWith(sentPrefix);
+                if (rank < Offer.BASES_MAX && kept < FILES_MAX && copy.bytes() <= freeBytes && !isExpired) {
+                    freeBytes -= copy.bytes();
+                    kept++;
+                } else {
+                    Files.deleteIfExists(copy.path());
+                }
+            }
+        }
+    }
+
+    @Override
+    public List<StoredItem> items() {
+        return copies().stream()
+                .map(copy -> new StoredItem(
+                        StorageKind.SENT,
+                        "",
+                        List.of(copy.path()),
+                        Instant.ofEpochMilli(copy.millis()),
+                        Optional.of(() -> Files.deleteIfExists(copy.path()))))
+                .toList();
+    }
+
+    @Override
+    public List<Path> withLength(Set<Long> lengths) {
+        return copies().stream()
+                .filter(copy -> lengths.contains(copy.bytes()))
+                .map(Copy::path)
+                .toList();
+    }
+
+    private List<Copy> copies() {
+        File[] files = directory.toFile().listFiles((parent, name) -> name.matches("1\\.[0-9a-f]+\\.[-0-9a-f]+"));
+        return Stream.ofNullable(files)
+                .flatMap(Arrays::stream)
+                .map(file -> new Copy(file.toPath(), file.getName(), file.length(), file.lastModified()))
+                .sorted(Comparator.comparingLong(Copy::millis).reversed())
+                .toList();
+    }
+}

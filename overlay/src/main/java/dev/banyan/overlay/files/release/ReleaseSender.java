@@ -1,0 +1,26 @@
+package dev.banyan.overlay.files.release;
+
+import dev.banyan.overlay.SendOptions;
+import dev.banyan.overlay.Transfer;
+import dev.banyan.overlay.files.release.core.RollbackPlan;
+import dev.banyan.overlay.files.release.scan.SentDirectory;
+import java.nio.file.Path;
+import java.util.List;
+
+/** Starts the transfers that rollbacks and deployments need. Any thread. */
+public interface ReleaseSender {
+    /**
+     * Announces the rollback of a directory.
+     *
+     * @param selection the names of the members to roll back, possibly including this node; empty for all
+     * @param notes warnings for the user
+     */
+    Transfer rollBack(String name, RollbackPlan plan, List<String> selection, SendOptions options, List<String> notes);
+
+    /**
+     * Sends a stored version to members that need it for a rollback or a deployment. It is not offered to others afterwards.
+     *
+     * @param name the path of the directory whose version it is
+     */
+    Transfer supply(String fileName, SentDirectory version, Path name, List<String> members);
+}

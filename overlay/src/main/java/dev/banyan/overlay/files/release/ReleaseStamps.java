@@ -1,0 +1,113 @@
+package dev.banyan.overlay.files.release;
+
+import dev.banyan.overlay.GatheredAnswers;
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.Questions;
+import dev.banyan.overlay.TopicCodec;
+import dev.banyan.overlay.engine.state.QueryService;
+import dev.banyan.overlay.engine.state.Tables;
+import dev.banyan.overlay.files.release.core.ReleaseClock;
+import dev.banyan.overlay.files.release.receive.StoredClock;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.ToLongFunction;
+
+/**
+ * Issues the clock readings that order releases, rollbacks and single files. For a directory it first asks the recipients for the latest reading they know, so a command
+ * comes after every earlier one even if this node has just started or its wall clock is behind. Any thread.
+ */
+public final class ReleaseStamps {
+    private static final String TOPIC = Tables.RESERVED + "release-clock";
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+
+    private final Questions<String, Long> questions;
+    private final ToLongFunction<String> applied;
+    private final StoredClock stored;
+    private final ReleaseClock clock = new ReleaseClock();
+
+    /** Completes when a tree neighbour has announced what is on offer, or when a send has waited for that in vain. */
+    private final AtomicReference<CompletableFuture<Boolean>> offersKnown =
+            new AtomicReference<>(new CompletableFuture<>());
+
+    /** @param applied reads the stored reading of a name's last release or rollback on this node; may block */
+    public ReleaseStamps(QueryService desk, ToLongFunction<String> applied, StoredClock stored) {
+        this.questions = desk.reserved(TOPIC, TopicCodec.text(), TopicCodec.cbor(Long.class));
+        this.applied = applied;
+        this.stored = stored;
+        clock.observe(stored.resumeMillis(), System.currentTimeMillis());
+        questions.answer(this::latest);
+    }
+
+    private long latest(String name) {
+        observe(applied.applyAsLong(name));
+        return clock.latestMillis();
+    }
+
+    /** A transfer with this reading was announced. Does not block. */
+    public void observe(long millis) {
+        clock.observe(millis, System.currentTimeMillis());
+        stored.raiseLater(millis);
+    }
+
+    /** Whether a tree neighbour is connected and has announced what is on offer. */
+    public void knowsOffers(boolean knows) {
+        if (knows) {
+            offersKnown.get().complete(true);
+        } else {
+            offersKnown.updateAndGet(known -> known.isDone() ? new CompletableFuture<>() : known);
+        }
+    }
+
+    /**
+     * The reading for a file that is sent now: higher than those of all transfers on offer, the only ones it is compared with. A node that is
+     * attaching to the tree blocks until it knows those, for a few seconds at most. After that, its wall clock orders the file.
+     *
+     * @param isAlone whether the group has no other member to wait for
+     */
+    public long nextForFile(boolean isAlone) {
+        if (!isAlone) {
+            offersKnown
+                    .get()
+                    .completeOnTimeout(false, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                    .join();
+        }
+        return issue();
+    }
+
+    /**
+     * The reading for a release or rollback that begins now. Blocks until the recipients have answered, for a few seconds at most.
+     *
+     * @param recipients names of members; empty for all
+     * @throws OverlayException if this node has left the group
+     */
+    public long next(String name, List<String> recipients) {
+        observe(applied.applyAsLong(name));
+        ask(questions, name, TIMEOUT, recipients)
+                .toCompletableFuture()
+                .join()
+                .byMember()
+                .values()
+                .forEach(this::observe);
+        return issue();
+    }
+
+    private long issue() {
+        long millis = clock.next(System.currentTimeMillis());
+        stored.raise(millis);
+        return millis;
+    }
+
+    /** Queries the recipients, or all members if a recipient is not in the group yet or there are too many to name. */
+    static <A> CompletionStage<GatheredAnswers<A>> ask(
+            Questions<String, A> questions, String name, Duration timeout, List<String> recipients) {
+        try {
+            return questions.ask(name, timeout, recipients);
+        } catch (OverlayException e) {
+            return questions.ask(name, timeout);
+        }
+    }
+}

@@ -1,0 +1,263 @@
+package dev.banyan.overlay.files.release;
+
+import com.fasterxml.jackson.core.type.TypeReference;
+import dev.banyan.overlay.GatheredAnswers;
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.Questions;
+import dev.banyan.overlay.ReleaseVersion;
+import dev.banyan.overlay.SendOptions;
+import dev.banyan.overlay.TopicCodec;
+import dev.banyan.overlay.Transfer;
+import dev.banyan.overlay.base.text.NameList;
+import dev.banyan.overlay.engine.bulk.transfer.MemberState;
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.engine.state.QueryService;
+import dev.banyan.overlay.engine.state.Tables;
+import dev.banyan.overlay.files.release.core.History;
+import dev.banyan.overlay.files.release.core.RollbackPlan;
+import dev.banyan.overlay.files.release.core.RollbackRefusedException;
+import dev.banyan.overlay.files.release.core.Version;
+import dev.banyan.overlay.files.release.core.VersionId;
+import dev.banyan.overlay.files.release.core.VersionSurvey;
+import dev.banyan.overlay.files.release.receive.ReceiveCompletion;
+import dev.banyan.overlay.files.release.receive.ReceiveStorage;
+import dev.banyan.overlay.files.release.store.HeldVersion;
+import dev.banyan.overlay.group.Callbacks;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Lists the versions of directories that the members have, and starts rollbacks. Any thread. */
+public final class Releases {
+    private static final Logger LOG = LoggerFactory.getLogger(Releases.class);
+    private static final String TOPIC = Tables.RESERVED + "releases";
+    private static final Duration WITHIN = Duration.ofSeconds(2);
+    /** Length of a version in an answer, without the names of its directory, transfer and source. */
+    private static final int VERSION_BYTES = 456;
+    /** Members that one note lists. */
+    private static final int LISTED_MAX = 20;
+
+    private final Questions<String, List<HeldVersion>> questions;
+    private final int answerBytesMax;
+    private final ReceiveStorage storage;
+    private final Supplier<? extends ReleaseSender> sender;
+    private final UnaryOperator<List<String>> resolver;
+    private final ReleaseStamps stamps;
+    private final VersionSupply supply;
+    private final Retention retention;
+
+    /**
+     * Answers the other members from now on.
+     *
+     * @param self the name of this node
+     * @param answerBytesMax longest answer
+     * @param sender of the group's current session
+     * @param resolver turns names, labels and selectors into names of members
+     */
+    public Releases(
+            String self,
+            QueryService desk,
+            int answerBytesMax,
+            ReceiveStorage storage,
+            Supplier<? extends ReleaseSender> sender,
+            UnaryOperator<List<String>> resolver) {
+        this.questions =
+                desk.reserved(TOPIC, TopicCodec.text(), TopicCodec.cbor(new TypeReference<List<HeldVersion>>() {}));
+        this.answerBytesMax = answerBytesMax;
+        this.storage = storage;
+        this.sender = sender;
+        this.resolver = resolver;
+        this.retention = new Retention(self, questions);
+        this.stamps =
+                new ReleaseStamps(desk, this::appliedMillis, storage.files().clock());
+        this.supply = new VersionSupply(self, desk, storage, sender);
+        questions.answer(this::held);
+    }
+
+    public ReleaseStamps stamps() {
+        return stamps;
+    }
+
+    public Retention retention() {
+        return retention;
+    }
+
+    public VersionSupply supply() {
+        return supply;
+    }
+
+    private long appliedMillis(String name) {
+        Optional<Path> in = storage.directory();
+        try {
+            return in.isEmpty() ? 0 : storage.directories().appliedMillis(in.get(), name);
+        } catch (IOException | IllegalArgumentException e) {
+            LOG.debug("{} has no readable versions of {}", in, name, e);
+            return 0;
+        }
+    }
+
+    /** @param directory name, or nothing for all */
+    private List<HeldVersion> held(String directory) {
+        Optional<Path> in = storage.directory();
+        if (in.isEmpty()) {
+            return List.of();
+        }
+        try {
+            return fitting(HeldVersion.in(in.get(), Optional.of(directory).filter(name -> !name.isEmpty())));
+        } catch (IOException e) {
+            throw new OverlayException("cannot read the versions in " + in.get() + ": " + e, e);
+        }
+    }
+
+    /** Current versions first, then the newest. */
+    private List<HeldVersion> fitting(List<HeldVersion> all) {
+        List<HeldVersion> ordered = new ArrayList<>(all);
+        ordered.sort(Comparator.comparing((HeldVersion version) -> !version.present())
+                .thenComparing(HeldVersion::sinceMillis, Comparator.reverseOrder()));
+        int bytes = 0;
+        int count = 0;
+        for (HeldVersion version : ordered) {
+            String names = version.name() + version.transfer() + version.source();
+            bytes += VERSION_BYTES + names.getBytes(StandardCharsets.UTF_8).length;
+            count += bytes <= answerBytesMax ? 1 : 0;
+        }
+        if (count < ordered.size()) {
+            LOG.warn("only {} of the {} versions on this node fit into a response", count, ordered.size());
+        }
+        return ordered.subList(0, count);
+    }
+
+    public CompletionStage<GatheredAnswers<List<ReleaseVersion>>> ask(Optional<String> directory) {
+        return questions.ask(directory.orElse(""), WITHIN).thenApply(answers -> {
+            SortedMap<String, VersionSurvey> surveys = new TreeMap<>();
+            SortedMap<String, List<ReleaseVersion>> byMember = new TreeMap<>();
+            answers.byMember().forEach((member, held) -> {
+                List<ReleaseVersion> versions = new ArrayList<>();
+                for (HeldVersion one : held) {
+                    VersionSurvey survey = surveys.computeIfAbsent(one.name(), name -> survey(answers, name));
+                    versions.add(
+                            told(one, survey.of(member), named(held, one.name()).indexOf(one)));
+                }
+                byMember.put(member, List.copyOf(versions));
+            });
+            return new GatheredAnswers<>(byMember, answers.without(), answers.silent());
+        });
+    }
+
+    private static List<HeldVersion> named(List<HeldVersion> held, String name) {
+        return held.stream().filter(version -> version.name().equals(name)).toList();
+    }
+
+    static VersionSurvey survey(GatheredAnswers<List<HeldVersion>> answers, String name) {
+        SortedMap<String, History> histories = new TreeMap<>();
+        answers.byMember().forEach((member, held) -> histories.put(member, HeldVersion.historyOf(named(held, name))));
+        return new VersionSurvey(histories);
+    }
+
+    /** @param index of the version in the history */
+    private static ReleaseVersion told(HeldVersion held, History history, int index) {
+        Version version = history.versions().get(index);
+        Optional<VersionId> before = held.present()
+                ? history.predecessor()
+                : version.replaced().map(id -> history.find(id).map(Version::id).orElse(id));
+        return new ReleaseVersion(
+                held.name(),
+                version.id().text(),
+                held.present(),
+                before.map(VersionId::text).orElse(""),
+                held.transfer(),
+                held.source(),
+                held.bytes(),
+                held.names(),
+                held.owners(),
+                Instant.ofEpochMilli(held.sinceMillis()));
+    }
+
+    public CompletionStage<Transfer> rollback(String directory, Optional<String> version, SendOptions options) {
+        return questions
+                .ask(directory, WITHIN)
+                .thenApplyAsync(answers -> rollback(directory, version, options, answers), Callbacks.POOL);
+    }
+
+    private Transfer rollback(
+            String directory,
+            Optional<String> version,
+            SendOptions options,
+            GatheredAnswers<List<HeldVersion>> answers) {
+        if (options.rehearsal()) {
+            throw new OverlayException(
+                    "a rollback has no dry run; 'banyan release list " + directory + "' lists the versions");
+        }
+        List<String> selection = resolver.apply(options.receivers());
+        VersionSurvey survey = survey(answers, directory);
+        RollbackPlan plan;
+        try {
+            plan = RollbackPlan.of(directory, survey, selection, version);
+        } catch (RollbackRefusedException e) {
+            throw new OverlayException(String.valueOf(e.getMessage()), e);
+        }
+        List<String> bystanders = selection.isEmpty() ? plan.bystanders(survey, version.isPresent()) : List.of();
+        if (version.isEmpty() && RollbackPlan.isRolledBack(survey, selection)) {
+            throw new OverlayException(directory
+                    + " has already been rolled back, so nothing was changed; to go further back, name the version: --version-id "
+                    + plan.version().shortText());
+        }
+        if (!bystanders.isEmpty()) {
+            throw new OverlayException(directory + " was sent to selected members, and this rollback would also switch "
+                    + NameList.abbreviated(bystanders, LISTED_MAX) + " to version "
+                    + plan.version().shortText()
+                    + ", so nothing was changed; select the members with --where or --to");
+        }
+        List<String> silent = answers.silent().stream()
+                .filter(member -> version.isEmpty() && (selection.isEmpty() || selection.contains(member)))
+                .toList();
+        List<String> notes = new ArrayList<>();
+        note(notes, "the version was chosen without a response from ", silent);
+        note(notes, "version " + plan.version().shortText() + " is already current on ", plan.unchanged());
+        return sender.get().rollBack(directory, plan, selection, options, List.copyOf(notes));
+    }
+
+    /**
+     * Applies a rollback of this node, which does not receive its own transfers. Does not block.
+     *
+     * @param result is told this node's state, and again when its hook has ended; must not block
+     */
+    public void rollBackHere(TransferHeader rollback, Consumer<MemberState> result) {
+        Path directory = storage.directory().orElse(null);
+        Optional<String> refusal = storage.refusal(rollback.fileName());
+        if (directory == null || refusal.isPresent()) {
+            result.accept(new MemberState.Failed(refusal.orElse(ReceiveStorage.NO_DIRECTORY)));
+            return;
+        }
+        ReceiveCompletion arrival = new ReceiveCompletion(storage, rollback, () -> true);
+        var unused = supply.obtain(rollback, directory)
+                .thenCompose(ready -> storage.<MemberState>onDisk(() -> {
+                    storage.directories().reportingTo(arrival).rollBack(directory, rollback);
+                    return new MemberState.Verified();
+                }))
+                .exceptionally(failure -> new MemberState.Failed(String.valueOf(
+                        Objects.requireNonNullElse(failure.getCause(), failure).getMessage())))
+                .thenAccept(state -> arrival.stateChanged(state, next -> result.accept(arrival.reported(next))));
+    }
+
+    private static void note(List<String> notes, String text, List<String> members) {
+        if (!members.isEmpty()) {
+            notes.add(text + NameList.abbreviated(members, LISTED_MAX));
+        }
+    }
+}

@@ -1,0 +1,219 @@
+package dev.banyan.overlay.files.release;
+
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.Questions;
+import dev.banyan.overlay.TopicCodec;
+import dev.banyan.overlay.engine.bulk.ContentSink;
+import dev.banyan.overlay.engine.bulk.transfer.RollbackTarget;
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.engine.bulk.transfer.TransferKind;
+import dev.banyan.overlay.engine.state.QueryService;
+import dev.banyan.overlay.engine.state.Tables;
+import dev.banyan.overlay.files.release.core.VersionId;
+import dev.banyan.overlay.files.release.receive.ReceiveStorage;
+import dev.banyan.overlay.files.release.receive.ReceivedDirectories;
+import dev.banyan.overlay.files.release.scan.SentDirectory;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Gets the version of a rollback to a member that lacks it, such as one that has just joined. The member asks a holder, which sends it a
+ * {@link TransferKind.Supply}. The rollback itself then activates the version, so its order and its sender's right to start hooks apply. Any thread.
+ */
+public final class VersionSupply {
+    private static final Logger LOG = LoggerFactory.getLogger(VersionSupply.class);
+    private static final String TOPIC = Tables.RESERVED + "release-supply";
+    /** For a holder to answer, and then for its transfer to be announced. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    /** Between attempts. A member that has just joined may not know the holder yet, or the holder not know it. */
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+
+    private static final int ATTEMPTS_MAX = 10;
+
+    /** Asks a holder to send a version of a directory to a member. */
+    record Request(String member, String name, String manifest, String content) {
+        VersionId version() {
+            return new VersionId(manifest, content);
+        }
+    }
+
+    /** A supply that a caller of {@link #await} waits for. */
+    private record Awaited(
+            Optional<String> contentId,
+            Predicate<TransferHeader> isAnnounced,
+            CompletableFuture<Boolean> started,
+            CompletableFuture<Void> ended) {}
+
+    /**
+     * The arrival of a version that this member has requested.
+     *
+     * @param contentId authorises the version; empty if its signature must
+     * @param sink receives the stream of the version as it arrives
+     * @param ended receives the cause of a failure, or nothing after a success; must not block
+     */
+    public record Arrival(Optional<String> contentId, ContentSink sink, Consumer<Optional<String>> ended) {}
+
+    private final Questions<Request, Boolean> questions;
+    private final String self;
+    private final ReceiveStorage storage;
+    private final Supplier<? extends ReleaseSender> sender;
+    /** By file name; at most one for each rollback that this node takes part in, and each command in progress. */
+    private final Map<String, Awaited> awaited = new ConcurrentHashMap<>();
+
+    private volatile Function<TransferHeader, Optional<Arrival>> deployments = header -> Optional.empty();
+
+    public VersionSupply(
+            String self, QueryService desk, ReceiveStorage storage, Supplier<? extends ReleaseSender> sender) {
+        this.questions = desk.reserved(TOPIC, TopicCodec.cbor(Request.class), TopicCodec.cbor(Boolean.class));
+        this.self = self;
+        this.storage = storage;
+        this.sender = sender;
+        questions.answer(this::send);
+    }
+
+    private boolean send(Request request) {
+        Optional<Path> directory = storage.directory();
+        try {
+            Optional<SentDirectory> stored = directory.isEmpty()
+                    ? Optional.empty()
+                    : storage.directories().supply(directory.get(), request.name(), request.version());
+            if (stored.isPresent()) {
+                String fileName = ReceivedDirectories.supplyName(request.name(), request.version());
+                sender.get()
+                        .supply(
+                                fileName,
+                                stored.get(),
+                                directory.orElseThrow().resolve(request.name()),
+                                List.of(request.member()));
+            }
+            return stored.isPresent();
+        } catch (IOException e) {
+            throw new OverlayException("cannot send a version of " + request.name() + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** Completes when this member has the version of a rollback, is not meant to get it, or no holder has delivered it. Never fails. */
+    public CompletableFuture<Void> obtain(TransferHeader rollback, Path directory) {
+        TransferKind.Rollback kind = TransferKind.Rollback.of(rollback);
+        RollbackTarget target = kind.target();
+        List<String> holders = new ArrayList<>(target.holders());
+        holders.remove(self);
+        Collections.rotate(holders, self.hashCode());
+        Request request =
+                new Request(self, rollback.fileName(), kind.directory().version(), target.content());
+        return obtain(rollback, directory, request, holders, 0).exceptionally(failure -> {
+            // The rollback runs into the same fault, and reports it.
+            LOG.debug("cannot download the version of {}", rollback.id(), failure);
+            return null;
+        });
+    }
+
+    private CompletableFuture<Void> obtain(
+            TransferHeader rollback, Path directory, Request request, List<String> holders, int attempt) {
+        if (holders.isEmpty() || attempt == ATTEMPTS_MAX) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return storage.onDisk(() -> storage.directories().needsSupply(directory, rollback, request.member()))
+                .thenCompose(isNeeded -> isNeeded
+                        ? new CompletableFuture<String>()
+                                .completeOnTimeout(
+                                        holders.get(attempt % holders.size()),
+                                        attempt == 0 ? 0 : RETRY_DELAY.toMillis(),
+                                        TimeUnit.MILLISECONDS)
+                                .thenCompose(holder -> download(request, holder))
+                                .thenCompose(ended -> obtain(rollback, directory, request, holders, attempt + 1))
+                        : CompletableFuture.completedFuture(null));
+    }
+
+    /** Completes when the attempt is over, with or without success. */
+    private CompletableFuture<Void> download(Request request, String holder) {
+        return await(
+                ReceivedDirectories.supplyName(request.name(), request.version()),
+                Optional.empty(),
+                header -> true,
+                () -> {
+                    LOG.info(
+                            "downloading version {} of {} from {}",
+                            request.version().shortText(),
+                            request.name(),
+                            holder);
+                    return questions
+                            .ask(request, TIMEOUT, List.of(holder))
+                            .thenApply(answers -> answers.byMember().containsValue(true));
+                });
+    }
+
+    /**
+     * Requests a supply once, unless it is awaited already. Completes when its transfer has ended, or has not started in time. Never fails.
+     *
+     * @param contentId as in {@link Arrival}
+     * @param request completes with whether the transfer may come
+     */
+    public CompletableFuture<Void> await(
+            String fileName,
+            Optional<String> contentId,
+            Predicate<TransferHeader> isAnnounced,
+            Supplier<CompletionStage<Boolean>> request) {
+        Awaited supply = new Awaited(contentId, isAnnounced, new CompletableFuture<>(), new CompletableFuture<>());
+        Awaited earlier = awaited.putIfAbsent(fileName, supply);
+        if (earlier != null) {
+            return earlier.ended().copy();
+        }
+        var unused = CompletableFuture.completedFuture(request)
+                .thenCompose(Supplier::get)
+                .exceptionally(failure -> false)
+                .thenCompose(isSent -> supply.started()
+                        .completeOnTimeout(false, isSent ? TIMEOUT.toMillis() : 0, TimeUnit.MILLISECONDS))
+                .thenAccept(isStarted -> {
+                    if (!isStarted) {
+                        end(fileName, supply);
+                    }
+                });
+        return supply.ended().copy();
+    }
+
+    /** Whether the transfer of a supply has started; empty unless it is {@linkplain #await awaited} with a content ID. */
+    public Optional<Boolean> hasStarted(String fileName) {
+        return Optional.ofNullable(awaited.get(fileName))
+                .filter(supply -> supply.contentId().isPresent())
+                .map(supply -> supply.started().isDone());
+    }
+
+    private void end(String fileName, Awaited supply) {
+        awaited.remove(fileName, supply);
+        supply.ended().complete(null);
+    }
+
+    /** Sets the function that accepts the supplies of deployments. It is called on the event loop. */
+    public void acceptDeployed(Function<TransferHeader, Optional<Arrival>> acceptor) {
+        deployments = acceptor;
+    }
+
+    /** A supply for this member was announced. Returns empty if the member does not wait for it. */
+    public Optional<Arrival> accept(TransferHeader header) {
+        return deployments
+                .apply(header)
+                .or(() -> Optional.ofNullable(awaited.get(header.fileName()))
+                        .filter(supply -> supply.isAnnounced().test(header)
+                                && supply.started().complete(true))
+                        .map(supply -> new Arrival(
+                                supply.contentId(), ContentSink.NONE, failure -> end(header.fileName(), supply))));
+    }
+}

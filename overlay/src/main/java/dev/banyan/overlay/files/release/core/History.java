@@ -1,0 +1,200 @@
+package dev.banyan.overlay.files.release.core;
+
+import dev.banyan.overlay.engine.bulk.transfer.ReleaseStamp;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The state of one directory name on one member, and the rules that change it. Immutable. The member stores all of it, so the rules hold
+ * across restarts.
+ *
+ * @param currentNumber the version that the name points to; {@link #NONE} if there is none
+ * @param applied stamp of the last release or rollback that took effect
+ * @param goodNumbers the last two versions whose hook succeeded, the latest first
+ */
+public record History(List<Version> versions, int currentNumber, ReleaseStamp applied, List<Integer> goodNumbers) {
+    /** The number of no version. */
+    public static final int NONE = 0;
+
+    /** Of a member that never received the directory. */
+    public static final History EMPTY = new History(List.of(), NONE, ReleaseStamp.NONE, List.of());
+
+    /** A version is kept at least this long after its last use, because programs may still be reading it. */
+    public static final Duration GRACE = Duration.ofMinutes(10);
+
+    private static final Comparator<Version> LAST_USED_FIRST = Comparator.comparingLong(Version::lastUseMillis)
+            .thenComparingInt(Version::number)
+            .reversed();
+
+    /** What a member does with a release or rollback. */
+    public enum Verdict {
+        /** It takes effect. */
+        APPLY,
+        /** It took effect earlier and is announced again, as after a restart; nothing changes. */
+        REPEAT,
+        /** A later one has taken effect; it is rejected. */
+        SUPERSEDED
+    }
+
+    public History {
+        versions = List.copyOf(versions);
+        goodNumbers = List.copyOf(goodNumbers);
+    }
+
+    /** The ordering rule. A stamp without a clock reading cannot be ordered and takes effect on arrival. */
+    public Verdict judge(ReleaseStamp stamp) {
+        if (stamp.transfer().equals(applied.transfer())) {
+            return current().isPresent() ? Verdict.REPEAT : Verdict.APPLY;
+        }
+        return applied.isAfter(stamp) ? Verdict.SUPERSEDED : Verdict.APPLY;
+    }
+
+    /**
+     * Makes a released version current, if {@link #judge} allows it. Sending the current version again keeps its predecessor.
+     *
+     * @param arrived a new copy, or an existing one that proved identical to what was sent
+     */
+    public History release(Version arrived) {
+        if (judge(arrived.released()) != Verdict.APPLY) {
+            return this;
+        }
+        Optional<VersionId> replaced = current()
+                .flatMap(current -> current.id().matches(arrived.id()) ? predecessor() : Optional.of(current.id()));
+        return with(arrived.replacing(replaced))
+                .activate(arrived.number(), arrived.released(), arrived.lastUseMillis());
+    }
+
+    /** Makes a stored version current, if {@link #judge} allows it. */
+    public History rollBack(Version target, ReleaseStamp stamp, long nowMillis) {
+        return judge(stamp) == Verdict.APPLY ? activate(target.number(), stamp, nowMillis) : this;
+    }
+
+    private History activate(int number, ReleaseStamp stamp, long nowMillis) {
+        // Later than every other use, also if the wall clock was set back.
+        long leftMillis = versions.stream()
+                .mapToLong(version -> version.lastUseMillis() + 1)
+                .reduce(nowMillis, Math::max);
+        History left =
+                current().map(current -> with(current.usedAt(leftMillis))).orElse(this);
+        ReleaseStamp next = new ReleaseStamp(Math.max(stamp.millis(), applied.millis()), stamp.transfer());
+        return new History(left.versions, number, next, goodNumbers);
+    }
+
+    /** Adds a copy, or replaces the one with the same number, without making it current. */
+    public History with(Version version) {
+        List<Version> all = new ArrayList<>(versions);
+        all.removeIf(other -> other.number() == version.number());
+        all.add(version);
+        return new History(all, currentNumber, applied, goodNumbers);
+    }
+
+    /**
+     * Records that the hook succeeded.
+     *
+     * @param id the 64 digits that the hook was given
+     */
+    public History hookSucceeded(String id) {
+        return preferred(versions.stream().filter(version -> version.id().startsWith(id)))
+                .map(good -> Stream.concat(Stream.of(good.number()), goodNumbers.stream())
+                        .distinct()
+                        .limit(2)
+                        .toList())
+                .map(numbers -> new History(versions, currentNumber, applied, numbers))
+                .orElse(this);
+    }
+
+    /** The version that the name points to. */
+    public Optional<Version> current() {
+        return versions.stream()
+                .filter(version -> version.number() == currentNumber)
+                .findFirst();
+    }
+
+    /** The version that a rollback undoes the current one to; it may have been pruned. Never the current version itself. */
+    public Optional<VersionId> predecessor() {
+        Version current = current().orElse(null);
+        if (current == null || current.replaced().isEmpty()) {
+            return Optional.empty();
+        }
+        VersionId replaced = current.replaced().get();
+        List<VersionId> others = versions.stream()
+                .sorted(LAST_USED_FIRST)
+                .map(Version::id)
+                .filter(id -> !id.matches(current.id()))
+                .toList();
+        Optional<VersionId> stored = others.stream().filter(replaced::matches).findFirst();
+        // Older nodes recorded a version that was sent twice as its own predecessor.
+        return stored.or(() -> replaced.matches(current.id()) ? others.stream().findFirst() : Optional.of(replaced));
+    }
+
+    /** The best copy that can be this version: an exact match before a possible one, then the current copy, then the newest. */
+    public Optional<Version> find(VersionId id) {
+        return preferred(versions.stream().filter(version -> version.id().equals(id) && id.isExact()))
+                .or(() -> preferred(
+                        versions.stream().filter(version -> version.id().matches(id))));
+    }
+
+    private Optional<Version> preferred(Stream<Version> copies) {
+        return copies.max(Comparator.comparing((Version version) -> version.number() == currentNumber)
+                .thenComparingInt(Version::number));
+    }
+
+    /** Whether the ID matches versions with different contents. */
+    public boolean isAmbiguous(VersionId id) {
+        return versions.stream()
+                        .map(Version::id)
+                        .filter(other -> other.isExact() && other.matches(id))
+                        .distinct()
+                        .count()
+                > 1;
+    }
+
+    /**
+     * The copies that are pruned once their {@link #GRACE} is over. Kept are the current one, one copy of each of the {@code keepVersions}
+     * versions used last, and the last good one. Unless {@code keepVersions} is 0, so is the last good one before the current one, so that
+     * failed releases do not displace every version that is worth a rollback. If the user has removed the name, nothing is kept.
+     */
+    public List<Version> surplus() {
+        Version current = current().orElse(null);
+        if (current == null) {
+            return versions;
+        }
+        boolean keepsEarlierGood = current.keepVersions() > 0 && goodNumbers.indexOf(currentNumber) == 0;
+        List<Integer> good =
+                keepsEarlierGood ? goodNumbers : goodNumbers.stream().limit(1).toList();
+        List<VersionId> kept = new ArrayList<>();
+        List<Version> surplus = new ArrayList<>();
+        for (Version version : previousByValue(current)) {
+            VersionId id = version.id();
+            boolean isCopy = id.isExact() && (id.equals(current.id()) || kept.contains(id));
+            if (!isCopy && kept.size() < current.keepVersions()) {
+                kept.add(id);
+            } else if (!good.contains(version.number())) {
+                surplus.add(version);
+            }
+        }
+        return surplus;
+    }
+
+    /** After a release its predecessor comes first whatever the times say, because a restored backup or a cancelled transfer changes them. */
+    private List<Version> previousByValue(Version current) {
+        Optional<VersionId> first = predecessor()
+                .filter(id -> applied.transfer().equals(current.released().transfer()));
+        return versions.stream()
+                .filter(version -> version.number() != currentNumber)
+                .sorted(Comparator.comparing((Version version) -> !first.equals(Optional.of(version.id())))
+                        .thenComparing(LAST_USED_FIRST))
+                .toList();
+    }
+
+    /** The copies to delete now. */
+    public List<Version> prunable(long nowMillis) {
+        return surplus().stream()
+                .filter(version -> version.lastUseMillis() + GRACE.toMillis() < nowMillis)
+                .toList();
+    }
+}

@@ -1,0 +1,37 @@
+package dev.banyan.overlay.files.release.core;
+
+import java.time.Duration;
+
+/**
+ * Hybrid logical clock that orders releases and rollbacks (Kulkarni et al. 2014). A reading is later than every reading that the node has
+ * observed, so wall clocks only order commands whose senders could not learn of each other. Thread-safe.
+ */
+public final class ReleaseClock {
+    /** Far beyond any misconfigured clock. A fixed limit would not do, because a reading at the limit could have no successor. */
+    private static final Duration AHEAD_MAX = Duration.ofDays(365_000);
+
+    private long latestMillis;
+
+    /** Whether a reading can come from a working node. Others are ignored and rejected, so that no member can exhaust the clock. */
+    public static boolean isPlausible(long millis, long wallMillis) {
+        return millis >= 0 && millis <= wallMillis + AHEAD_MAX.toMillis();
+    }
+
+    /** Takes note of another node's reading, if it is plausible. */
+    public synchronized void observe(long millis, long wallMillis) {
+        if (isPlausible(millis, wallMillis)) {
+            latestMillis = Math.max(latestMillis, millis);
+        }
+    }
+
+    /** The highest reading observed or issued; 0 if there is none. */
+    public synchronized long latestMillis() {
+        return latestMillis;
+    }
+
+    /** Issues the reading for a new release or rollback. */
+    public synchronized long next(long wallMillis) {
+        latestMillis = Math.max(wallMillis, latestMillis + 1);
+        return latestMillis;
+    }
+}

@@ -1,0 +1,40 @@
+package dev.banyan.overlay.files.release.core;
+
+import dev.banyan.overlay.engine.bulk.transfer.ReleaseStamp;
+import java.util.Optional;
+
+/**
+ * One copy of a version on one member. A member has two copies with the same ID after a modified copy was sent again.
+ *
+ * @param number unique among the member's copies of the directory; positive
+ * @param replaced the version that was current when this one was last released
+ * @param released stamp of the last release of this version; rollbacks do not change it
+ * @param forAll whether that release was addressed to all members
+ * @param keepVersions previous versions to keep while this one is current
+ * @param lastUseMillis when it arrived or stopped being current, by the member's wall clock
+ */
+public record Version(
+        int number,
+        VersionId id,
+        Optional<VersionId> replaced,
+        ReleaseStamp released,
+        boolean forAll,
+        int keepVersions,
+        long lastUseMillis) {
+    Version replacing(Optional<VersionId> other) {
+        return new Version(number, id, other, released, forAll, keepVersions, lastUseMillis);
+    }
+
+    /** This copy as the release with another stamp. */
+    public Version stamped(ReleaseStamp stamp) {
+        return new Version(number, id, replaced, stamp, forAll, keepVersions, lastUseMillis);
+    }
+
+    Version usedAt(long millis) {
+        return new Version(number, id, replaced, released, forAll, keepVersions, millis);
+    }
+
+    Version identifiedAs(VersionId exact) {
+        return new Version(number, exact, replaced, released, forAll, keepVersions, lastUseMillis);
+    }
+}

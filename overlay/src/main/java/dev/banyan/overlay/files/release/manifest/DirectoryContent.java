@@ -1,0 +1,253 @@
+package dev.banyan.overlay.files.release.manifest;
+
+import dev.banyan.overlay.base.platform.FileStatus;
+import dev.banyan.overlay.base.platform.FileSystemSync;
+import dev.banyan.overlay.base.platform.RawNames;
+import dev.banyan.overlay.engine.bulk.disk.CommitGuard;
+import dev.banyan.overlay.engine.bulk.disk.DirectFile;
+import dev.banyan.overlay.engine.bulk.disk.FileOpener;
+import dev.banyan.overlay.engine.bulk.disk.Positional;
+import dev.banyan.overlay.engine.bulk.disk.SourceContent;
+import dev.banyan.overlay.engine.bulk.disk.StoreException;
+import dev.banyan.overlay.engine.bulk.disk.StoreException.Kind;
+import dev.banyan.overlay.engine.bulk.transfer.FileMetadata;
+import io.netty.buffer.ByteBuf;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.OpenOption;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoField;
+import java.util.List;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+
+/**
+ * The stream of a directory, read from its manifest and its files. Reading fails if the size or modification time of a file no longer
+ * matches the manifest.
+ */
+public final class DirectoryContent implements SourceContent {
+    /** Reading a smaller directory again costs less than syncing the data of all other programs. */
+    private static final long SYNCED_BYTES_MIN = 256 << 20;
+
+    private static final Set<OpenOption> READ = Set.of(StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS);
+
+    /** The steps in which file systems count time: CIFS, exFAT, and ext3. */
+    private static final List<Duration> CLOCKS =
+            List.of(Duration.ofNanos(100), Duration.ofMillis(10), Duration.ofSeconds(1));
+
+    private final Path root;
+    private final FileChannel manifest;
+    private final long manifestBytes;
+    private final long contentBytes;
+    private final ManifestIndex index;
+    private final FileOpener opener;
+
+    /** Runs when a directory that was received before proves to be what was sent again. */
+    private final CommitGuard.Step keeping;
+
+    private final boolean bypassesCache;
+
+    /** Finds the file of a relative path in the manifest. */
+    private UnaryOperator<Path> locator;
+
+    private boolean checksTimes = true;
+    private final Instant opened = Instant.now();
+
+    private DirectoryContent(
+            Path root,
+            FileChannel manifest,
+            ManifestIndex index,
+            long contentBytes,
+            FileOpener opener,
+            CommitGuard.Step keeping) {
+        this.root = root;
+        this.manifest = manifest;
+        this.manifestBytes = index.manifestBytes();
+        this.contentBytes = contentBytes;
+        this.opener = opener;
+        this.keeping = keeping;
+        this.index = index;
+        this.bypassesCache = DirectFile.displacesCache(contentBytes);
+        this.locator = root::resolve;
+    }
+
+    /** Sets where the files are, and whether a changed modification time fails a read. Call before the first read. */
+    public DirectoryContent located(UnaryOperator<Path> files, boolean withTimes) {
+        locator = files;
+        checksTimes = withTimes;
+        return this;
+    }
+
+    /** Opens a directory that has just arrived, whose manifest is already validated. Closing the result closes the manifest. */
+    public static DirectoryContent arrived(
+            Path root, FileChannel manifest, ManifestIndex checked, long contentBytes, FileOpener opener) {
+        return new DirectoryContent(
+                root, manifest, checked.in(ManifestReader.Bytes.of(manifest)), contentBytes, opener, () -> {});
+    }
+
+    /**
+     * Validates a manifest and opens the directory that it describes.
+     *
+     * @param manifest is closed with this, or if this fails
+     * @param contentBytes of all files together
+     */
+    public static DirectoryContent of(
+            Path root, FileChannel manifest, long contentBytes, FileOpener opener, CommitGuard.Step keeping)
+            throws StoreException {
+        try {
+            ManifestIndex index = ManifestIndex.of(ManifestReader.Bytes.of(manifest), manifest.size(), contentBytes);
+            return new DirectoryContent(root, manifest, index, contentBytes, opener, keeping);
+        } catch (IOException e) {
+            StoreException failure = StoreException.of("read the manifest of", root, e);
+            try {
+                manifest.close();
+            } catch (IOException again) {
+                failure.addSuppressed(again);
+            }
+            throw failure;
+        }
+    }
+
+    @Override
+    public Path path() {
+        return root;
+    }
+
+    @Override
+    public long sizeBytes() {
+        return manifestBytes + contentBytes;
+    }
+
+    @Override
+    public FileMetadata metadata() {
+        return FileMetadata.UNKNOWN; // The manifest says them.
+    }
+
+    public long manifestBytes() {
+        return manifestBytes;
+    }
+
+    @Override
+    public void read(long position, int length, ByteBuf into) throws StoreException {
+        if (position < 0 || length < 0 || position > sizeBytes() - length) {
+            throw new IllegalArgumentException(
+                    "range " + position + "+" + length + " is outside " + root + " of " + sizeBytes() + " bytes");
+        }
+        int head = (int) Math.max(0, Math.min(length, manifestBytes - position));
+        try {
+            Positional.read(manifest, position, head, into);
+            index.pieces(
+                    position + head - manifestBytes,
+                    length - head,
+                    (file, at, offset, count) -> read(file, at, count, into));
+        } catch (IOException e) {
+            throw StoreException.of("read", root, e);
+        }
+    }
+
+    private void read(ManifestEntry file, long position, int length, ByteBuf into) throws IOException {
+        Path path = locator.apply(RawNames.toPath(file.path()));
+        try (FileChannel channel = opener.open(path, READ);
+                DirectFile reader = DirectFile.reading(path, channel, bypassesCache ? length : 0, opener)) {
+            try {
+                reader.readFully(position, length, into);
+            } finally {
+                // After reading: a change meanwhile must not go out as if it were the file.
+                checkUnchanged(file, path);
+            }
+        } catch (NoSuchFileException e) {
+            throw changed(file, "it was removed or renamed");
+        }
+    }
+
+    private void checkUnchanged(ManifestEntry file, Path path) throws IOException {
+        BasicFileAttributes now = Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+        if (now.size() != file.sizeBytes()) {
+            throw changed(file, "its size changed from " + file.sizeBytes() + " to " + now.size() + " bytes");
+        }
+        if (checksTimes && !isTimeOf(file.modified(), now.lastModifiedTime().toInstant())) {
+            throw changed(file, "it was modified at " + now.lastModifiedTime());
+        }
+    }
+
+    @Override
+    public boolean isMutable() {
+        return checksTimes;
+    }
+
+    @Override
+    public boolean isWorthFlushing() {
+        return sizeBytes() > SYNCED_BYTES_MIN;
+    }
+
+    /** Syncs the whole file system, because a sync of each file would wait for the disk each time. */
+    @Override
+    public boolean flush() {
+        try {
+            return FileStatus.timesStores(root) && FileSystemSync.run(root);
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    /** Also true if a file is on another file system, which {@link #flush} has not synced. */
+    @Override
+    public boolean isTouched() {
+        try {
+            long device = FileStatus.change(root).device();
+            for (ManifestReader entries = index.read(); entries.hasNext(); ) {
+                ManifestEntry entry = entries.next();
+                if (entry.sizeBytes() > 0) {
+                    FileStatus.Change last = FileStatus.change(locator.apply(RawNames.toPath(entry.path())));
+                    if (last.time().isAfter(opened) || last.device() != device) {
+                        return true;
+                    }
+                }
+            }
+            return false;
+        } catch (IOException e) {
+            return true;
+        }
+    }
+
+    /** Some file systems cut off what is finer than their clock: a file that came there has an earlier time, and a round one. */
+    public static boolean isTimeOf(Instant told, Instant now) {
+        return now.equals(told)
+                || CLOCKS.stream()
+                        .anyMatch(tick -> now.getLong(ChronoField.NANO_OF_SECOND) % tick.toNanos() == 0
+                                && !now.isAfter(told)
+                                && now.plus(tick).isAfter(told));
+    }
+
+    private StoreException changed(ManifestEntry file, String how) {
+        return new StoreException(
+                Kind.SOURCE_CHANGED,
+                "the file " + file.text() + " in " + root + " changed while the directory was being sent: " + how
+                        + "; send it again when it is no longer being modified");
+    }
+
+    @Override
+    public void keep(FileMetadata metadata) throws StoreException {
+        try {
+            keeping.run();
+        } catch (IOException e) {
+            throw StoreException.of("keep", root, e);
+        }
+    }
+
+    @Override
+    public void close() throws StoreException {
+        try {
+            manifest.close();
+        } catch (IOException e) {
+            throw StoreException.of("close the manifest of", root, e);
+        }
+    }
+}

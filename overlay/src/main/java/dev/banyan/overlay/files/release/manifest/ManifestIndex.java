@@ -1,0 +1,124 @@
+package dev.banyan.overlay.files.release.manifest;
+
+import dev.banyan.overlay.engine.bulk.disk.StoreException;
+import java.io.IOException;
+import java.util.Arrays;
+
+/** Finds the files that a range of a directory's contents covers. Holds two numbers for {@value ManifestWriter#BLOCK} entries, and reads the manifest for the rest. Any thread. */
+public final class ManifestIndex {
+    private final ManifestReader.Bytes manifest;
+    private final long manifestBytes;
+    private final long[] manifestPositions;
+    private final long[] contentPositions;
+    private final int entries;
+
+    /** Takes a piece of a file. */
+    @FunctionalInterface
+    public interface Piece {
+        /**
+         * Receives the part of a range that lies in one file.
+         *
+         * @param filePosition start of the part in the file
+         * @param offset start of the part in the requested range
+         * @param length in bytes, above 0
+         */
+        void take(ManifestEntry file, long filePosition, int offset, int length) throws IOException;
+    }
+
+    private ManifestIndex(
+            ManifestReader.Bytes manifest,
+            long manifestBytes,
+            long[] manifestPositions,
+            long[] contentPositions,
+            int entries) {
+        this.manifest = manifest;
+        this.manifestBytes = manifestBytes;
+        this.manifestPositions = manifestPositions;
+        this.contentPositions = contentPositions;
+        this.entries = entries;
+    }
+
+    /** The same for a copy of the manifest. */
+    ManifestIndex in(ManifestReader.Bytes copy) {
+        return new ManifestIndex(copy, manifestBytes, manifestPositions, contentPositions, entries);
+    }
+
+    long manifestBytes() {
+        return manifestBytes;
+    }
+
+    /**
+     * Reads the whole manifest and checks it.
+     *
+     * @param contentBytes of all files together
+     * @throws StoreException if it breaks the {@link ManifestRules}, or the files have another number of bytes
+     */
+    public static ManifestIndex of(ManifestReader.Bytes manifest, long manifestBytes, long contentBytes)
+            throws IOException {
+        long[] manifestPositions = new long[16];
+        long[] contentPositions = new long[16];
+        int count = 0;
+        ManifestRules rules = new ManifestRules();
+        ManifestReader reader = new ManifestReader(manifest, 0, manifestBytes, 0);
+        while (reader.hasNext()) {
+            int block = count / ManifestWriter.BLOCK;
+            if (count % ManifestWriter.BLOCK == 0) {
+                if (block == manifestPositions.length) {
+                    manifestPositions = Arrays.copyOf(manifestPositions, block * 2);
+                    contentPositions = Arrays.copyOf(contentPositions, block * 2);
+                }
+                manifestPositions[block] = reader.position();
+                contentPositions[block] = reader.nextContentAt();
+                reader.beginBlock();
+            }
+            rules.check(reader.next());
+            count = Math.addExact(count, 1);
+        }
+        if (count == 0 || reader.nextContentAt() != contentBytes) {
+            throw ManifestReader.damaged(
+                    "its files have " + reader.nextContentAt() + " bytes, but " + contentBytes + " were announced");
+        }
+        int blocks = (count + ManifestWriter.BLOCK - 1) / ManifestWriter.BLOCK;
+        return new ManifestIndex(
+                manifest,
+                manifestBytes,
+                Arrays.copyOf(manifestPositions, blocks),
+                Arrays.copyOf(contentPositions, blocks),
+                count);
+    }
+
+    /** How many entries there are, the directory itself included. */
+    public int entries() {
+        return entries;
+    }
+
+    /** The entries from the first on. */
+    public ManifestReader read() {
+        return new ManifestReader(manifest, 0, manifestBytes, 0);
+    }
+
+    /**
+     * Calls with all that is in a range of the contents, in order.
+     *
+     * @param position in bytes after the manifest
+     */
+    public void pieces(long position, int length, Piece piece) throws IOException {
+        if (length == 0) {
+            return;
+        }
+        int found = Arrays.binarySearch(contentPositions, position);
+        int block = found >= 0 ? found : -found - 2;
+        ManifestReader reader =
+                new ManifestReader(manifest, manifestPositions[block], manifestBytes, contentPositions[block]);
+        int done = 0;
+        while (done < length) {
+            ManifestEntry entry = reader.next();
+            long at = position + done - reader.contentAt();
+            if (at < entry.sizeBytes()) {
+                int count = (int) Math.min(length - done, entry.sizeBytes() - at);
+                piece.take(entry, at, done, count);
+                done += count;
+            }
+        }
+    }
+}

@@ -1,0 +1,172 @@
+package dev.banyan.overlay.files.release.manifest;
+
+import dev.banyan.overlay.engine.bulk.disk.Positional;
+import dev.banyan.overlay.engine.bulk.disk.StoreException;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.time.DateTimeException;
+import java.time.Instant;
+
+/** Reads a manifest, starting at any entry that has its full path. {@link ManifestWriter} defines the format. */
+public final class ManifestReader {
+    /** Longest path of an entry, and longest target of a link, as Linux has it. */
+    public static final int PATH_BYTES_MAX = 4095;
+
+    private static final int OWNER_BYTES_MAX = 255;
+    private static final int FILL_BYTES = 16 * 1024;
+    private static final int NUMBER_BITS_MAX = 63;
+
+    private static final ManifestEntry.Kind[] KINDS = ManifestEntry.Kind.values();
+
+    /** Where the manifest is read. */
+    @FunctionalInterface
+    public interface Bytes {
+        /** Appends {@code length} bytes from {@code position} on to {@code into}, whose capacity suffices. */
+        void read(long position, int length, ByteBuf into) throws IOException;
+
+        /** Reads a file, whose position does not change. */
+        static Bytes of(FileChannel file) {
+            return (position, length, into) -> Positional.read(file, position, length, into);
+        }
+    }
+
+    private final Bytes bytes;
+    private final long end;
+    private final ByteBuf buffer = Unpooled.buffer(FILL_BYTES, FILL_BYTES);
+    private long filledTo;
+    private long contentAt;
+    private long nextContentAt;
+    private String previous = "";
+
+    /**
+     * @param from where an entry with its whole path begins
+     * @param end of the manifest
+     * @param contentAt where the content of that entry begins, in bytes after the manifest
+     */
+    public ManifestReader(Bytes bytes, long from, long end, long contentAt) {
+        this.bytes = bytes;
+        this.filledTo = from;
+        this.end = end;
+        this.nextContentAt = contentAt;
+    }
+
+    /** Reads a manifest that fills a file, without validating it first. */
+    public static ManifestReader of(FileChannel manifest) throws IOException {
+        return new ManifestReader(Bytes.of(manifest), 0, manifest.size(), 0);
+    }
+
+    public boolean hasNext() {
+        return position() < end;
+    }
+
+    /** Where the next entry begins in the manifest. */
+    long position() {
+        return filledTo - buffer.readableBytes();
+    }
+
+    /** The next entry must have its whole path. */
+    void beginBlock() {
+        previous = "";
+    }
+
+    /** Where the content of the last entry begins, in bytes after the manifest. */
+    public long contentAt() {
+        return contentAt;
+    }
+
+    /** Where the content of the next entry begins. */
+    long nextContentAt() {
+        return nextContentAt;
+    }
+
+    /** Returns the next entry, or throws {@link StoreException} if there is none. */
+    public ManifestEntry next() throws IOException {
+        ManifestEntry.Kind kind = kind(readByte());
+        int shared = (int) number(previous.length(), "shared length");
+        String path = previous.substring(0, shared) + text(PATH_BYTES_MAX - shared, "path");
+        int mode = (int) number(07777 + 1, "mode") - 1;
+        Instant modified = time();
+        long size = kind == ManifestEntry.Kind.FILE ? number(Long.MAX_VALUE, "size") : 0;
+        boolean isLink = kind == ManifestEntry.Kind.SYMBOLIC_LINK || kind == ManifestEntry.Kind.HARD_LINK;
+        String target = isLink ? text(PATH_BYTES_MAX, "target") : "";
+        String owner = text(OWNER_BYTES_MAX, "owner");
+        String group = text(OWNER_BYTES_MAX, "group");
+        previous = path;
+        contentAt = nextContentAt;
+        nextContentAt += size;
+        if (nextContentAt < 0) {
+            throw damaged("the total size of its files overflows");
+        }
+        return new ManifestEntry(kind, path, mode, modified, size, target, owner, group);
+    }
+
+    private static ManifestEntry.Kind kind(int number) throws StoreException {
+        if (number >= KINDS.length) {
+            throw damaged("unknown entry type " + number);
+        }
+        return KINDS[number];
+    }
+
+    private Instant time() throws IOException {
+        long folded = number(Long.MAX_VALUE, "time");
+        int nanos = (int) number(999_999_999, "nanoseconds");
+        try {
+            return Instant.ofEpochSecond(folded >>> 1 ^ -(folded & 1), nanos);
+        } catch (DateTimeException e) {
+            throw damaged("invalid modification time: " + e.getMessage());
+        }
+    }
+
+    private String text(int most, String what) throws IOException {
+        int length = (int) number(most, "length of a " + what);
+        StringBuilder text = new StringBuilder(length);
+        while (text.length() < length) {
+            fill();
+            int count = Math.min(length - text.length(), buffer.readableBytes());
+            text.append(buffer.readCharSequence(count, StandardCharsets.ISO_8859_1));
+        }
+        return text.toString();
+    }
+
+    private long number(long most, String what) throws IOException {
+        long value = 0;
+        for (int shift = 0; shift < NUMBER_BITS_MAX; shift += 7) {
+            int next = readByte();
+            value |= (next & 0x7FL) << shift;
+            if (next < 0x80) {
+                if (value > most) {
+                    throw damaged("the " + what + " " + value + " exceeds " + most);
+                }
+                return value;
+            }
+        }
+        throw damaged("the " + what + " is not terminated");
+    }
+
+    private int readByte() throws IOException {
+        fill();
+        return buffer.readUnsignedByte();
+    }
+
+    private void fill() throws IOException {
+        if (buffer.isReadable()) {
+            return;
+        }
+        int count = (int) Math.min(FILL_BYTES, end - filledTo);
+        if (count <= 0) {
+            throw damaged("it ends in the middle of an entry");
+        }
+        buffer.clear();
+        bytes.read(filledTo, count, buffer);
+        filledTo += count;
+    }
+
+    public static StoreException damaged(String why) {
+        return new StoreException(
+                StoreException.Kind.NAME_REFUSED,
+                "rejected the directory: its manifest is corrupt or malicious: " + why);
+    }
+}

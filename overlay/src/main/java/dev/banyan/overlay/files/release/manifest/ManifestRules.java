@@ -1,0 +1,87 @@
+package dev.banyan.overlay.files.release.manifest;
+
+import dev.banyan.overlay.base.platform.RawNames;
+import dev.banyan.overlay.engine.bulk.disk.StoreException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+
+/**
+ * Validates an untrusted manifest. The parent of every entry must be a directory in the manifest, not a link; no path may leave the
+ * directory; no name may occur twice. Entries are sorted by name, with each directory immediately before its contents.
+ */
+final class ManifestRules {
+    private static final int NAME_BYTES_MAX = 255;
+
+    /** The directories in which the last entry is, the innermost first. */
+    private final Deque<String> open = new ArrayDeque<>();
+
+    private String previous = "";
+    private boolean begun;
+
+    /** @throws StoreException if the entry must not come now */
+    void check(ManifestEntry entry) throws StoreException {
+        if (!begun) {
+            if (entry.kind() != ManifestEntry.Kind.DIRECTORY || !entry.path().isEmpty()) {
+                throw ManifestReader.damaged("its first entry is not the root directory");
+            }
+            begun = true;
+            open.push("");
+            return;
+        }
+        checkNames(entry.path());
+        if (entry.kind() == ManifestEntry.Kind.HARD_LINK) {
+            checkNames(entry.target());
+        } else if (entry.kind() == ManifestEntry.Kind.SYMBOLIC_LINK
+                && (entry.target().isEmpty() || entry.target().indexOf('\0') >= 0)) {
+            throw ManifestReader.damaged(entry.text() + " has an invalid link target");
+        }
+        if (compare(previous, entry.path()) >= 0) {
+            throw ManifestReader.damaged(entry.text() + " is duplicated or out of order");
+        }
+        String parent = entry.parent();
+        while (!open.isEmpty() && !open.peek().equals(parent)) {
+            open.pop();
+        }
+        if (open.isEmpty()) {
+            throw ManifestReader.damaged(entry.text() + " has no parent directory");
+        }
+        if (entry.kind() == ManifestEntry.Kind.DIRECTORY) {
+            open.push(entry.path());
+        }
+        previous = entry.path();
+    }
+
+    private static void checkNames(String path) throws StoreException {
+        int from = 0;
+        while (from <= path.length()) {
+            int slash = path.indexOf('/', from);
+            int to = slash < 0 ? path.length() : slash;
+            String name = path.substring(from, to);
+            if (name.isEmpty() || name.equals(".") || name.equals("..") || name.indexOf('\0') >= 0) {
+                throw ManifestReader.damaged("'" + RawNames.text(path) + "' is not a path inside the directory");
+            }
+            if (name.length() > NAME_BYTES_MAX) {
+                throw ManifestReader.damaged(
+                        "a name has " + name.length() + " bytes, the maximum is " + NAME_BYTES_MAX);
+            }
+            from = to + 1;
+        }
+    }
+
+    /** Compares names from the first directory on, so that what is in a directory comes right behind it. */
+    private static int compare(String one, String other) {
+        int end = Math.min(one.length(), other.length());
+        for (int at = 0; at < end; at++) {
+            int difference = rank(one.charAt(at)) - rank(other.charAt(at));
+            if (difference != 0) {
+                return difference;
+            }
+        }
+        return one.length() - other.length();
+    }
+
+    /** No name has a byte 0. */
+    private static int rank(char c) {
+        return c == '/' ? 0 : c;
+    }
+}

@@ -1,0 +1,104 @@
+package dev.banyan.overlay.files.release.manifest;
+
+import dev.banyan.overlay.base.digest.Sha256;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.time.Instant;
+import java.util.HexFormat;
+
+/**
+ * Writes the manifest of a directory.
+ *
+ * <p>An entry is: its kind (one byte), how many bytes its path shares with the one before, the rest of the path, mode + 1, seconds and nanoseconds of its time, the size
+ * of a file or the target of a link, owner and group. Texts have their length in front. Numbers have seven bits in each byte, lowest first;
+ * the seconds are folded so that small negative ones are short. Every {@value #BLOCK} entries a path is written in full: reading can begin there.
+ */
+public final class ManifestWriter {
+    /** Entries from one whole path to the next. */
+    static final int BLOCK = 64;
+
+    private static final int FLUSH_BYTES = 64 * 1024;
+
+    private final FileChannel file;
+    private final ByteBuf buffer = Unpooled.buffer(FLUSH_BYTES * 2);
+    private final MessageDigest digest = Sha256.create();
+    private String previous = "";
+    private long count;
+    private long bytes;
+
+    public ManifestWriter(FileChannel file) {
+        this.file = file;
+    }
+
+    public void add(ManifestEntry entry) throws IOException {
+        int shared = count % BLOCK == 0 ? 0 : shared(previous, entry.path());
+        buffer.writeByte(entry.kind().code);
+        number(shared);
+        text(entry.path().substring(shared));
+        number(entry.mode() + 1);
+        Instant modified = entry.modified();
+        long seconds = modified.getEpochSecond();
+        number((seconds << 1) ^ (seconds >> (Long.SIZE - 1)));
+        number(modified.getNano());
+        switch (entry.kind()) {
+            case DIRECTORY -> {}
+            case FILE -> number(entry.sizeBytes());
+            case SYMBOLIC_LINK, HARD_LINK -> text(entry.target());
+        }
+        text(entry.owner());
+        text(entry.group());
+        previous = entry.path();
+        count++;
+        if (buffer.readableBytes() >= FLUSH_BYTES) {
+            flush();
+        }
+    }
+
+    private static int shared(String one, String other) {
+        int end = Math.min(one.length(), other.length());
+        int at = 0;
+        while (at < end && one.charAt(at) == other.charAt(at)) {
+            at++;
+        }
+        return at;
+    }
+
+    private void text(String raw) {
+        number(raw.length());
+        buffer.writeCharSequence(raw, StandardCharsets.ISO_8859_1);
+    }
+
+    private void number(long value) {
+        long rest = value;
+        while ((rest & ~0x7FL) != 0) {
+            buffer.writeByte((int) ((rest & 0x7F) | 0x80));
+            rest >>>= 7;
+        }
+        buffer.writeByte((int) rest);
+    }
+
+    private void flush() throws IOException {
+        ByteBuffer part = buffer.nioBuffer();
+        digest.update(part.duplicate());
+        while (part.hasRemaining()) {
+            bytes += file.write(part, bytes);
+        }
+        buffer.clear();
+    }
+
+    /** Ends the manifest and returns its SHA-256, which identifies this version of the directory. */
+    public String finish() throws IOException {
+        flush();
+        return HexFormat.of().formatHex(digest.digest());
+    }
+
+    /** Length of the manifest, once it is finished. */
+    public long bytes() {
+        return bytes;
+    }
+}

@@ -1,0 +1,46 @@
+package dev.banyan.overlay.files.release.manifest;
+
+import dev.banyan.overlay.base.platform.FileOwners;
+import dev.banyan.overlay.engine.bulk.disk.StoreException;
+import dev.banyan.overlay.engine.bulk.disk.StoreException.Kind;
+import java.io.IOException;
+import java.nio.file.Path;
+
+/** Applies the owners and the setuid and setgid bits in a manifest, if they are to be preserved. */
+public final class Owners {
+    private static final int SPECIAL_BITS = 06000;
+
+    private final boolean areGiven;
+    private final FileOwners owners = new FileOwners();
+
+    public Owners(boolean areGiven) {
+        this.areGiven = areGiven;
+    }
+
+    /** Whether this process runs as root, who alone can give files away. */
+    public static boolean canBeGiven() {
+        return "root".equals(System.getProperty("user.name"));
+    }
+
+    public int modeOf(ManifestEntry entry) {
+        return areGiven ? entry.mode() : entry.mode() & ~SPECIAL_BITS;
+    }
+
+    public void give(Path file, ManifestEntry entry) throws IOException {
+        try {
+            if (areGiven && !entry.owner().isEmpty()) {
+                owners.give(file, entry.owner(), entry.group());
+            }
+        } catch (FileOwners.UnknownException e) {
+            throw e.isGroup() ? unknown("group", entry.group(), entry, e) : unknown("user", entry.owner(), entry, e);
+        }
+    }
+
+    private static StoreException unknown(String what, String name, ManifestEntry entry, IOException cause) {
+        return new StoreException(
+                Kind.IO,
+                what + " '" + name + "', the owner of " + entry.text() + ", does not exist on this node; create the "
+                        + what + ", or send the directory without --owner",
+                cause);
+    }
+}

@@ -1,0 +1,40 @@
+package dev.banyan.overlay.files.release.receive;
+
+import dev.banyan.overlay.engine.bulk.disk.StoreException;
+import dev.banyan.overlay.files.release.core.VersionId;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A version that is about to become current through a release or rollback, or that already is.
+ *
+ * @param target the name
+ * @param files root of the version, wherever it is at this moment
+ * @param version its ID in 64 digits
+ * @param change what the release or rollback changes
+ * @param senders the nodes that released this version and the one that it replaces
+ * @param damage in a rollback, how the copy differs from what was sent
+ */
+public record Activation(
+        Path target, Path files, String version, Change change, List<String> senders, Optional<String> damage) {
+    /** The effect on the name. */
+    public enum Change {
+        /** The name points to another copy from now on. */
+        SWITCH,
+        /** The name already points to this copy. */
+        NONE,
+        /** This very transfer took effect earlier, so it has succeeded here even if its bytes cannot be stored or served again. */
+        REPEAT
+    }
+
+    /** Is told before the name changes. Blocking; a thread of the disk pool. */
+    @FunctionalInterface
+    public interface Listener {
+        /** Takes note of the change, or throws to prevent it. */
+        void activating(Activation activation) throws StoreException;
+
+        /** Is told of a copy that is about to be stored without becoming current, and throws to prevent that. */
+        default void storing(VersionId version) throws StoreException {}
+    }
+}

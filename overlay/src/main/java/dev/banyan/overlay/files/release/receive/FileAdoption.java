@@ -1,0 +1,239 @@
+package dev.banyan.overlay.files.release.receive;
+
+import dev.banyan.overlay.base.platform.Links;
+import dev.banyan.overlay.base.platform.RawNames;
+import dev.banyan.overlay.base.storage.Clones;
+import dev.banyan.overlay.base.storage.ContentIndex;
+import dev.banyan.overlay.engine.bulk.disk.DirectoryCopy;
+import dev.banyan.overlay.engine.bulk.disk.StoredName;
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.engine.bulk.transfer.TransferKind;
+import dev.banyan.overlay.files.release.manifest.ManifestEntry;
+import dev.banyan.overlay.files.release.manifest.ManifestIndex;
+import dev.banyan.overlay.files.release.manifest.ManifestReader;
+import dev.banyan.overlay.files.release.store.StoredImages;
+import dev.banyan.overlay.files.release.store.StoredVersion;
+import dev.banyan.overlay.files.release.store.VersionLayout;
+import dev.banyan.overlay.files.release.store.Versions;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Prepares the files of an incoming directory that the node has stored elsewhere. The blobs of an image are verified and hard-linked. Other files
+ * are cloned or copied, because applications modify them, and are only candidates. Blocking; one thread.
+ *
+ * @param versions those of the directory's name
+ * @param verifiedLayout see {@link ReceivedDirectories#linkingFrom}
+ */
+record FileAdoption(TransferHeader header, Versions versions, ContentIndex stored, Optional<Path> verifiedLayout) {
+    private static final Logger LOG = LoggerFactory.getLogger(FileAdoption.class);
+
+    /** A shorter file has few whole chunks, and is not worth a clone. */
+    private static final long CLONE_BYTES_MIN = 64 * 1024;
+
+    private static final int FILES_MAX = 10_000;
+
+    /** Unrelated files, such as the shards of a model, often have the same length if it is a multiple of this. */
+    private static final int ROUND_BYTES = 1024;
+
+    /** The mode of every file of a pushed image, which a linked blob must not change. */
+    private static final int BLOB_MODE = 0600;
+
+    /**
+     * A file for an entry.
+     *
+     * @param position of the entry's content in the stream
+     * @param isLink whether other names share the file, so that it must not be written
+     */
+    record Source(ManifestEntry entry, long position, Path file, boolean isLink) {
+        Source at(Path other, boolean linked) {
+            return new Source(entry, position, other, linked);
+        }
+    }
+
+    /** Whether the content is a pushed image, whose manifest a signed record has named. */
+    private boolean isImage() {
+        return header.kind().isRequestedCopy()
+                && StoredImages.isName(String.valueOf(versions.target().getFileName()))
+                && !TransferKind.Directory.of(header).directory().withOwners();
+    }
+
+    private Path receiveDirectory() {
+        return Objects.requireNonNull(versions.target().getParent());
+    }
+
+    /** Whether there is any chance, judged without the manifest. */
+    boolean isPromising() throws IOException {
+        if (!header.isWorthReusing() || isImage()) {
+            return header.isWorthReusing();
+        }
+        String own = String.valueOf(versions.target().getFileName());
+        return VersionLayout.names(receiveDirectory()).stream()
+                .anyMatch(name -> !name.equals(own) || Clones.mayWorkIn(receiveDirectory()));
+    }
+
+    /**
+     * Creates the files in a new directory.
+     *
+     * @param room see {@link DirectoryCopy#adoptFiles}
+     */
+    List<Source> stage(ManifestIndex index, Path staging, DirectoryCopy.Room room) throws IOException {
+        Files.createDirectory(staging);
+        List<Source> found = find(index);
+        List<Source> staged = new ArrayList<>();
+        if (isImage()) {
+            found.forEach(source -> link(source, staging).ifPresent(staged::add));
+        } else if (Clones.mayWorkIn(staging)) {
+            staged.addAll(cloneAll(found, staging));
+        }
+        Set<Long> done = staged.stream().map(Source::position).collect(Collectors.toSet());
+        // A delta transfer copies from the previous version, and only what is unchanged.
+        List<Source> copied = found.stream()
+                .filter(source -> !done.contains(source.position()) && (isImage() || !isOwn(source.file())))
+                .toList();
+        if (!copied.isEmpty() && fits(copied, room)) {
+            copied.forEach(source -> copy(source, staging).ifPresent(staged::add));
+        }
+        return staged;
+    }
+
+    /** The transfer reports a full disk, unless it needs less because it is resumed. */
+    private static boolean fits(List<Source> copied, DirectoryCopy.Room room) {
+        try {
+            room.require(copied.stream()
+                    .mapToLong(source -> source.entry().sizeBytes())
+                    .sum());
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    private boolean isOwn(Path file) {
+        return file.startsWith(StoredName.versions(versions.target()))
+                || file.startsWith(StoredName.hiddenVersions(versions.target()));
+    }
+
+    private List<Source> find(ManifestIndex index) throws IOException {
+        long manifestBytes = TransferKind.Directory.of(header).directory().manifestBytes();
+        Optional<StoredVersion> current = versions.current();
+        boolean isImage = isImage();
+        boolean clones = Clones.mayWorkIn(receiveDirectory());
+        List<Source> found = new ArrayList<>();
+        List<Source> unmatched = new ArrayList<>();
+        for (ManifestReader entries = index.read();
+                entries.hasNext() && found.size() + unmatched.size() < FILES_MAX; ) {
+            ManifestEntry entry = entries.next();
+            Source wanted = new Source(entry, manifestBytes + entries.contentAt(), Path.of(""), false);
+            if (isImage) {
+                blob(entry).ifPresent(file -> found.add(wanted.at(file, false)));
+            } else if (entry.sizeBytes() >= (clones ? CLONE_BYTES_MIN : ContentIndex.FILE_BYTES_MIN)) {
+                Optional<Path> previous = current.map(version -> version.original(entry))
+                        .filter(file -> hasLength(file, entry.sizeBytes()));
+                if (previous.isPresent()) {
+                    found.add(wanted.at(previous.get(), false));
+                } else if (entry.sizeBytes() >= ContentIndex.FILE_BYTES_MIN) {
+                    unmatched.add(wanted);
+                }
+            }
+        }
+        Map<Long, List<Path>> byLength = stored.withLength(
+                unmatched.stream().map(source -> source.entry().sizeBytes()).collect(Collectors.toSet()));
+        for (Source wanted : unmatched) {
+            likeliest(wanted.entry(), byLength.getOrDefault(wanted.entry().sizeBytes(), List.of()))
+                    .ifPresent(file -> found.add(wanted.at(file, false)));
+        }
+        return found;
+    }
+
+    private Optional<Path> blob(ManifestEntry entry) {
+        Optional<Path> verified = verifiedLayout.map(layout -> layout.resolve(entry.path()));
+        return StoredImages.digestOf(entry)
+                .filter(digest -> entry.mode() == BLOB_MODE && entry.sizeBytes() > 0)
+                .flatMap(digest -> stored.withDigest(digest, entry.sizeBytes()).stream()
+                        .filter(file -> verified.map(own -> isCopy(own, file))
+                                .orElseGet(() -> ContentIndex.hasDigest(file, digest)))
+                        .findFirst()
+                        .or(() -> verified));
+    }
+
+    /** Reads nothing if both are links to one file, as the layers that a client has not uploaded again are. */
+    private static boolean isCopy(Path verified, Path file) {
+        try {
+            return Files.mismatch(verified, file) < 0;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    private static Optional<Path> likeliest(ManifestEntry entry, List<Path> candidates) {
+        Path name = RawNames.toPath(entry.path()).getFileName();
+        return candidates.stream()
+                .filter(file -> Objects.equals(file.getFileName(), name))
+                .findFirst()
+                .or(() -> candidates.stream()
+                        .filter(file -> entry.sizeBytes() % ROUND_BYTES != 0)
+                        .findFirst());
+    }
+
+    private static boolean hasLength(Path file, long bytes) {
+        return Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)
+                && file.toFile().length() == bytes;
+    }
+
+    private static Optional<Source> link(Source source, Path staging) {
+        try {
+            return Optional.of(
+                    source.at(Links.createHard(staging.resolve("link-" + source.position()), source.file()), true));
+        } catch (IOException e) {
+            LOG.debug("cannot link {}", source.file(), e);
+            return Optional.empty();
+        }
+    }
+
+    private static Optional<Source> copy(Source source, Path staging) {
+        Path copy = staging.resolve("copy-" + source.position());
+        try {
+            Files.copy(source.file(), copy, LinkOption.NOFOLLOW_LINKS);
+            return Optional.of(source.at(copy, false))
+                    .filter(staged -> hasLength(copy, source.entry().sizeBytes()));
+        } catch (IOException e) {
+            LOG.debug("cannot copy {}", source.file(), e);
+            return Optional.empty();
+        }
+    }
+
+    /** Files with the same name go to different directories, so that each directory takes one run of {@link Clones#into}. */
+    private static List<Source> cloneAll(List<Source> sources, Path staging) throws IOException {
+        Map<Path, Integer> counts = new HashMap<>();
+        Map<Integer, List<Source>> rounds = new TreeMap<>();
+        for (Source source : sources) {
+            rounds.computeIfAbsent(
+                            counts.merge(source.file().getFileName(), 1, Integer::sum), round -> new ArrayList<>())
+                    .add(source);
+        }
+        List<Source> clones = new ArrayList<>();
+        for (Map.Entry<Integer, List<Source>> round : rounds.entrySet()) {
+            Path directory = Files.createDirectory(staging.resolve("clones-" + round.getKey()));
+            Clones.into(directory, round.getValue().stream().map(Source::file).toList());
+            round.getValue().stream()
+                    .map(source -> source.at(directory.resolve(source.file().getFileName()), false))
+                    .filter(clone -> hasLength(clone.file(), clone.entry().sizeBytes()))
+                    .forEach(clones::add);
+        }
+        return clones;
+    }
+}

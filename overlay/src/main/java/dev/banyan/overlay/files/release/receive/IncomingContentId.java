@@ -1,0 +1,140 @@
+package dev.banyan.overlay.files.release.receive;
+
+import dev.banyan.overlay.base.BufferPools;
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.files.release.manifest.ManifestReader;
+import dev.banyan.overlay.files.release.store.ContentId;
+import io.netty.buffer.ByteBuf;
+import java.io.IOException;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+
+/**
+ * Computes the {@link ContentId} of an arriving directory while its chunks are written, so that little is left to read
+ * at the end. Chunks that arrive out of order wait in memory, and are read back only if there are too many. Blocking
+ * and thread-safe.
+ */
+final class IncomingContentId {
+    /** Most chunks hashed for each written one. More than one, so that the digest catches up after a gap is filled. */
+    private static final int CATCH_UP_CHUNKS = 8;
+
+    /** Most bytes that wait in memory for an earlier chunk. */
+    private static final int WAITING_BYTES_MAX = 16 << 20;
+
+    private final TransferHeader header;
+    private final ManifestReader.Bytes stored;
+    private final BitSet written = new BitSet();
+    /** Copies of written chunks that are not hashed yet, by index. Guarded by {@link #written}, as is {@link #closed}. */
+    private final Map<Integer, ByteBuf> waiting = new HashMap<>();
+
+    private boolean closed;
+    private final Lock hashing = new ReentrantLock();
+    private final ContentId id = new ContentId();
+    private int nextChunk;
+
+    IncomingContentId(TransferHeader header, ManifestReader.Bytes stored) {
+        this.header = header;
+        this.stored = stored;
+    }
+
+    /** Adds bytes that have just been stored. The caller must hold no lock that a read needs. */
+    void add(long position, ByteBuf bytes) throws IOException {
+        if (position % header.chunkBytes() != 0) {
+            return;
+        }
+        ByteBuf rest = bytes.slice();
+        for (int chunk = (int) (position / header.chunkBytes());
+                rest.isReadable() && rest.readableBytes() >= header.chunkLength(chunk);
+                chunk++) {
+            hash(chunk, rest.readSlice(header.chunkLength(chunk)));
+        }
+    }
+
+    private void hash(int chunk, ByteBuf bytes) throws IOException {
+        if (!hashing.tryLock()) {
+            if (!hold(chunk, bytes)) {
+                return;
+            }
+            hashing.lock();
+        }
+        try {
+            if (chunk == nextChunk && !isWritten(chunk)) {
+                synchronized (written) {
+                    written.set(nextChunk++);
+                }
+                id.add(bytes);
+            } else {
+                hold(chunk, bytes);
+            }
+            for (int count = 0; count < CATCH_UP_CHUNKS && isWritten(nextChunk); count++) {
+                hashNext();
+            }
+        } finally {
+            hashing.unlock();
+        }
+    }
+
+    /**
+     * Keeps a chunk in memory if there is room. Returns whether the writer should wait for the digest, which lags although
+     * no chunk is missing. Otherwise, one chunk that is read back would delay it enough to have the next ones read back too.
+     */
+    private boolean hold(int chunk, ByteBuf bytes) {
+        int countMax = WAITING_BYTES_MAX / header.chunkBytes();
+        synchronized (written) {
+            if (!written.get(chunk) && !closed && waiting.size() < countMax) {
+                // A copy, because the caller may reuse its buffer.
+                waiting.put(
+                        chunk,
+                        BufferPools.FILES.directBuffer(bytes.readableBytes()).writeBytes(bytes.duplicate()));
+            }
+            written.set(chunk);
+            return waiting.size() >= countMax / 2 && written.nextClearBit(0) > chunk;
+        }
+    }
+
+    private boolean isWritten(int chunk) {
+        synchronized (written) {
+            return written.get(chunk);
+        }
+    }
+
+    private void hashNext() throws IOException {
+        ByteBuf held;
+        synchronized (written) {
+            held = waiting.remove(nextChunk);
+        }
+        if (held == null) {
+            long from = header.chunkOffset(nextChunk);
+            id.add(stored, from, from + header.chunkLength(nextChunk));
+        } else {
+            id.add(held);
+            held.release();
+        }
+        nextChunk++;
+    }
+
+    /** Reads the chunks that are not hashed yet, and returns the ID. Call once. */
+    String finish() throws IOException {
+        hashing.lock();
+        try {
+            while (nextChunk < header.chunkCount()) {
+                hashNext();
+            }
+            return id.finish();
+        } finally {
+            hashing.unlock();
+        }
+    }
+
+    /** Releases the waiting chunks. */
+    void close() {
+        synchronized (written) {
+            closed = true;
+            waiting.values().forEach(ByteBuf::release);
+            waiting.clear();
+        }
+    }
+}

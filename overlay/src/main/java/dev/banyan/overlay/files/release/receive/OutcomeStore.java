@@ -1,0 +1,90 @@
+package dev.banyan.overlay.files.release.receive;
+
+import dev.banyan.overlay.base.platform.AtomicFile;
+import dev.banyan.overlay.engine.bulk.disk.Digests;
+import dev.banyan.overlay.files.release.core.FileOrder;
+import dev.banyan.overlay.files.release.store.JsonFile;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Stores each {@link StoredOutcome} in a file of its own. A fault is only logged: it costs the protection after a restart. Blocking. */
+record OutcomeStore(Path directory) {
+    private static final Logger LOG = LoggerFactory.getLogger(OutcomeStore.class);
+    private static final String SUFFIX = ".json";
+
+    /** Far longer than a transfer is on offer. */
+    private static final Duration DAMAGED_KEEP = Duration.ofDays(7);
+
+    /** All receipts, oldest first. Deletes the unreadable files, except those that {@link #has} still needs. */
+    List<StoredOutcome> load() {
+        List<StoredOutcome> receipts = new ArrayList<>();
+        if (!Files.isDirectory(directory)) {
+            return receipts;
+        }
+        try (DirectoryStream<Path> files =
+                Files.newDirectoryStream(directory, "*{" + SUFFIX + "," + SUFFIX + AtomicFile.TEMPORARY_SUFFIX + "}")) {
+            for (Path file : files) {
+                try {
+                    StoredOutcome receipt = JsonFile.read(file, StoredOutcome.class, StoredOutcome.FORMAT);
+                    if (file.equals(fileOf(receipt.key()))) {
+                        receipts.add(receipt);
+                    } else {
+                        delete(file);
+                    }
+                } catch (IOException e) {
+                    LOG.warn("cannot read the transfer outcome {}: {}", file, e.toString());
+                    if (!JsonFile.isDamage(e)
+                            || !file.toString().endsWith(SUFFIX)
+                            || System.currentTimeMillis() - file.toFile().lastModified() > DAMAGED_KEEP.toMillis()) {
+                        delete(file);
+                    }
+                }
+            }
+        } catch (IOException e) {
+            LOG.warn("cannot read the transfer outcomes in {}: {}", directory, e.toString());
+        }
+        receipts.sort(Comparator.comparingLong(StoredOutcome::number));
+        return receipts;
+    }
+
+    /** Whether a transfer has a stored outcome. The name of a damaged file still shows that. */
+    boolean has(FileOrder.Key key) {
+        return Files.exists(fileOf(key));
+    }
+
+    void write(StoredOutcome receipt) {
+        try {
+            AtomicFile.at(directory).createDirectories();
+            JsonFile.write(fileOf(receipt.key()), receipt);
+        } catch (IOException e) {
+            LOG.warn(
+                    "cannot record the outcome of transfer {}, so it may be applied again after a restart: {}",
+                    receipt.transfer(),
+                    e.toString());
+        }
+    }
+
+    void delete(FileOrder.Key key) {
+        delete(fileOf(key));
+    }
+
+    private static void delete(Path file) {
+        try {
+            Files.deleteIfExists(file);
+        } catch (IOException e) {
+            LOG.warn("cannot delete the transfer outcome {}: {}", file, e.toString());
+        }
+    }
+
+    private Path fileOf(FileOrder.Key key) {
+        return directory.resolve(Digests.token(key.target()) + "-" + Digests.token(key.transfer()) + SUFFIX);
+    }
+}

@@ -1,0 +1,97 @@
+package dev.banyan.overlay.files.release.receive;
+
+import dev.banyan.overlay.base.platform.FileStatus;
+import dev.banyan.overlay.base.platform.PrivateFile;
+import dev.banyan.overlay.engine.bulk.disk.ChangeWatch;
+import dev.banyan.overlay.engine.bulk.disk.DirectFile;
+import dev.banyan.overlay.engine.bulk.disk.FileOpener;
+import dev.banyan.overlay.engine.bulk.disk.SparseFile;
+import dev.banyan.overlay.files.release.manifest.DirectoryContent;
+import dev.banyan.overlay.files.release.manifest.ManifestEntry;
+import io.netty.buffer.ByteBuf;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Writes the files of an incoming directory, and notices if another program modifies one: by its change time while it is
+ * incomplete, and by its size and modification time afterwards. Only files that lack a chunk take memory. Blocking; thread-safe.
+ */
+final class PartialFiles {
+    private final FileOpener opener;
+    private final Map<String, Progress> incomplete = new ConcurrentHashMap<>();
+    private volatile boolean modified;
+
+    /** The state of one file, and its lock. */
+    private static final class Progress {
+        private final ChangeWatch watch;
+        private long writtenBytes;
+
+        Progress(Path path) {
+            watch = new ChangeWatch(path);
+        }
+    }
+
+    PartialFiles(FileOpener opener) {
+        this.opener = opener;
+    }
+
+    /** Writes a part of a file. With its last missing bytes, the file gets its length, time and mode. */
+    void write(ManifestEntry file, Path path, long position, ByteBuf bytes) throws IOException {
+        if (bytes.readableBytes() == file.sizeBytes()) {
+            // Only a file that ends with a hole can be too short.
+            write(file, path, position, bytes, bytes.getByte(bytes.writerIndex() - 1) == 0);
+            DirectoryFinisher.applyMetadataEarly(file, path);
+            return;
+        }
+        Progress progress = incomplete.computeIfAbsent(file.path(), key -> new Progress(path));
+        synchronized (progress) {
+            boolean isLast = progress.writtenBytes + bytes.readableBytes() >= file.sizeBytes();
+            progress.watch.write(() -> write(file, path, position, bytes, isLast));
+            progress.writtenBytes += bytes.readableBytes();
+            if (isLast) {
+                if (!progress.watch.isUntouched()) {
+                    modified = true;
+                }
+                DirectoryFinisher.applyMetadataEarly(file, path);
+                incomplete.remove(file.path());
+            }
+        }
+    }
+
+    private long write(ManifestEntry file, Path path, long position, ByteBuf bytes, boolean extend) throws IOException {
+        try (FileChannel channel = PrivateFile.open(path, opener);
+                DirectFile direct = DirectFile.open(path, channel, position + bytes.readableBytes(), opener)) {
+            if (file.sizeBytes() > DirectFile.CACHED_BYTES) {
+                // Only direct writes wait for the disk, and so last for most of the transfer.
+                ChangeWatch.setReadOnly(path);
+            }
+            SparseFile content = new SparseFile(direct, file.sizeBytes());
+            long endBytes = content.writeAndMeasure(position, bytes);
+            if (extend) {
+                content.complete();
+            }
+            return endBytes;
+        }
+    }
+
+    /** The lock for a read of a file, whose read-ahead must not start during a direct write. */
+    Object lockOf(ManifestEntry file) {
+        return Objects.requireNonNullElseGet(incomplete.get(file.path()), Object::new);
+    }
+
+    /** Whether nothing indicates that another program has modified a file since this node wrote it. */
+    boolean isUntouched(ManifestEntry file, Path path) throws IOException {
+        Progress progress = incomplete.get(file.path());
+        if (progress != null) {
+            return !modified && progress.watch.isUntouched();
+        }
+        FileStatus status = FileStatus.of(path);
+        return !modified
+                && status.sizeBytes() == file.sizeBytes()
+                && DirectoryContent.isTimeOf(file.modified(), status.modified());
+    }
+}

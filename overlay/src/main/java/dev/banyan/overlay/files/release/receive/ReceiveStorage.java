@@ -1,0 +1,58 @@
+package dev.banyan.overlay.files.release.receive;
+
+import dev.banyan.overlay.base.platform.NameRules;
+import dev.banyan.overlay.engine.bulk.disk.DiskPool;
+import dev.banyan.overlay.engine.bulk.disk.SafeName;
+import dev.banyan.overlay.files.hook.Hooks;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Supplier;
+
+/**
+ * Where one group stores the files and directories that it receives on this node, and the hooks that run for them. Any thread.
+ *
+ * @param currentDirectory returns the receive directory, which may change
+ */
+public record ReceiveStorage(
+        ReceivedDirectories directories,
+        ReceivedFiles files,
+        Hooks hooks,
+        DiskPool disk,
+        Supplier<Optional<Path>> currentDirectory) {
+    /** The start of {@link #NO_DIRECTORY} in every release. Sources match on it, so it must not change. */
+    public static final String NO_DIRECTORY_PREFIX = "no receive directory is set:";
+
+    /** The result that a member without a receive directory reports. */
+    public static final String NO_DIRECTORY =
+            NO_DIRECTORY_PREFIX + " set banyan.bulk.receive-directory, or call Group.receiveInto";
+
+    /** The receive directory; empty if this node only relays. */
+    public Optional<Path> directory() {
+        return currentDirectory.get();
+    }
+
+    /** Why a file, release or rollback must not change a name. */
+    public Optional<String> refusal(String name) {
+        return directory()
+                .flatMap(path -> SafeName.refusal(NameRules.current(), name)
+                        .or(() -> directories.reservations().refusal(path, name)));
+    }
+
+    /** Runs blocking work on the disk pool; fails if the pool is full or closed. */
+    public <T> CompletableFuture<T> onDisk(Callable<T> work) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        boolean accepted = disk.offer(() -> {
+            try {
+                result.complete(work.call());
+            } catch (Exception e) {
+                result.completeExceptionally(e);
+            }
+        });
+        return accepted
+                ? result
+                : CompletableFuture.failedFuture(new RejectedExecutionException("the disk queue is full"));
+    }
+}

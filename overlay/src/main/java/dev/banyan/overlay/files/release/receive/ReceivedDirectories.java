@@ -1,0 +1,358 @@
+package dev.banyan.overlay.files.release.receive;
+
+import dev.banyan.overlay.base.platform.Links;
+import dev.banyan.overlay.base.platform.Scratch;
+import dev.banyan.overlay.base.storage.DiskBudget;
+import dev.banyan.overlay.engine.bulk.disk.DirectoryCopy;
+import dev.banyan.overlay.engine.bulk.disk.DirectoryStore;
+import dev.banyan.overlay.engine.bulk.disk.FileOpener;
+import dev.banyan.overlay.engine.bulk.disk.SourceContent;
+import dev.banyan.overlay.engine.bulk.disk.StoreException;
+import dev.banyan.overlay.engine.bulk.disk.StoreException.Kind;
+import dev.banyan.overlay.engine.bulk.disk.StoredName;
+import dev.banyan.overlay.engine.bulk.transfer.DirectoryHeader;
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.engine.bulk.transfer.TransferKind;
+import dev.banyan.overlay.files.release.core.History;
+import dev.banyan.overlay.files.release.core.VersionId;
+import dev.banyan.overlay.files.release.manifest.DirectoryContent;
+import dev.banyan.overlay.files.release.manifest.Owners;
+import dev.banyan.overlay.files.release.scan.DirectoryScan;
+import dev.banyan.overlay.files.release.scan.SentDirectory;
+import dev.banyan.overlay.files.release.store.Integrity;
+import dev.banyan.overlay.files.release.store.Pruning;
+import dev.banyan.overlay.files.release.store.StoredImages;
+import dev.banyan.overlay.files.release.store.StoredVersion;
+import dev.banyan.overlay.files.release.store.VersionLayout;
+import dev.banyan.overlay.files.release.store.VersionMetadata;
+import dev.banyan.overlay.files.release.store.Versions;
+import dev.banyan.overlay.files.signing.ReleaseSignature;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The directories that a node receives, with their {@link Versions}. Blocking; any thread. */
+public final class ReceivedDirectories implements DirectoryStore {
+    private static final Logger LOG = LoggerFactory.getLogger(ReceivedDirectories.class);
+    /** Of a name that is too long, in characters. */
+    private static final int SHOWN_NAME = 40;
+    /** Longest name that common file systems take. */
+    private static final int NAME_BYTES_MAX = 255;
+    /** With the separator as long as the suffix of the hidden versions directory, so every valid name has room for it. */
+    private static final int SUPPLY_DIGITS = 9;
+
+    private final boolean ownersAllowed;
+    private final FileOpener opener;
+    private final Pruning pruning;
+    private final DiskBudget budget;
+    private final Reservations reservations;
+    private final Activation.Listener listener;
+    private final Optional<Path> verifiedLayout;
+
+    /** @param ownersAllowed whether the operator lets senders say whom files belong to */
+    public ReceivedDirectories(boolean ownersAllowed, FileOpener opener, Pruning pruning, DiskBudget budget) {
+        this(ownersAllowed, opener, pruning, budget, new Reservations(), activation -> {}, Optional.empty());
+    }
+
+    private ReceivedDirectories(
+            boolean ownersAllowed,
+            FileOpener opener,
+            Pruning pruning,
+            DiskBudget budget,
+            Reservations reservations,
+            Activation.Listener listener,
+            Optional<Path> verifiedLayout) {
+        this.ownersAllowed = ownersAllowed && Owners.canBeGiven();
+        this.opener = opener;
+        this.budget = budget;
+        this.pruning = pruning;
+        this.reservations = reservations;
+        this.listener = listener;
+        this.verifiedLayout = verifiedLayout;
+    }
+
+    /** The same directories for one transfer, whose listener is told before the name changes. */
+    public ReceivedDirectories reportingTo(Activation.Listener other) {
+        return new ReceivedDirectories(ownersAllowed, opener, pruning, budget, reservations, other, verifiedLayout);
+    }
+
+    /**
+     * The same directories for storing an image from an OCI layout on this node. Its blobs are hard-linked without being
+     * read, so they must match their digests, and must never be written again.
+     */
+    public ReceivedDirectories linkingFrom(Path layout) {
+        return new ReceivedDirectories(
+                ownersAllowed, opener, pruning, budget, reservations, listener, Optional.of(layout));
+    }
+
+    /** The reason why this node cannot store a version as it was sent; empty if it can. */
+    public Optional<String> ownersRefusal(boolean withOwners) {
+        return withOwners && !ownersAllowed
+                ? Optional.of(
+                        "--owner needs a node that runs as root with banyan.bulk.receive-owners = on; set that, or omit --owner")
+                : Optional.empty();
+    }
+
+    /** The node's disk space. */
+    public DiskBudget budget() {
+        return budget;
+    }
+
+    /** The names that follow a deployment. */
+    public Reservations reservations() {
+        return reservations;
+    }
+
+    /** The file name of a {@link TransferKind.Supply}. It differs from the directory's, so that it ends no transfer of that name. */
+    public static String supplyName(String name, VersionId version) {
+        return supplyName(name, version.text());
+    }
+
+    /** The same for the {@link VersionId#text} of a version. */
+    public static String supplyName(String name, String version) {
+        return name + "@" + version.substring(0, SUPPLY_DIGITS);
+    }
+
+    /** The stored versions of a name. */
+    public Versions versions(Path receiveDirectory, String name) {
+        return new Versions(receiveDirectory.resolve(TransferHeader.requireFileName(name)), opener);
+    }
+
+    /** The pruning of all names, to be scheduled after a change to their {@link #versions}. */
+    public Pruning pruning() {
+        return pruning;
+    }
+
+    @Override
+    public Path nameOf(Path target, TransferHeader header) {
+        String name = header.fileName();
+        int end = name.length() - SUPPLY_DIGITS - 1;
+        return header.kind().isRequestedCopy() && end > 0 && name.charAt(end) == '@'
+                ? target.resolveSibling(name.substring(0, end))
+                : target;
+    }
+
+    @Override
+    public String describe(TransferHeader header) {
+        String name = header.fileName();
+        return header.kind().isRequestedCopy()
+                ? StoredImages.readable(name.substring(0, Math.max(0, name.length() - SUPPLY_DIGITS - 1)))
+                : name;
+    }
+
+    private Activations activations(Path target, TransferHeader header) throws StoreException {
+        Path name = nameOf(target, header);
+        if (header.kind().isRequestedCopy() && name.equals(target)) {
+            throw new StoreException(Kind.NAME_REFUSED, header.fileName() + " does not name a version of a directory");
+        }
+        return new Activations(new Versions(name, opener), header, listener, pruning.clock());
+    }
+
+    private static boolean isRelease(TransferHeader header) {
+        return !header.kind().isRollback() && !header.kind().isRequestedCopy();
+    }
+
+    @Override
+    public void require(Path target, TransferHeader header) throws StoreException {
+        DirectoryHeader directory = TransferKind.Directory.of(header).directory();
+        int format = directory.format();
+        if (format != DirectoryHeader.FORMAT) {
+            throw new StoreException(
+                    Kind.NAME_REFUSED,
+                    "cannot receive the directory " + header.fileName() + ": it was sent in the newer format " + format
+                            + "; upgrade Banyan on this node");
+        }
+        try {
+            Activations activations = activations(target, header);
+            Versions versions = activations.versions();
+            requireLength(versions.target());
+            versions.requireName();
+            boolean isRepeat = activations.isRepeat(versions.history());
+            if (header.kind().isRollback()) {
+                activations.requireTarget();
+            } else if (isRelease(header)) {
+                if (isRepeat && isDamaged(versions)) {
+                    throw activations.repeated();
+                }
+                Optional<String> refusal = ownersRefusal(directory.withOwners() && !isRepeat);
+                if (refusal.isPresent()) {
+                    throw new StoreException(Kind.NAME_REFUSED, refusal.get());
+                }
+            }
+        } catch (IOException e) {
+            throw StoreException.of("inspect", target, e);
+        }
+    }
+
+    private boolean isDamaged(Versions versions) throws IOException {
+        return versions.current()
+                .flatMap(current -> Integrity.damage(current, opener))
+                .isPresent();
+    }
+
+    /** The name of the directory with the versions is longer. */
+    private static void requireLength(Path target) throws StoreException {
+        String name = String.valueOf(target.getFileName());
+        int bytes = name.getBytes(StandardCharsets.UTF_8).length;
+        String versions = String.valueOf(StoredName.hiddenVersions(target).getFileName());
+        int most = bytes + NAME_BYTES_MAX - versions.getBytes(StandardCharsets.UTF_8).length;
+        if (bytes > most) {
+            throw new StoreException(
+                    Kind.NAME_REFUSED,
+                    "cannot receive the directory " + name.substring(0, Math.min(name.length(), SHOWN_NAME))
+                            + "...: its name has " + bytes + " bytes, the maximum is " + most
+                            + "; send it under a shorter name");
+        }
+    }
+
+    @Override
+    public Optional<SourceContent> existing(Path target, TransferHeader header) {
+        try {
+            return isRelease(header) ? storedCopy(activations(target, header)) : Optional.empty();
+        } catch (IOException e) {
+            LOG.info("cannot compare {} with the incoming {}: {}", target, header.fileName(), e.toString());
+            return Optional.empty();
+        }
+    }
+
+    private Optional<SourceContent> storedCopy(Activations activations) throws IOException {
+        DirectoryHeader directory =
+                TransferKind.Directory.of(activations.header()).directory();
+        Versions versions = activations.versions();
+        Optional<StoredVersion> known = versions.take(new VersionId(directory.version(), ""));
+        // Files that the application has added call for a fresh copy only if the release is a new one.
+        if (known.isEmpty() || !(activations.isRepeat(versions.history()) || isUnmodified(known.get(), directory))) {
+            return Optional.empty();
+        }
+        return Optional.of(known.get().open(opener, () -> {
+            activations.releaseAgain(known.get());
+            pruning.schedule(versions);
+        }));
+    }
+
+    @Override
+    public Optional<SourceContent> previous(Path target) throws IOException {
+        Versions versions = new Versions(target, opener);
+        Optional<StoredVersion> current = versions.current();
+        try {
+            return current.isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(
+                            versions.holdsImages()
+                                    ? current.get().openIgnoringTimes(opener)
+                                    : current.get().open(opener));
+        } catch (IOException e) {
+            Path manifest = Versions.manifestIn(current.orElseThrow().directory());
+            LOG.warn("cannot reuse the current version of {}: cannot read {}: {}", target, manifest, e.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    /** Whether its names, modes, times and links still match the manifest. */
+    private static boolean isUnmodified(StoredVersion version, DirectoryHeader release) throws IOException {
+        try (FileChannel manifest = Scratch.open(version.directory(), "check", "")) {
+            return DirectoryScan.of(version.files(), DirectoryScan.Selection.ALL, release.withOwners(), manifest)
+                    .version()
+                    .equals(release.version());
+        }
+    }
+
+    @Override
+    public DirectoryCopy receive(Path target, TransferHeader header, Path tree, FileChannel stream, BitSet there)
+            throws IOException {
+        Activations activations = activations(target, header);
+        if (header.kind().isRollback()) {
+            return new RollbackCopy(activations, () -> pruning.schedule(activations.versions()));
+        }
+        FileAdoption adoption = new FileAdoption(header, activations.versions(), budget.index(), verifiedLayout);
+        IncomingDirectory.Landing landing = (holder, index, withOwners, content) -> {
+            VersionMetadata metadata = VersionMetadata.of(header, content, index.entries(), withOwners);
+            StoredVersion version =
+                    isRelease(header) ? activations.release(holder, metadata) : activations.store(holder, metadata);
+            pruning.schedule(activations.versions());
+            return DirectoryContent.arrived(
+                            version.files(), version.openManifest(opener), index, metadata.contentBytes(), opener)
+                    .located(version.files()::resolve, !activations.versions().holdsImages());
+        };
+        return new IncomingDirectory(header, tree, stream, there, ownersAllowed, landing, opener, adoption);
+    }
+
+    /** Applies a rollback at the node that sends it, which does not receive its own transfer. */
+    public void rollBack(Path receiveDirectory, TransferHeader rollback) throws IOException {
+        Activations activations = activations(receiveDirectory.resolve(rollback.fileName()), rollback);
+        activations.rollBack();
+        pruning.schedule(activations.versions());
+    }
+
+    /** Whether this member must download the version of a rollback before it can follow. */
+    public boolean needsSupply(Path receiveDirectory, TransferHeader rollback, String member) throws IOException {
+        Activations activations = activations(receiveDirectory.resolve(rollback.fileName()), rollback);
+        activations.versions().requireName();
+        History history = activations.versions().history();
+        boolean isOffered = TransferKind.Rollback.of(rollback)
+                .target()
+                .isOfferedTo(member, history.current().isPresent());
+        return isOffered
+                && Links.system().canLink(receiveDirectory)
+                && history.judge(rollback.stamp()) == History.Verdict.APPLY
+                && activations.findTarget().isEmpty();
+    }
+
+    /** Opens a stored version as a {@link TransferKind.Supply}; empty if this member does not have it. The caller closes the content. */
+    public Optional<SentDirectory> supply(Path receiveDirectory, String name, VersionId id) throws IOException {
+        Optional<StoredVersion> found = versions(receiveDirectory, name).take(id);
+        if (found.isEmpty()) {
+            return Optional.empty();
+        }
+        VersionMetadata metadata = found.get().metadata();
+        DirectoryContent content = found.get().open(opener);
+        DirectoryHeader header = DirectoryHeader.of(
+                metadata.version(), content.manifestBytes(), metadata.keepVersions(), metadata.withOwners());
+        return Optional.of(new SentDirectory(
+                content, header, List.of(), ReleaseSignature.read(found.get().files())));
+    }
+
+    /** The clock reading of the last release or rollback of a name that took effect here; 0 if there is none. */
+    public long appliedMillis(Path receiveDirectory, String name) throws IOException {
+        return versions(receiveDirectory, name).history().applied().millis();
+    }
+
+    /**
+     * Protects a version from pruning until the hook succeeds for another one.
+     *
+     * @param version the 64 digits that the hook was given
+     */
+    public void hookSucceeded(Path target, String version) {
+        try {
+            new Versions(target, opener).hookSucceeded(version);
+        } catch (IOException e) {
+            LOG.warn("cannot record that the hook for {} succeeded: {}", target, e.toString());
+        }
+    }
+
+    /** At the start of a node: prunes what is due, and tells apart versions that an older node stored under one ID. */
+    public void sweepAll(Path receiveDirectory) {
+        try {
+            for (String name : VersionLayout.names(receiveDirectory)) {
+                Versions versions = new Versions(receiveDirectory.resolve(name), opener);
+                pruning.runNowAndLater(versions);
+                List<String> manifests = versions.all().stream()
+                        .map(version -> version.metadata().version())
+                        .toList();
+                for (String manifest : manifests) {
+                    if (manifests.indexOf(manifest) != manifests.lastIndexOf(manifest)) {
+                        versions.identify(manifest);
+                    }
+                }
+            }
+        } catch (IOException e) {
+            LOG.warn("cannot read the versions in {}: {}", receiveDirectory, e.toString());
+        }
+    }
+}

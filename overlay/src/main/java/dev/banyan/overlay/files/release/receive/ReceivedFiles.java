@@ -1,0 +1,239 @@
+package dev.banyan.overlay.files.release.receive;
+
+import dev.banyan.overlay.base.platform.Permissions;
+import dev.banyan.overlay.engine.bulk.disk.CommitGuard;
+import dev.banyan.overlay.engine.bulk.disk.StoreException;
+import dev.banyan.overlay.engine.bulk.disk.StoreException.Kind;
+import dev.banyan.overlay.engine.bulk.transfer.HookRun;
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.files.release.core.FileOrder;
+import dev.banyan.overlay.files.release.core.FileOrder.Outcome;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+
+/** Admits the single files that a node receives, as {@link FileOrder} decides, and stores the outcomes for a restart. Any thread. */
+public final class ReceivedFiles {
+    /** Far more than the transfers that are on offer at once. */
+    static final int RECEIPTS_MAX = 1024;
+
+    private static final int NAME_LOCKS = 64;
+
+    private final Optional<OutcomeStore> receipts;
+    private final StoredClock clock;
+    private final Executor disk;
+    /** Held during disk work for a name; taken before the lock of this object. */
+    private final List<Object> nameLocks =
+            Stream.generate(Object::new).limit(NAME_LOCKS).toList();
+
+    // Guarded by this object, which is never held during disk work.
+    private final FileOrder order;
+    private final Map<FileOrder.Key, HookRun> hooks = new HashMap<>();
+    private long lastNumber;
+
+    /**
+     * Reads the stored outcomes and clock reading. Blocking.
+     *
+     * @param directory for both, created when needed; if empty, they last as long as the process
+     * @param disk stores outcomes that arise on an event loop; may refuse
+     */
+    public ReceivedFiles(Optional<Path> directory, Executor disk) {
+        this(directory, disk, RECEIPTS_MAX);
+    }
+
+    ReceivedFiles(Optional<Path> directory, Executor disk, int receiptsMax) {
+        this.receipts = directory.map(OutcomeStore::new);
+        this.clock = new StoredClock(directory, disk, InstantSource.system());
+        this.disk = disk;
+        this.order = new FileOrder(receiptsMax);
+        for (StoredOutcome receipt : receipts.map(OutcomeStore::load).orElse(List.of())) {
+            order.record(receipt.key(), receipt.outcome());
+            Optional.ofNullable(receipt.hook()).ifPresent(run -> hooks.put(receipt.key(), run));
+            lastNumber = receipt.number();
+        }
+    }
+
+    /** The highest clock reading of the files, releases and rollbacks that this node knows. It is stored beside the outcomes. */
+    public StoredClock clock() {
+        return clock;
+    }
+
+    /** A file that addresses this member is on offer until {@link Delivery#ended}. Does not block. */
+    public Delivery announced(String group, Path directory, TransferHeader header) {
+        // Not resolved as a path, because the store has yet to check the name.
+        FileOrder.Key key = new FileOrder.Key(
+                header.id().toString(), directory.toAbsolutePath().normalize() + File.separator + header.fileName());
+        List<FileOrder.Key> superseded;
+        synchronized (this) {
+            superseded = order.announced(key, group, header.stamp().millis());
+        }
+        superseded.forEach(earlier -> disk.execute(() -> store(earlier)));
+        return new Delivery(key);
+    }
+
+    private synchronized Optional<Outcome> outcome(FileOrder.Key key) {
+        return order.outcome(key);
+    }
+
+    private Object lockOf(FileOrder.Key key) {
+        return nameLocks.get(Math.floorMod(key.target().hashCode(), NAME_LOCKS));
+    }
+
+    /** Stores what is known of a transfer now, and deletes the receipts that this displaces. */
+    private void store(FileOrder.Key key) {
+        write(key);
+        List<FileOrder.Key> evicted;
+        synchronized (this) {
+            evicted = order.evict();
+            evicted.forEach(hooks::remove);
+        }
+        receipts.ifPresent(stored -> evicted.forEach(stored::delete));
+    }
+
+    private void write(FileOrder.Key key) {
+        synchronized (lockOf(key)) {
+            receipts.ifPresent(stored -> receipt(key).ifPresent(stored::write));
+        }
+    }
+
+    private synchronized Optional<StoredOutcome> receipt(FileOrder.Key key) {
+        return order.outcome(key)
+                .map(outcome -> new StoredOutcome(
+                        StoredOutcome.FORMAT,
+                        ++lastNumber,
+                        key.transfer(),
+                        key.target(),
+                        outcome.supersededBy(),
+                        outcome.fingerprint(),
+                        hooks.get(key)));
+    }
+
+    /** Size, time and permissions of a regular file; empty for anything else. */
+    private static String fingerprint(String target) {
+        try {
+            Path file = Path.of(target);
+            BasicFileAttributes facts =
+                    Files.readAttributes(file, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+            return facts.isRegularFile()
+                    ? facts.size() + " " + facts.lastModifiedTime() + " " + Permissions.of(file)
+                    : "";
+        } catch (IOException | InvalidPathException e) {
+            return "";
+        }
+    }
+
+    /** One transfer of a file to this member. A repeat is admitted only to compare an unmodified file and serve it to other members. */
+    public final class Delivery implements CommitGuard {
+        private final FileOrder.Key key;
+        private final AtomicBoolean over = new AtomicBoolean();
+        private volatile boolean repeat;
+        private volatile boolean hookDue;
+
+        private Delivery(FileOrder.Key key) {
+            this.key = key;
+        }
+
+        @Override
+        public void require() throws StoreException {
+            synchronized (lockOf(key)) {
+                check(true);
+            }
+        }
+
+        @Override
+        public void commit(boolean wasThere, Step step) throws IOException {
+            synchronized (lockOf(key)) {
+                check(wasThere);
+                step.run();
+                Outcome finished = new Outcome("", fingerprint(key.target()));
+                synchronized (ReceivedFiles.this) {
+                    order.record(key, finished);
+                    if (hookDue) {
+                        hooks.put(key, HookRun.UNDER_WAY);
+                    }
+                }
+                store(key);
+            }
+        }
+
+        private void check(boolean mayBeThere) throws StoreException {
+            Outcome outcome = outcome(key).orElse(null);
+            if (outcome == null) {
+                if (receipts.isPresent() && receipts.get().has(key)) {
+                    throw new StoreException(
+                            Kind.NAME_REFUSED,
+                            key.target()
+                                    + " is left as it is, because the stored outcome of this transfer is damaged; check the disk, and send the file again");
+                }
+                return;
+            }
+            if (!outcome.isFinished()) {
+                throw new StoreException(
+                        Kind.NAME_REFUSED,
+                        "superseded by a later send (" + outcome.supersededBy()
+                                + "); run the command again to deliver this file");
+            }
+            repeat = true;
+            String now = fingerprint(key.target());
+            if (!mayBeThere || now.isEmpty() || !now.equals(outcome.fingerprint())) {
+                throw new StoreException(
+                        Kind.NAME_REFUSED, key.target() + " was received earlier and is left as it is");
+            }
+        }
+
+        /** Whether this member finished the transfer earlier; known once the copy was opened. */
+        public boolean isRepeat() {
+            return repeat;
+        }
+
+        /** The path of the file. */
+        public String target() {
+            return key.target();
+        }
+
+        /** A hook will run for the file. Call within the step of {@link #commit}. */
+        public void hookIsDue() {
+            hookDue = true;
+        }
+
+        /** The last known state of the file's hook; empty if none was due. */
+        public Optional<HookRun> hook() {
+            synchronized (ReceivedFiles.this) {
+                return Optional.ofNullable(hooks.get(key));
+            }
+        }
+
+        /** Stores the result of the hook, which must outlast the file. Blocking. */
+        public void hookEnded(HookRun run) {
+            HookRun before;
+            synchronized (ReceivedFiles.this) {
+                before = hooks.replace(key, run);
+            }
+            if (!run.equals(before)) {
+                write(key);
+            }
+        }
+
+        /** The transfer is no longer on offer. Does not block. */
+        public void ended() {
+            synchronized (ReceivedFiles.this) {
+                // A repeated call must not end a new offer of the same transfer.
+                if (!over.getAndSet(true)) {
+                    order.ended(key);
+                }
+            }
+        }
+    }
+}

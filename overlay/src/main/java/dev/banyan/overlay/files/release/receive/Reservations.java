@@ -1,0 +1,40 @@
+package dev.banyan.overlay.files.release.receive;
+
+import dev.banyan.overlay.files.release.store.SharedStorage;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
+
+/** The names that follow a deployment in any group of a node. No file, release or rollback may change them. Thread-safe; no method blocks. */
+public final class Reservations {
+    /** The deployed names of one group. */
+    @FunctionalInterface
+    public interface Source {
+        /** Whether a name in a receive directory, given as an absolute and normalized path, follows a deployment. Must not block. */
+        boolean follows(Path directory, String name);
+    }
+
+    private final List<Source> sources = new CopyOnWriteArrayList<>();
+
+    public void add(Source source) {
+        sources.add(source);
+    }
+
+    public void remove(Source source) {
+        sources.remove(source);
+    }
+
+    /** The reason why a name must not be changed; empty if it may. */
+    Optional<String> refusal(Path directory, String name) {
+        Path normalized = directory.toAbsolutePath().normalize();
+        Stream<String> owners = name.endsWith(SharedStorage.SUFFIX)
+                ? Stream.of(name, name.substring(0, name.length() - SharedStorage.SUFFIX.length()))
+                : Stream.of(name);
+        return owners.filter(owner -> sources.stream().anyMatch(source -> source.follows(normalized, owner)))
+                .findFirst()
+                .map(owner -> "refused: " + owner
+                        + " follows a deployment; use 'banyan deploy', or end it with 'banyan deployment remove'");
+    }
+}

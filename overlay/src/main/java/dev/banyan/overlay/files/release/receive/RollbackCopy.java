@@ -1,0 +1,44 @@
+package dev.banyan.overlay.files.release.receive;
+
+import dev.banyan.overlay.engine.bulk.disk.DirectoryCopy;
+import io.netty.buffer.ByteBuf;
+import java.io.IOException;
+
+/**
+ * The receiving end of a rollback, which is a transfer without bytes.
+ *
+ * @param after runs when the name has been switched
+ */
+record RollbackCopy(Activations activations, Runnable after) implements DirectoryCopy {
+    @Override
+    public void write(long position, ByteBuf bytes) {
+        throw new IllegalStateException("a rollback has no bytes");
+    }
+
+    @Override
+    public void read(long position, int length, ByteBuf into) {
+        throw new IllegalStateException("a rollback has no bytes");
+    }
+
+    @Override
+    public void complete() {
+        // Nothing can be missing.
+    }
+
+    @Override
+    public void appear(BeforeName beforeName) throws IOException {
+        beforeName.about(activations.versions().target());
+        activations.rollBack();
+        after.run();
+    }
+
+    @Override
+    public void remove() {
+        // Nothing was created.
+    }
+
+    @Override
+    public void close() {
+        // Nothing is open.
+    }
+}

@@ -1,0 +1,116 @@
+package dev.banyan.overlay.files.release.receive;
+
+import dev.banyan.overlay.base.platform.AtomicFile;
+import dev.banyan.overlay.base.text.WarningBackoff;
+import dev.banyan.overlay.files.release.core.ClockMark;
+import dev.banyan.overlay.files.release.core.ReleaseClock;
+import dev.banyan.overlay.files.release.store.JsonFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Stores one {@link ClockMark} for all groups of a node, so that a send after a restart follows those that the node knew before. A fault is
+ * only logged: it costs that protection. Any thread.
+ */
+public final class StoredClock {
+    private static final Logger LOG = LoggerFactory.getLogger(StoredClock.class);
+    private static final String NAME = "clock";
+    private static final int FORMAT = 1;
+
+    /** The components are JSON fields on disk. */
+    record Content(int format, long millis, long wallMillis) {}
+
+    private final Optional<Path> directory;
+    private final Executor disk;
+    private final InstantSource wall;
+    private final long resumeMillis;
+    private final AtomicLong highestMillis = new AtomicLong();
+    private final WarningBackoff warnings = new WarningBackoff();
+    private volatile ClockMark stored;
+
+    /**
+     * Reads the mark. Blocking.
+     *
+     * @param directory created when needed; if empty, nothing is stored
+     * @param disk stores readings that arise on an event loop; may refuse
+     */
+    public StoredClock(Optional<Path> directory, Executor disk, InstantSource wall) {
+        this.directory = directory;
+        this.disk = disk;
+        this.wall = wall;
+        this.stored = directory.map(in -> read(in.resolve(NAME), wall.millis())).orElse(ClockMark.NONE);
+        this.resumeMillis = stored.resumeMillis(wall.millis());
+    }
+
+    private static ClockMark read(Path file, long wallMillis) {
+        if (!Files.exists(file)) {
+            return ClockMark.NONE;
+        }
+        try {
+            Content content = JsonFile.read(file, Content.class, FORMAT);
+            if (!ReleaseClock.isPlausible(content.millis(), wallMillis)) {
+                throw new IOException("the reading " + content.millis() + " is out of range");
+            }
+            return new ClockMark(content.millis(), content.wallMillis());
+        } catch (IOException e) {
+            LOG.warn("ignoring the unreadable clock reading in {}: {}", file, e.toString());
+            return ClockMark.NONE;
+        }
+    }
+
+    /** The reading at which the clocks of this node start; 0 if none was stored. */
+    public long resumeMillis() {
+        return resumeMillis;
+    }
+
+    /** Makes a reading outlast a restart. Blocks if that takes a write. */
+    public void raise(long millis) {
+        if (isDue(millis)) {
+            write(millis);
+        }
+    }
+
+    /** As {@link #raise}, but in the background, and only for a reading that is higher than all before it. */
+    public void raiseLater(long millis) {
+        if (millis > highestMillis.get() && isDue(millis)) {
+            disk.execute(() -> write(millis));
+        }
+    }
+
+    private boolean isDue(long millis) {
+        long now = wall.millis();
+        if (directory.isEmpty() || !ReleaseClock.isPlausible(millis, now)) {
+            return false;
+        }
+        highestMillis.accumulateAndGet(millis, Math::max);
+        return !stored.covers(millis, now);
+    }
+
+    private synchronized void write(long millis) {
+        long now = wall.millis();
+        if (stored.covers(millis, now)) {
+            return;
+        }
+        Path in = directory.orElseThrow();
+        ClockMark mark = ClockMark.of(Math.max(highestMillis.get(), resumeMillis), now);
+        try {
+            AtomicFile.at(in).createDirectories();
+            JsonFile.write(in.resolve(NAME), new Content(FORMAT, mark.millis(), mark.wallMillis()));
+            stored = mark;
+        } catch (IOException e) {
+            if (warnings.takeDue(System.nanoTime())) {
+                LOG.warn(
+                        "cannot record the clock reading in {}, so a send after a restart may lose to an earlier one: {}",
+                        in,
+                        e.toString());
+            }
+        }
+    }
+}

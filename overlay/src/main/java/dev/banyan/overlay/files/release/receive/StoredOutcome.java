@@ -1,0 +1,36 @@
+package dev.banyan.overlay.files.release.receive;
+
+import dev.banyan.overlay.engine.bulk.transfer.HookRun;
+import dev.banyan.overlay.files.release.core.FileOrder;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The stored form of a {@link FileOrder.Outcome}.
+ *
+ * @param number orders the receipts of a node by age
+ * @param hook the last known state of the file's hook; null if none was due
+ */
+record StoredOutcome(
+        int format,
+        long number,
+        String transfer,
+        String target,
+        String supersededBy,
+        String fingerprint,
+        @Nullable HookRun hook) {
+    static final int FORMAT = 1;
+
+    StoredOutcome {
+        if (transfer == null || target == null || supersededBy == null || fingerprint == null) {
+            throw new IllegalArgumentException("a field of the transfer outcome is missing");
+        }
+    }
+
+    FileOrder.Key key() {
+        return new FileOrder.Key(transfer, target);
+    }
+
+    FileOrder.Outcome outcome() {
+        return new FileOrder.Outcome(supersededBy, fingerprint);
+    }
+}

@@ -1,0 +1,179 @@
+package dev.banyan.overlay.files.release.scan;
+
+import dev.banyan.overlay.base.platform.Permissions;
+import dev.banyan.overlay.base.platform.Programs;
+import dev.banyan.overlay.base.platform.RawNames;
+import dev.banyan.overlay.base.threads.LibraryThreads;
+import java.io.BufferedOutputStream;
+import java.io.BufferedReader;
+import java.io.File;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds file capabilities, ACLs and extended attributes, none of which are sent. Java 17 cannot read the first two, so this runs {@code getfattr},
+ * or else {@code getcap} and {@code getfacl}. They are packaged with the programs that set these attributes. Blocking; one thread.
+ */
+public final class AttributeCheck {
+    private static final Logger LOG = LoggerFactory.getLogger(AttributeCheck.class);
+    private static final String FILE_HEADING = "# file: ";
+    private static final String CAPABILITY = "security.capability";
+    private static final String ACL = "system.posix_acl_";
+
+    /** Not SELinux labels and the like: every file has one, and the recipient's policy assigns its own. */
+    private static final String NAMES = "^(security\\.capability$|system\\.posix_acl_|user\\.|trusted\\.)";
+
+    private static final Pattern OCTAL = Pattern.compile("\\\\([0-3][0-7]{2})");
+
+    /** Gives the raw paths of files and directories, below the directory in which the programs run. */
+    @FunctionalInterface
+    interface Paths {
+        void forEach(PathSink path) throws IOException;
+    }
+
+    /** Takes one raw path. */
+    @FunctionalInterface
+    interface PathSink {
+        void accept(String path) throws IOException;
+    }
+
+    private final Path directory;
+    private final Paths paths;
+    private final Examples capabilities = new Examples();
+    private final Examples acls = new Examples();
+    private final Examples others = new Examples();
+
+    private String current = "";
+    private boolean currentHasAcl;
+
+    private AttributeCheck(Path directory, Paths paths) {
+        this.directory = directory;
+        this.paths = paths;
+    }
+
+    /** Warnings about the attributes of a single file; empty if it has none, or they cannot be read. */
+    public static List<String> ofFile(Path file) {
+        try {
+            Path real = file.toRealPath();
+            return of(real.resolveSibling("."), path -> path.accept(RawNames.of(real)));
+        } catch (IOException e) {
+            LOG.debug("cannot read the attributes of {}", file, e);
+            return List.of();
+        }
+    }
+
+    /** Warnings about the attributes of these paths, none of which may be a symbolic link. */
+    static List<String> of(Path directory, Paths paths) {
+        if (!Permissions.arePosix(directory)) {
+            return List.of();
+        }
+        AttributeCheck check = new AttributeCheck(directory, paths);
+        if (!check.run(check::attributeLine, "getfattr", "--match", NAMES)) {
+            check.run(line -> check.capabilities.add(name(line.replaceFirst("( =)? \\S+$", ""))), "getcap");
+            check.run(check::aclLine, "getfacl", "--skip-base", "--numeric");
+        }
+        return Stream.of(
+                        check.capabilities.warning("file capabilities are not sent", "run setcap in a hook"),
+                        check.acls.warning(
+                                "ACLs are not sent, and their mask becomes the permissions of the owning group",
+                                "run setfacl in a hook"),
+                        check.others.warning("extended attributes are not sent", ""))
+                .flatMap(Optional::stream)
+                .toList();
+    }
+
+    private void attributeLine(String line) {
+        if (line.startsWith(FILE_HEADING)) {
+            current = headed(line);
+            currentHasAcl = false;
+        } else if (line.equals(CAPABILITY)) {
+            capabilities.add(current);
+        } else if (line.startsWith(ACL)) {
+            if (!currentHasAcl) {
+                acls.add(current);
+            }
+            currentHasAcl = true;
+        } else if (!line.isEmpty()) {
+            others.add(current + " (" + RawNames.text(line) + ")");
+        }
+    }
+
+    private void aclLine(String line) {
+        if (line.startsWith(FILE_HEADING)) {
+            acls.add(headed(line));
+        }
+    }
+
+    private static String headed(String line) {
+        return name(OCTAL.matcher(line.substring(FILE_HEADING.length()))
+                .replaceAll(escape -> "\\" + (char) Integer.parseInt(escape.group(1), 8)));
+    }
+
+    private static String name(String raw) {
+        return RawNames.text(raw.startsWith("./") ? raw.substring(2) : raw);
+    }
+
+    /** Runs a program on all paths, through xargs because names need not be text. Returns false if it cannot be run. */
+    private boolean run(Consumer<String> output, String name, String... options) {
+        Optional<Path> program = find(name);
+        Optional<Path> xargs = find("xargs");
+        if (program.isEmpty() || xargs.isEmpty()) {
+            return false;
+        }
+        List<String> command = new ArrayList<>(
+                List.of(xargs.get().toString(), "-0", program.get().toString()));
+        command.addAll(List.of(options));
+        try {
+            Process process = Programs.builder(command)
+                    .directory(directory.toFile())
+                    .redirectError(ProcessBuilder.Redirect.DISCARD)
+                    .start();
+            CompletableFuture<Void> fed = CompletableFuture.runAsync(
+                    () -> feed(process),
+                    task -> LibraryThreads.daemon("banyan-attributes", task).start());
+            try (BufferedReader lines = process.inputReader(StandardCharsets.ISO_8859_1)) {
+                for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+                    output.accept(line);
+                }
+            } finally {
+                process.destroyForcibly();
+                fed.join();
+            }
+            return true;
+        } catch (IOException e) {
+            LOG.warn("cannot run {} to look for attributes in {}: {}", name, directory, e.getMessage());
+            return false;
+        }
+    }
+
+    private void feed(Process process) {
+        try (OutputStream stdin = new BufferedOutputStream(process.getOutputStream())) {
+            paths.forEach(path -> stdin.write(("./" + path + '\0').getBytes(StandardCharsets.ISO_8859_1)));
+        } catch (IOException e) {
+            LOG.warn("not all files in {} were checked for attributes: {}", directory, e.getMessage());
+        }
+    }
+
+    /** getcap is in a directory that the PATH of ordinary users lacks. */
+    private static Optional<Path> find(String program) {
+        return Stream.concat(
+                        Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator)),
+                        Stream.of("/usr/sbin", "/sbin"))
+                .map(directory -> Path.of(directory, program))
+                // A relative entry would find a program in the directory that is sent.
+                .filter(file -> file.isAbsolute() && Files.isExecutable(file))
+                .findFirst();
+    }
+}

@@ -1,0 +1,284 @@
+package dev.banyan.overlay.files.release.scan;
+
+import dev.banyan.overlay.base.platform.FileModes;
+import dev.banyan.overlay.base.platform.FileStatus;
+import dev.banyan.overlay.base.platform.RawNames;
+import dev.banyan.overlay.engine.bulk.disk.StoreException;
+import dev.banyan.overlay.engine.bulk.disk.StoreException.Kind;
+import dev.banyan.overlay.files.release.manifest.ManifestEntry;
+import dev.banyan.overlay.files.release.manifest.ManifestReader;
+import dev.banyan.overlay.files.release.manifest.ManifestWriter;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Writes the manifest of a directory as it is now. Names are sorted, so the same directory has the same manifest. */
+public final class DirectoryScan {
+    private static final int SPECIAL_BITS = 06000;
+
+    private static final int OPEN_TO_ALL = 0755;
+    /** Excluded paths that are remembered, to find links to them. */
+    private static final int EXCLUDED_MAX = 10_000;
+
+    private final Path root;
+    private final boolean withOwners;
+    private final SentModes modes;
+    private final ManifestWriter manifest;
+    /** Files that have more names, until all are found. */
+    private final Map<FileStatus.Identity, Linked> linked = new HashMap<>();
+    /** Directories of which something is left out. */
+    private final Set<String> partial = new HashSet<>();
+
+    private final Set<String> excluded = new HashSet<>();
+    private final Examples devices = new Examples();
+    private long specialCount;
+    private long contentBytes;
+
+    /** A file that has names that were not found yet. */
+    private static final class Linked {
+        private final String path;
+        private int missing;
+
+        Linked(String path, int missing) {
+            this.path = path;
+            this.missing = missing;
+        }
+    }
+
+    /** Says what of a directory is sent. */
+    public interface Selection {
+        /** Everything. */
+        Selection ALL = new Selection() {};
+
+        /** The rules that hold in a directory; called before what is in it. */
+        default Selection in(Path directory, String path) throws IOException {
+            return this;
+        }
+
+        /** Whether a file, or a directory with all that is in it, is sent. */
+        default boolean takes(String path, boolean isDirectory) {
+            return true;
+        }
+
+        /** Takes note of a path that is left out. */
+        default void skip(String path) {}
+
+        /** Examines a readable regular file that is taken. */
+        default void check(Path file, String path, int mode) throws IOException {}
+    }
+
+    /**
+     * What was found.
+     *
+     * @param version SHA-256 of the manifest
+     * @param contentBytes of all files together
+     * @param excluded the first {@value #EXCLUDED_MAX} raw paths that the selection did not take
+     * @param devices sockets, pipes and devices, which are not in the manifest
+     * @param specialCount files whose setuid or setgid bit is not in the manifest
+     */
+    public record Found(String version, long contentBytes, Set<String> excluded, Examples devices, long specialCount) {}
+
+    private DirectoryScan(Path root, boolean withOwners, SentModes modes, ManifestWriter manifest) {
+        this.modes = modes;
+        this.root = root;
+        this.withOwners = withOwners;
+        this.manifest = manifest;
+    }
+
+    /**
+     * Writes the manifest of a directory.
+     *
+     * @param manifest an empty file
+     * @throws StoreException of kind {@link Kind#SOURCE_CHANGED} if something changed while it was read
+     */
+    public static Found of(Path root, Selection selection, boolean withOwners, FileChannel manifest)
+            throws StoreException {
+        return of(root, selection, withOwners, new SentModes(List.of()), manifest);
+    }
+
+    static Found of(Path root, Selection selection, boolean withOwners, SentModes modes, FileChannel manifest)
+            throws StoreException {
+        ManifestWriter writer = new ManifestWriter(manifest);
+        DirectoryScan scan = new DirectoryScan(root, withOwners, modes, writer);
+        try {
+            scan.add(root, "", FileStatus.of(root));
+            scan.enter(root, "", selection);
+            String version = writer.finish();
+            scan.requireUnchanged(manifest);
+            return new Found(version, scan.contentBytes, scan.excluded, scan.devices, scan.specialCount);
+        } catch (AccessDeniedException e) {
+            throw scan.unreadable(e.getFile(), e);
+        } catch (NoSuchFileException e) {
+            throw scan.changed(e.getFile() + " was removed or renamed");
+        } catch (IOException e) {
+            throw StoreException.of("read the directory", root, e);
+        }
+    }
+
+    /** Writes the manifest of a directory that contains only this regular file. */
+    static Found ofFile(Path file, boolean withOwners, SentModes modes, FileChannel manifest) throws IOException {
+        ManifestWriter writer = new ManifestWriter(manifest);
+        DirectoryScan scan = new DirectoryScan(file, withOwners, modes, writer);
+        FileStatus facts = FileStatus.of(file);
+        writer.add(new ManifestEntry(ManifestEntry.Kind.DIRECTORY, "", OPEN_TO_ALL, facts.modified(), 0, "", "", ""));
+        scan.addFile(file, RawNames.of(file), facts);
+        return new Found(writer.finish(), scan.contentBytes, scan.excluded, scan.devices, scan.specialCount);
+    }
+
+    private void enter(Path directory, String path, Selection outer) throws IOException {
+        Selection rules = outer.in(directory, path);
+        List<String> names = new ArrayList<>();
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
+            for (Path file : files) {
+                names.add(RawNames.of(file));
+            }
+        } catch (DirectoryIteratorException e) {
+            throw e.getCause();
+        }
+        names.sort(null);
+        for (String name : names) {
+            Path file = directory.resolve(RawNames.toPath(name));
+            String below = path.isEmpty() ? name : path + "/" + name;
+            if (!rules.takes(below, false) && !rules.takes(below, true)) {
+                exclude(rules, path, below); // Not looked at: it may come and go.
+                continue;
+            }
+            FileStatus facts = FileStatus.of(file);
+            boolean isDirectory = facts.type() == FileStatus.Type.DIRECTORY;
+            if (rules.takes(below, isDirectory)) {
+                add(file, below, facts);
+                if (isDirectory) {
+                    enter(file, below, rules);
+                } else if (facts.type() == FileStatus.Type.FILE) {
+                    rules.check(file, below, facts.mode());
+                }
+            } else {
+                exclude(rules, path, below);
+            }
+        }
+    }
+
+    private void exclude(Selection rules, String directory, String path) {
+        rules.skip(path);
+        partial.add(directory);
+        if (excluded.size() < EXCLUDED_MAX) {
+            excluded.add(path);
+        }
+    }
+
+    private void add(Path file, String path, FileStatus facts) throws IOException {
+        if (path.length() > ManifestReader.PATH_BYTES_MAX) {
+            throw new StoreException(
+                    Kind.IO,
+                    "cannot send " + root + ": a path in it has " + path.length() + " bytes, the maximum is "
+                            + ManifestReader.PATH_BYTES_MAX + ": " + RawNames.text(path.substring(0, 80)) + "...");
+        }
+        switch (facts.type()) {
+            case DIRECTORY -> manifest.add(entry(ManifestEntry.Kind.DIRECTORY, file, path, facts, ""));
+            case LINK -> {
+                String target = RawNames.ofTarget(Files.readSymbolicLink(file));
+                manifest.add(entry(ManifestEntry.Kind.SYMBOLIC_LINK, file, path, facts, target));
+            }
+            case FILE -> addFile(file, path, facts);
+            case OTHER -> devices.add(RawNames.text(path));
+        }
+    }
+
+    private void addFile(Path file, String path, FileStatus facts) throws IOException {
+        String first = firstName(facts, path);
+        if (first != null) {
+            manifest.add(entry(ManifestEntry.Kind.HARD_LINK, file, path, facts, first));
+            return;
+        }
+        if (!Files.isReadable(file)) {
+            throw unreadable(file.toString(), new AccessDeniedException(file.toString()));
+        }
+        contentBytes += facts.sizeBytes();
+        manifest.add(entry(ManifestEntry.Kind.FILE, file, path, facts, ""));
+    }
+
+    /** Another path of the same file that came before; null if there is none. */
+    private @Nullable String firstName(FileStatus facts, String path) {
+        FileStatus.Identity identity = facts.identity();
+        if (identity == null) {
+            return null;
+        }
+        Linked known = linked.get(identity);
+        if (known == null) {
+            linked.put(identity, new Linked(path, identity.names() - 1));
+            return null;
+        }
+        known.missing--;
+        if (known.missing == 0) {
+            linked.remove(identity);
+        }
+        return known.path;
+    }
+
+    private ManifestEntry entry(ManifestEntry.Kind kind, Path file, String path, FileStatus facts, String target)
+            throws IOException {
+        int mode = switch (kind) {
+            case DIRECTORY -> modes.ofDirectory(facts.mode());
+            case FILE -> modes.ofFile(file, path, facts.mode());
+            case HARD_LINK -> modes.ofHardLink(file, path, target, facts.mode());
+            case SYMBOLIC_LINK -> FileModes.NONE;
+        };
+        boolean dropsBits = !withOwners && mode >= 0 && (mode & SPECIAL_BITS) != 0;
+        specialCount += dropsBits ? 1 : 0;
+        FileStatus.Owner owner = withOwners ? FileStatus.Owner.of(file) : FileStatus.Owner.UNTOLD;
+        return new ManifestEntry(
+                kind,
+                path,
+                dropsBits ? mode & ~SPECIAL_BITS : mode,
+                facts.modified(),
+                kind == ManifestEntry.Kind.FILE ? facts.sizeBytes() : 0,
+                target,
+                owner.user(),
+                owner.group());
+    }
+
+    /**
+     * All of it must have been as the manifest says at one moment: when the last name was read. A directory of which something is left out gets a
+     * new time whenever that changes, so its time says nothing.
+     */
+    private void requireUnchanged(FileChannel file) throws IOException {
+        ManifestReader reader = ManifestReader.of(file);
+        while (reader.hasNext()) {
+            ManifestEntry entry = reader.next();
+            FileStatus now = FileStatus.of(root.resolve(RawNames.toPath(entry.path())));
+            boolean same = (now.modified().equals(entry.modified()) || partial.contains(entry.path()))
+                    && (entry.kind() != ManifestEntry.Kind.FILE || now.sizeBytes() == entry.sizeBytes());
+            if (!same) {
+                throw changed(entry.text() + " was modified at " + now.modified());
+            }
+        }
+    }
+
+    private StoreException changed(String how) {
+        return new StoreException(
+                Kind.SOURCE_CHANGED,
+                "the directory " + root + " changed while it was being scanned: " + how
+                        + "; send it again when it is no longer being modified, or skip the file with --exclude");
+    }
+
+    private StoreException unreadable(String file, IOException cause) {
+        return new StoreException(
+                Kind.IO,
+                "cannot send " + root + ": user " + System.getProperty("user.name")
+                        + ", who runs this node, has no read permission for " + file
+                        + "; grant it, or skip the path with --exclude",
+                cause);
+    }
+}

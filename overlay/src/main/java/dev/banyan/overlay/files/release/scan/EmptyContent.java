@@ -1,0 +1,49 @@
+package dev.banyan.overlay.files.release.scan;
+
+import dev.banyan.overlay.engine.bulk.disk.SourceContent;
+import dev.banyan.overlay.engine.bulk.transfer.DirectoryHeader;
+import dev.banyan.overlay.files.release.manifest.ManifestEntry;
+import dev.banyan.overlay.files.release.manifest.ManifestReader;
+import java.io.IOException;
+import java.util.HexFormat;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/** Recognizes what a failed build or dump leaves behind. All methods block. */
+public final class EmptyContent {
+    /** The files of a build directory before the build has run. */
+    private static final Set<String> PLACEHOLDERS =
+            Set.of(IgnoreRules.FILE, ".gitignore", ".gitkeep", ".keep", ".DS_Store");
+
+    /** In hexadecimal, the output of gzip, zstd, bzip2 and xz for empty input. */
+    private static final Pattern COMPRESSED_NOTHING = Pattern.compile(
+            "1f8b0800.{12}0300(00){8}"
+                    + "|28b52ffd2[04]00010000(99e9d851)?|425a683.177245385090(00){4}|fd377a585a00.{12}(00){4}1cdf4421.{20}595a");
+
+    private static final int COMPRESSED_BYTES_MAX = 32;
+
+    private EmptyContent() {}
+
+    /** Whether a file has no bytes, or is a compressed stream of none. */
+    public static boolean isFile(SourceContent content) throws IOException {
+        return content.sizeBytes() == 0
+                || (content.sizeBytes() <= COMPRESSED_BYTES_MAX
+                        && COMPRESSED_NOTHING
+                                .matcher(HexFormat.of().formatHex(content.readAll()))
+                                .matches());
+    }
+
+    /** Whether the stream of a directory has only directories, empty files and placeholders such as {@code .gitkeep}. */
+    public static boolean isDirectory(SourceContent stream, DirectoryHeader header) throws IOException {
+        for (ManifestReader entries = new ManifestReader(stream::read, 0, header.manifestBytes(), 0);
+                entries.hasNext(); ) {
+            ManifestEntry entry = entries.next();
+            if ((entry.sizeBytes() > 0 || entry.kind() == ManifestEntry.Kind.SYMBOLIC_LINK)
+                    && !PLACEHOLDERS.contains(
+                            entry.path().substring(entry.path().lastIndexOf('/') + 1))) {
+                return false;
+            }
+        }
+        return true;
+    }
+}

@@ -1,0 +1,55 @@
+package dev.banyan.overlay.files.release.scan;
+
+import java.io.IOException;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.Set;
+
+/** Reads the paths in a Git index (gitformat-index(5)). Running {@code git} instead would execute programs that the checkout configures. */
+final class GitIndex {
+    /** "DIRC". */
+    private static final int SIGNATURE = 0x44495243;
+
+    /** The status of a file and its SHA-1, which precede the flags of an entry. */
+    private static final int FIXED_BYTES = 60;
+
+    private static final int EXTENDED_FLAG = 0x4000;
+    private static final int LENGTH_MASK = 0xfff;
+    private static final int ALIGNMENT = 8;
+
+    private GitIndex() {}
+
+    /**
+     * Returns the raw paths of the tracked files. The result is empty if the index is missing or damaged, or has one of the optional formats: version 4 or
+     * SHA-256.
+     */
+    static Set<String> paths(Path index) throws IOException {
+        ByteBuffer in = ByteBuffer.wrap(Files.isRegularFile(index) ? Files.readAllBytes(index) : new byte[0]);
+        Set<String> paths = new HashSet<>();
+        try {
+            if (in.getInt() != SIGNATURE || !Set.of(2, 3).contains(in.getInt())) {
+                return Set.of();
+            }
+            for (int count = in.getInt(); count > 0; count--) {
+                int start = in.position();
+                int flags = in.position(start + FIXED_BYTES).getShort();
+                in.position(in.position() + ((flags & EXTENDED_FLAG) == 0 ? 0 : Short.BYTES));
+                StringBuilder path = new StringBuilder();
+                for (byte next = in.get(); next != 0; next = in.get()) {
+                    path.append((char) (next & 0xff));
+                }
+                if (Math.min(path.length(), LENGTH_MASK) != (flags & LENGTH_MASK)) {
+                    return Set.of();
+                }
+                paths.add(path.toString());
+                in.position(in.position() + Math.floorMod(start - in.position(), ALIGNMENT));
+            }
+            return paths;
+        } catch (BufferUnderflowException | IllegalArgumentException truncated) {
+            return Set.of();
+        }
+    }
+}

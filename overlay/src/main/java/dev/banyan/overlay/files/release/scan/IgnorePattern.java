@@ -1,0 +1,198 @@
+package dev.banyan.overlay.files.release.scan;
+
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * A line of a {@code .gitignore}: https://git-scm.com/docs/gitignore. Names are {@code RawNames raw}, so a character is a byte, as for git.
+ *
+ * @param form of the whole path below the directory of the file, or of the last name alone
+ * @param isPath whether the form is that of the path
+ * @param onlyDirectories whether files never match
+ * @param isException whether what matches is taken after all
+ * @param isAnyName whether the last name of the form is only a wildcard
+ * @param suffix the literal end of every match, which rules out most paths faster than the form
+ */
+record IgnorePattern(
+        Pattern form, boolean isPath, boolean onlyDirectories, boolean isException, boolean isAnyName, String suffix) {
+    /** Parses a line; empty if it has no pattern, or one that cannot match. */
+    static Optional<IgnorePattern> of(String line) {
+        String rest = withoutSpacesAtTheEnd(line);
+        if (rest.isEmpty()) {
+            return Optional.empty();
+        }
+        boolean isException = rest.startsWith("!");
+        rest = isException ? rest.substring(1) : rest;
+        boolean onlyDirectories = rest.endsWith("/");
+        rest = onlyDirectories ? rest.substring(0, rest.length() - 1) : rest;
+        boolean isPath = rest.indexOf('/') >= 0;
+        rest = rest.startsWith("/") ? rest.substring(1) : rest;
+        if (rest.isEmpty()) {
+            return Optional.empty();
+        }
+        boolean isAnyName = rest.matches("(.*/)?\\*+");
+        String suffix = rest.replaceFirst("(?s).*[*?\\]\\\\/]", "");
+        return new Translation(rest)
+                .regex()
+                .map(regex -> new IgnorePattern(
+                        Pattern.compile(regex, Pattern.DOTALL),
+                        isPath,
+                        onlyDirectories,
+                        isException,
+                        isAnyName,
+                        suffix));
+    }
+
+    private static String withoutSpacesAtTheEnd(String line) {
+        int end = line.length();
+        while (end > 0 && line.charAt(end - 1) == ' ' && !isEscaped(line, end - 1)) {
+            end--;
+        }
+        return line.substring(0, end);
+    }
+
+    private static boolean isEscaped(String line, int at) {
+        int slashes = 0;
+        while (slashes < at && line.charAt(at - 1 - slashes) == '\\') {
+            slashes++;
+        }
+        return slashes % 2 == 1;
+    }
+
+    /** @param path below the directory of the file */
+    boolean matches(String path, boolean isDirectory) {
+        return (isDirectory || !onlyDirectories)
+                && path.endsWith(suffix)
+                && form.matcher(isPath ? path : path.substring(path.lastIndexOf('/') + 1))
+                        .matches();
+    }
+
+    /** Makes a regular expression of a glob. */
+    private static final class Translation {
+        private final String glob;
+        private final StringBuilder regex = new StringBuilder();
+        private int at;
+
+        Translation(String glob) {
+            this.glob = glob;
+        }
+
+        Optional<String> regex() {
+            while (at < glob.length()) {
+                char c = glob.charAt(at);
+                if (c == '*') {
+                    stars();
+                } else if (c == '?') {
+                    regex.append("[^/]");
+                    at++;
+                } else if (c == '[') {
+                    if (!set()) {
+                        return Optional.empty();
+                    }
+                } else {
+                    at += c == '\\' ? 1 : 0;
+                    if (at == glob.length()) {
+                        return Optional.empty();
+                    }
+                    literal(glob.charAt(at++));
+                }
+            }
+            return Optional.of(regex.toString());
+        }
+
+        private void stars() {
+            int from = at;
+            while (at < glob.length() && glob.charAt(at) == '*') {
+                at++;
+            }
+            boolean isWholeName = at - from > 1
+                    && (from == 0 || glob.charAt(from - 1) == '/')
+                    && (at == glob.length() || glob.charAt(at) == '/');
+            if (!isWholeName) {
+                regex.append("[^/]*");
+            } else if (at == glob.length()) {
+                regex.append(".*");
+            } else {
+                regex.append("(?:.*/)?");
+                at++;
+            }
+        }
+
+        /** @return false if it has no end */
+        private boolean set() {
+            StringBuilder set = new StringBuilder("[");
+            at++;
+            if (at < glob.length() && (glob.charAt(at) == '!' || glob.charAt(at) == '^')) {
+                set.append('^');
+                at++;
+            }
+            boolean isFirst = true;
+            while (at < glob.length() && (isFirst || glob.charAt(at) != ']')) {
+                isFirst = false;
+                int end = glob.startsWith("[:", at) ? glob.indexOf(":]", at) : -1;
+                if (end >= 0) {
+                    Optional<String> named = named(glob.substring(at + 2, end));
+                    if (named.isEmpty()) {
+                        return false;
+                    }
+                    set.append(named.get());
+                    at = end + 2;
+                } else if (!member(set)) {
+                    return false;
+                }
+            }
+            if (at == glob.length()) {
+                return false;
+            }
+            at++;
+            regex.append("(?!/)").append(set).append(']');
+            return true;
+        }
+
+        /** A character, or a range of them. */
+        private boolean member(StringBuilder set) {
+            int first = next();
+            if (first < 0) {
+                return false;
+            }
+            boolean isRange = at + 1 < glob.length() && glob.charAt(at) == '-' && glob.charAt(at + 1) != ']';
+            int last = first;
+            if (isRange) {
+                at++;
+                last = next();
+            }
+            // As in git, a range that runs backwards still matches its first character.
+            set.append(String.format("\\x%02x-\\x%02x", first, Math.max(first, last)));
+            return last >= 0;
+        }
+
+        /** -1 at the end. */
+        private int next() {
+            at += at < glob.length() && glob.charAt(at) == '\\' ? 1 : 0;
+            return at < glob.length() ? glob.charAt(at++) : -1;
+        }
+
+        private static Optional<String> named(String name) {
+            return switch (name) {
+                case "alnum",
+                        "alpha",
+                        "blank",
+                        "cntrl",
+                        "digit",
+                        "graph",
+                        "lower",
+                        "print",
+                        "punct",
+                        "space",
+                        "upper" ->
+                    Optional.of("\\p{" + Character.toUpperCase(name.charAt(0)) + name.substring(1) + "}");
+                case "xdigit" -> Optional.of("\\p{XDigit}");
+                default -> Optional.empty();
+            };
+        }
+
+        private void literal(char c) {
+            regex.append(String.format("\\x%02x", (int) c));
+        }
+    }
+}

@@ -1,0 +1,178 @@
+package dev.banyan.overlay.files.release.scan;
+
+import dev.banyan.overlay.base.platform.RawNames;
+import dev.banyan.overlay.engine.bulk.disk.StoreException;
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a person leaves out of a directory: with options, and with files named {@value #FILE}, which are to this what {@code .gitignore} is to git. Options count most,
+ * then the file that is nearest. Of one place the last line that matches counts. Without a matching line, version control metadata is left out, and
+ * {@linkplain SecretCheck secrets} fail the scan.
+ */
+final class IgnoreRules implements DirectoryScan.Selection {
+    static final String FILE = ".banyanignore";
+    private static final Charset WINDOWS = Charset.forName("windows-1252");
+
+    private static final Set<String> VERSION_CONTROL = Set.of(".git", ".hg", ".svn");
+
+    /** Shared by all rules of one scan. */
+    private record Checks(
+            Path root, PatternCheck patterns, SecretCheck secrets, Examples misnamed, Examples metadata) {}
+
+    /** Last line first. */
+    private final List<IgnorePattern> patterns;
+
+    private final String directory;
+    private final @Nullable IgnoreRules outer;
+    private final IgnoreRules options;
+    private final Checks checks;
+
+    private IgnoreRules(
+            List<IgnorePattern> patterns,
+            String directory,
+            @Nullable IgnoreRules outer,
+            @Nullable IgnoreRules options,
+            Checks checks) {
+        this.patterns = new ArrayList<>(patterns);
+        Collections.reverse(this.patterns);
+        this.directory = directory;
+        this.outer = outer;
+        this.options = options == null ? this : options;
+        this.checks = checks;
+    }
+
+    /**
+     * The rules of the options.
+     *
+     * @param root real path of the directory that is sent
+     * @param exclude patterns of what is left out
+     * @param include patterns of what is taken nevertheless
+     */
+    static IgnoreRules of(Path root, List<String> exclude, List<String> include) {
+        List<IgnorePattern> patterns = new ArrayList<>();
+        exclude.forEach(glob -> IgnorePattern.of(RawNames.ofText(glob)).ifPresent(patterns::add));
+        include.forEach(glob -> IgnorePattern.of("!" + RawNames.ofText(glob)).ifPresent(patterns::add));
+        Checks checks = new Checks(root, new PatternCheck(), new SecretCheck(root), new Examples(), new Examples());
+        exclude.forEach(glob -> checks.patterns().option("--exclude", glob, false));
+        include.forEach(glob -> checks.patterns().option("--include", glob, true));
+        return new IgnoreRules(patterns, "", null, null, checks);
+    }
+
+    /**
+     * Ends the scan and returns its warnings.
+     *
+     * @param given the path of the directory as the user wrote it
+     * @param excluded raw paths that were not entered or sent
+     * @throws StoreException if the scan has taken files that the user probably meant to leave out
+     */
+    List<String> finish(Path given, Set<String> excluded) throws StoreException {
+        checks.misnamed()
+                .refuse(
+                        given,
+                        "these are not read as ignore files",
+                        "rename them to " + FILE + ", or name them with --exclude");
+        checks.patterns().finish(given.toAbsolutePath().normalize(), excluded);
+        checks.secrets().finish();
+        return checks.metadata().warning("version control metadata is not sent", "--include sends it").stream()
+                .toList();
+    }
+
+    @Override
+    public DirectoryScan.Selection in(Path entered, String path) throws IOException {
+        if (NodeState.isIn(entered)) {
+            String shown = RawNames.text(path);
+            throw path.isEmpty()
+                    ? NodeState.refusal(entered, "it is", "")
+                    : NodeState.refusal(checks.root(), shown + " is", ", or add --exclude '/" + shown + "'");
+        }
+        Path file = entered.resolve(FILE);
+        if (!Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
+            return this;
+        }
+        List<IgnorePattern> found = new ArrayList<>();
+        int number = 0;
+        for (String line : IgnoreFile.lines(file)) {
+            number++;
+            if (line.startsWith("#")) {
+                continue; // A comment. Options have none.
+            }
+            String place = RawNames.text(path.isEmpty() ? FILE : path + "/" + FILE) + ":" + number;
+            checks.patterns().line(place, path, line);
+            IgnorePattern.of(line).ifPresent(found::add);
+            if (!IgnoreFile.isUtf8(line)) {
+                String text = new String(line.getBytes(StandardCharsets.ISO_8859_1), WINDOWS);
+                IgnorePattern.of(RawNames.ofText(text)).ifPresent(found::add);
+            }
+        }
+        return new IgnoreRules(found, path, this, options, checks);
+    }
+
+    @Override
+    public boolean takes(String path, boolean isDirectory) {
+        return ordered(path, isDirectory).orElseGet(() -> !VERSION_CONTROL.contains(nameOf(path)));
+    }
+
+    @Override
+    public void skip(String path) {
+        if (VERSION_CONTROL.contains(nameOf(path)) && ordered(path, true).isEmpty()) {
+            checks.metadata().add(RawNames.text(path));
+        }
+    }
+
+    @Override
+    public void check(Path file, String path, int mode) throws IOException {
+        if (ordered(path, false).isEmpty()) {
+            checks.secrets().check(file, path, mode);
+            if (isMisnamed(nameOf(path))) {
+                checks.misnamed().add(RawNames.text(path));
+            }
+        }
+    }
+
+    private static String nameOf(String path) {
+        return path.substring(path.lastIndexOf('/') + 1);
+    }
+
+    /** Notepad appends ".txt" and Explorer hides it. */
+    private static boolean isMisnamed(String name) {
+        return switch (name.toLowerCase(Locale.ROOT)) {
+            case FILE -> !name.equals(FILE);
+            case FILE + ".txt", FILE + " ", "banyanignore" -> true;
+            default -> false;
+        };
+    }
+
+    /** Whether it is taken, if a line decides that. A file's exception for all names, as in an allowlist, leaves it to the defaults. */
+    private Optional<Boolean> ordered(String path, boolean isDirectory) {
+        Optional<IgnorePattern> line = options.match(path, isDirectory);
+        for (IgnoreRules rules = this; line.isEmpty() && rules != null; rules = rules.outer) {
+            line = rules.match(path, isDirectory);
+            if (line.filter(found -> found.isException() && found.isAnyName()).isPresent()) {
+                return Optional.empty();
+            }
+        }
+        return line.map(IgnorePattern::isException);
+    }
+
+    private Optional<IgnorePattern> match(String path, boolean isDirectory) {
+        String below = directory.isEmpty() ? path : path.substring(directory.length() + 1);
+        for (IgnorePattern pattern : patterns) {
+            if (pattern.matches(below, isDirectory)) {
+                return Optional.of(pattern);
+            }
+        }
+        return Optional.empty();
+    }
+}

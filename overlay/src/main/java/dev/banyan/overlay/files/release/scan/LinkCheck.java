@@ -1,0 +1,110 @@
+package dev.banyan.overlay.files.release.scan;
+
+import dev.banyan.overlay.base.platform.RawNames;
+import dev.banyan.overlay.files.release.manifest.ManifestEntry;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Finds symbolic links that will not lead where they do on the sender, since recipients keep each version in a directory of its own. */
+final class LinkCheck {
+    /** Links that are followed in one path, as in Linux; more are a loop. */
+    private static final int HOPS_MAX = 40;
+
+    private final Path root;
+    /** Directories that exist only on the sender. */
+    private final List<Path> local;
+
+    private final Set<String> excluded;
+    private final Examples leaving = new Examples();
+    private final Examples intoSource = new Examples();
+    private final Examples toExcluded = new Examples();
+
+    /**
+     * @param root real path of the directory that is sent
+     * @param given its absolute path as the user wrote it
+     * @param excluded raw paths that are not sent
+     */
+    LinkCheck(Path root, Path given, Set<String> excluded) {
+        this.root = root;
+        this.local = List.of(checkout(root), checkout(given));
+        this.excluded = excluded;
+    }
+
+    /** The git working tree that contains a directory, or else the directory. Build tools link to files anywhere in it. */
+    static Path checkout(Path directory) {
+        for (Path above = directory; above != null && above.getParent() != null; above = above.getParent()) {
+            if (Files.exists(above.resolve(".git"))) {
+                return above;
+            }
+        }
+        return directory;
+    }
+
+    void check(ManifestEntry link) throws IOException {
+        String shown = link.text() + " -> " + RawNames.text(link.target());
+        if (!link.target().startsWith("/")) {
+            follow(link).ifPresent(kind -> kind.add(shown));
+            return;
+        }
+        Path target = RawNames.toPath(link.target()).normalize();
+        if (local.stream().anyMatch(target::startsWith)) {
+            intoSource.add(shown);
+        }
+    }
+
+    /** Resolves name by name, as the kernel does: behind another link, ".." is not the directory that the text suggests. */
+    private Optional<Examples> follow(ManifestEntry link) throws IOException {
+        String at = link.parent();
+        Deque<String> rest = new ArrayDeque<>(List.of(link.target().split("/")));
+        int hops = 0;
+        while (!rest.isEmpty() && hops < HOPS_MAX) {
+            String name = rest.removeFirst();
+            if (name.equals("..")) {
+                if (at.isEmpty()) {
+                    return Optional.of(leaving);
+                }
+                at = ManifestEntry.parentOf(at);
+            } else if (!name.isEmpty() && !name.equals(".")) {
+                String next = at.isEmpty() ? name : at + "/" + name;
+                if (excluded.contains(next)) {
+                    return Optional.of(toExcluded);
+                }
+                Path file = root.resolve(RawNames.toPath(next));
+                if (!Files.isSymbolicLink(file)) {
+                    at = next;
+                    continue;
+                }
+                String target = RawNames.ofTarget(Files.readSymbolicLink(file));
+                if (target.startsWith("/")) {
+                    break; // That link is checked itself.
+                }
+                String[] names = target.split("/", 0);
+                for (int index = names.length - 1; index >= 0; index--) {
+                    rest.addFirst(names[index]);
+                }
+                hops++;
+            }
+        }
+        return Optional.empty();
+    }
+
+    List<String> warnings() {
+        return Stream.of(
+                        leaving.warning(
+                                "relative links that leave the directory will not resolve on the recipients",
+                                "use absolute targets for paths outside a release"),
+                        intoSource.warning(
+                                "absolute links into the directory or its checkout will point to the sender's path, not to the release",
+                                "copy the targets or link to them relatively"),
+                        toExcluded.warning("links to excluded files will not resolve on the recipients", ""))
+                .flatMap(Optional::stream)
+                .toList();
+    }
+}

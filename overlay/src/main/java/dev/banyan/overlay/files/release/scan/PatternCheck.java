@@ -1,0 +1,123 @@
+package dev.banyan.overlay.files.release.scan;
+
+import dev.banyan.overlay.base.platform.RawNames;
+import dev.banyan.overlay.engine.bulk.disk.StoreException;
+import dev.banyan.overlay.files.release.manifest.ManifestEntry;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/** Finds ignore patterns that probably do not do what their author meant. They fail the send, because a file that was sent by mistake cannot be recalled. One thread. */
+final class PatternCheck {
+    /** Patterns with a path that are kept until the scan has ended. */
+    private static final int ANCHORED_MAX = 1000;
+
+    /** A form that other tools accept and that has another meaning here. */
+    private record Mistake(Pattern form, String advice) {
+        Mistake(String regex, String advice) {
+            this(Pattern.compile(regex), advice);
+        }
+    }
+
+    private static final List<Mistake> MISTAKES = List.of(
+            new Mistake("^!?\\.\\.?/", "'./' and '../' match nothing; start with '/' instead"),
+            new Mistake(
+                    "(?<!\\\\)\\\\(\\p{Alnum}|$)|\\p{Alnum}\\\\[.*]",
+                    "'\\' is an escape; separate directories with '/'"),
+            new Mistake("(?<!\\\\)\\s#", "a comment needs a line of its own"),
+            new Mistake("^\\s+\\S|\\t *$", "leading white space and trailing tabs are part of the pattern"),
+            new Mistake("^([\"']).*\\1$", "quotes are part of the pattern"),
+            new Mistake("(?<!\\\\)\\{[^}]*,[^}]*}", "braces are not expanded; write one pattern for each alternative"));
+
+    /** @param path raw pattern of a whole path below the directory that is sent */
+    private record Anchored(String place, String path, boolean isException, boolean isOption) {}
+
+    private final Examples doubtful = new Examples();
+    private final List<Anchored> anchored = new ArrayList<>();
+
+    /** The value of {@code --exclude} or {@code --include}. */
+    void option(String name, String glob, boolean isException) {
+        String place = name + " '" + glob + "'";
+        if (!hasMistake(place, glob) && glob.replace("\\,", "").contains(",")) {
+            doubt(place, "a comma is part of the pattern; repeat the option");
+        }
+        remember(place, "", RawNames.ofText(glob), isException, true);
+    }
+
+    /** A raw line of the ignore file in {@code directory}. */
+    void line(String place, String directory, String line) {
+        if (!line.isBlank() && !hasMistake(place, line) && line.startsWith("!")) {
+            remember(place, directory, line.substring(1), true, false);
+        }
+    }
+
+    private void doubt(String place, String reason) {
+        doubtful.add(place + " (" + reason + ")");
+    }
+
+    private boolean hasMistake(String place, String pattern) {
+        Optional<String> advice = MISTAKES.stream()
+                .filter(mistake -> mistake.form().matcher(pattern).find())
+                .map(Mistake::advice)
+                .findFirst()
+                .or(() -> IgnorePattern.of(RawNames.ofText(pattern)).isEmpty()
+                        ? Optional.of("empty or malformed, so it matches nothing")
+                        : Optional.empty());
+        advice.ifPresent(reason -> doubt(place, reason));
+        return advice.isPresent();
+    }
+
+    private void remember(String place, String directory, String glob, boolean isException, boolean isOption) {
+        String path = glob.replaceAll("^/|/$", "");
+        if (path.contains("/") && anchored.size() < ANCHORED_MAX) {
+            anchored.add(
+                    new Anchored(place, directory.isEmpty() ? path : directory + "/" + path, isException, isOption));
+        }
+    }
+
+    /**
+     * Ends the scan, and fails if there are findings.
+     *
+     * @param directory absolute path of the directory that is sent
+     * @param excluded raw paths that were not entered or sent
+     */
+    void finish(Path directory, Set<String> excluded) throws StoreException {
+        for (Anchored pattern : anchored) {
+            if (pattern.isOption() && startsOutside(pattern.path(), directory)) {
+                doubt(pattern.place(), "patterns are relative to the directory that is sent");
+            } else if (pattern.isException() && isBelow(pattern.path(), excluded)) {
+                doubt(pattern.place(), "no effect inside an excluded directory; exclude DIR/* instead of DIR");
+            }
+        }
+        doubtful.refuse(
+                directory,
+                "these patterns may not match as intended",
+                "correct them, or put a backslash before a character that is meant literally");
+    }
+
+    /** As in {@code send build/app --exclude build/app/.env}, which is how tar wants it. */
+    private static boolean startsOutside(String path, Path directory) {
+        String tail = "";
+        for (int index = directory.getNameCount() - 1; index >= 0; index--) {
+            Path name = directory.getName(index);
+            tail = RawNames.of(name) + "/" + tail;
+            if (path.startsWith(tail) && !Files.exists(directory.resolve(name))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean isBelow(String path, Set<String> excluded) {
+        for (String parent = ManifestEntry.parentOf(path); !parent.isEmpty(); parent = ManifestEntry.parentOf(parent)) {
+            if (excluded.contains(parent)) {
+                return true;
+            }
+        }
+        return false;
+    }
+}

@@ -1,0 +1,175 @@
+package dev.banyan.overlay.files.release.scan;
+
+import dev.banyan.overlay.base.platform.FileModes;
+import dev.banyan.overlay.base.platform.RawNames;
+import dev.banyan.overlay.engine.bulk.disk.SourceContent;
+import dev.banyan.overlay.engine.bulk.disk.StoreException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the secrets that a directory probably contains by accident: credential files that Git ignores or that only a directory
+ * above protects, private keys that their owner has hidden from other users, and Banyan's tokens and backups. Only private files and those with a typical name
+ * are read. One scan; one thread.
+ */
+public final class SecretCheck {
+    private static final Pattern CREDENTIALS = Pattern.compile("\\.env\\..*|.*\\.(env|key|p12|pfx|jks|keystore)"
+            + "|\\.(envrc|netrc|npmrc|pypirc|pgpass|git-credentials)|id_(rsa|dsa|ecdsa|ed25519)");
+    /** Usually public, or protected by a password. */
+    private static final Pattern KEY_STORE = Pattern.compile(".*\\.(key|p12|pfx|jks|keystore)");
+
+    private static final Pattern SAMPLE = Pattern.compile(".*\\b(example|sample|template|dist)\\b.*");
+    private static final Pattern KEY_NAME = Pattern.compile(".*\\.(key|pem)|id_(rsa|dsa|ecdsa|ed25519)");
+    private static final Pattern KEY = Pattern.compile("-----BEGIN [A-Z ]*PRIVATE KEY-----");
+    private static final Pattern OWN_NAME = Pattern.compile("(.*[._-])?(token(\\.txt)?|backup)");
+    private static final Pattern OWN = Pattern.compile("^banyan-issuer-backup |banyan(-access)?1\\.[\\w-]{40}");
+    /** Published packages, whose keys are test data. */
+    private static final Pattern DEPENDENCY = Pattern.compile("(^|/)(node_modules|vendor|site-packages)/");
+
+    /** Enough for a key that follows its certificate chain. */
+    private static final int HEAD_BYTES = 32 * 1024;
+
+    /** For the other files, which may be all of a large directory. */
+    private static final int START_BYTES = 512;
+
+    private static final int OTHERS_READ = 04;
+    private static final int OTHERS_SEARCH = 01;
+
+    private final Path root;
+    private final Path checkout;
+    /** By ignore file, last line first. */
+    private final Map<Path, List<IgnorePattern>> gitPatterns = new HashMap<>();
+
+    private final Examples found = new Examples();
+    private @Nullable Set<String> tracked;
+
+    /** @param root real path of the directory that is sent */
+    SecretCheck(Path root) {
+        this.root = root;
+        this.checkout = LinkCheck.checkout(root);
+    }
+
+    /** Whether the content is a short file with a private key in PEM, or with one of Banyan's tokens or backups. Blocking. */
+    public static boolean isSecret(SourceContent content) throws StoreException {
+        String text =
+                content.sizeBytes() > HEAD_BYTES ? "" : new String(content.readAll(), StandardCharsets.ISO_8859_1);
+        return KEY.matcher(text).find() || OWN.matcher(text).find();
+    }
+
+    /** @param path raw path of a regular file below the root, which no pattern includes explicitly */
+    void check(Path file, String path, int mode) throws IOException {
+        String name = path.substring(path.lastIndexOf('/') + 1);
+        boolean isPrivate = mode == FileModes.NONE || (mode & OTHERS_READ) == 0;
+        boolean isCredential =
+                CREDENTIALS.matcher(name).matches() && !SAMPLE.matcher(name).matches();
+        boolean isKeyName = KEY_NAME.matcher(name).matches();
+        boolean isTypical = isCredential || isKeyName || OWN_NAME.matcher(name).matches();
+        if (!isTypical && !isPrivate) {
+            return;
+        }
+        String head;
+        try (InputStream in = Files.newInputStream(file)) {
+            head = new String(in.readNBytes(isTypical ? HEAD_BYTES : START_BYTES), StandardCharsets.ISO_8859_1);
+        }
+        boolean isKey = isKeyName ? KEY.matcher(head).find() : KEY.matcher(head).lookingAt();
+        if (OWN.matcher(head).find()) {
+            found.add(RawNames.text(path) + " (a Banyan token or backup)");
+        } else if ((isCredential || isKey) && !DEPENDENCY.matcher(path).find()) {
+            if (isIgnored(file)) {
+                found.add(RawNames.text(path) + " (ignored by Git)");
+            } else if (isKey && isPrivate) {
+                found.add(RawNames.text(path) + " (a private key)");
+            } else if (!isPrivate
+                    && (isKey || !KEY_STORE.matcher(name).matches())
+                    && isHiddenFromAbove(file)
+                    && !isTracked(file)) {
+                found.add(RawNames.text(path) + " (private here, but all users of the members could read it)");
+            }
+        }
+    }
+
+    /** Ends the scan, and fails if it has found a secret. */
+    void finish() throws StoreException {
+        found.refuse(
+                root,
+                "it contains secrets",
+                "omit each with --exclude or in " + IgnoreRules.FILE + ", or send it with --include");
+    }
+
+    /** Whether only a directory above the root hides the file from other users. The modes of those directories are not sent. */
+    private boolean isHiddenFromAbove(Path file) throws IOException {
+        for (Path above = file.getParent(); above != null; above = above.getParent()) {
+            if ((FileModes.of(above) & OTHERS_SEARCH) == 0) {
+                return !above.startsWith(root);
+            }
+        }
+        return false;
+    }
+
+    /** A file in the repository is shared on purpose. */
+    private boolean isTracked(Path file) throws IOException {
+        if (tracked == null) {
+            tracked = GitIndex.paths(checkout.resolve(".git/index"));
+        }
+        StringJoiner path = new StringJoiner("/");
+        checkout.relativize(file).forEach(part -> path.add(RawNames.of(part)));
+        return tracked.contains(path.toString());
+    }
+
+    /** The root itself does not count, because Git ignores most build directories. */
+    private boolean isIgnored(Path file) throws IOException {
+        for (Path at = file; at != null && !at.equals(root); at = at.getParent()) {
+            if (matchesGitPattern(at, !at.equals(file))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean matchesGitPattern(Path file, boolean isDirectory) throws IOException {
+        String path = RawNames.of(file);
+        for (Path above = file.getParent(); above != null; above = above.getParent()) {
+            List<IgnorePattern> patterns = new ArrayList<>(patterns(above.resolve(".gitignore")));
+            if (above.equals(checkout)) {
+                patterns.addAll(patterns(above.resolve(".git/info/exclude")));
+            }
+            for (IgnorePattern pattern : patterns) {
+                if (pattern.matches(path, isDirectory)) {
+                    return !pattern.isException();
+                }
+            }
+            if (above.equals(checkout)) {
+                break;
+            }
+            path = RawNames.of(above) + "/" + path;
+        }
+        return false;
+    }
+
+    private List<IgnorePattern> patterns(Path file) throws IOException {
+        List<IgnorePattern> patterns = gitPatterns.get(file);
+        if (patterns == null) {
+            patterns = new ArrayList<>();
+            for (String line : Files.isRegularFile(file) ? IgnoreFile.lines(file) : List.<String>of()) {
+                if (!line.startsWith("#")) {
+                    IgnorePattern.of(line).ifPresent(patterns::add);
+                }
+            }
+            Collections.reverse(patterns);
+            gitPatterns.put(file, patterns);
+        }
+        return patterns;
+    }
+}

@@ -1,0 +1,51 @@
+package dev.banyan.overlay.files.release.scan;
+
+import dev.banyan.overlay.files.release.manifest.ManifestEntry;
+import dev.banyan.overlay.files.release.manifest.ManifestReader;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Finds the ways in which a directory will differ on its recipients from what its sender probably expects. */
+final class SendWarnings {
+    private SendWarnings() {}
+
+    /**
+     * One sentence for each kind of finding.
+     *
+     * @param root real path of the directory
+     * @param given its path as the user wrote it
+     * @param manifest what the scan wrote
+     */
+    static List<String> of(Path root, Path given, FileChannel manifest, DirectoryScan.Found found) throws IOException {
+        Path absolute = given.toAbsolutePath().normalize();
+        LinkCheck links = new LinkCheck(root, absolute, found.excluded());
+        ManifestReader entries = ManifestReader.of(manifest);
+        while (entries.hasNext()) {
+            ManifestEntry entry = entries.next();
+            if (entry.kind() == ManifestEntry.Kind.SYMBOLIC_LINK) {
+                links.check(entry);
+            }
+        }
+        List<String> warnings = new ArrayList<>();
+        found.devices()
+                .warning("not sent, since they are sockets, pipes or devices", "")
+                .ifPresent(warnings::add);
+        if (found.specialCount() > 0) {
+            warnings.add("not sent: the setuid and setgid bits of " + found.specialCount()
+                    + (found.specialCount() == 1 ? " file" : " files") + "; --owner sends them");
+        }
+        warnings.addAll(links.warnings());
+        warnings.addAll(AttributeCheck.of(root, sink -> {
+            for (ManifestReader all = ManifestReader.of(manifest); all.hasNext(); ) {
+                ManifestEntry entry = all.next();
+                if (entry.kind() != ManifestEntry.Kind.SYMBOLIC_LINK) {
+                    sink.accept(entry.path().isEmpty() ? "." : entry.path());
+                }
+            }
+        }));
+        return List.copyOf(warnings);
+    }
+}

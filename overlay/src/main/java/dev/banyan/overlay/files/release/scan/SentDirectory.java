@@ -1,0 +1,149 @@
+package dev.banyan.overlay.files.release.scan;
+
+import dev.banyan.overlay.base.digest.Sha256;
+import dev.banyan.overlay.engine.bulk.disk.FileOpener;
+import dev.banyan.overlay.engine.bulk.disk.SourceContent;
+import dev.banyan.overlay.engine.bulk.disk.SourceFile;
+import dev.banyan.overlay.engine.bulk.disk.StoreException;
+import dev.banyan.overlay.engine.bulk.transfer.DirectoryHeader;
+import dev.banyan.overlay.files.release.manifest.DirectoryContent;
+import dev.banyan.overlay.files.release.manifest.ManifestIndex;
+import dev.banyan.overlay.files.release.manifest.ManifestReader;
+import dev.banyan.overlay.files.signing.ReleaseSignature;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * A directory that is to be sent.
+ *
+ * @param content its stream, read from the files as it leaves
+ * @param header describes the version to the recipients
+ * @param notes warnings for the person who sends it
+ * @param signature of a stored version that arrived signed
+ */
+public record SentDirectory(
+        SourceContent content, DirectoryHeader header, List<String> notes, Optional<ReleaseSignature> signature) {
+    private static final int BLOCK_BYTES = 64 * 1024;
+
+    /**
+     * Reads all names of a directory. Refuses a node's state, and {@linkplain SecretCheck secrets} that are not included explicitly.
+     *
+     * @param exclude patterns of what is left out, as in {@code .gitignore}
+     * @param include patterns of what is taken nevertheless
+     * @param executable patterns of files that are sent as executable; each must match
+     * @param manifest empty file that this closes, in the end or if it fails
+     * @param withOwners as in {@link DirectoryHeader}
+     * @param keepVersions as in {@link DirectoryHeader}
+     */
+    public static SentDirectory open(
+            Path directory,
+            List<String> exclude,
+            List<String> include,
+            List<String> executable,
+            boolean withOwners,
+            int keepVersions,
+            FileChannel manifest)
+            throws StoreException {
+        try {
+            Path root = directory.toRealPath();
+            if (directory.toString().isEmpty() || root.toString().equals("/")) {
+                throw new StoreException(
+                        StoreException.Kind.IO,
+                        "cannot send '" + directory + "': name a directory; is a variable unset?");
+            }
+            NodeState.requireOutside(root);
+            IgnoreRules rules = IgnoreRules.of(root, exclude, include);
+            SentModes modes = new SentModes(executable);
+            DirectoryScan.Found found = DirectoryScan.of(root, rules, withOwners, modes, manifest);
+            List<String> notes = joined(
+                    joined(rules.finish(directory, found.excluded()), modes.finish(directory)),
+                    SendWarnings.of(root, directory, manifest, found));
+            DirectoryContent content =
+                    DirectoryContent.of(root, manifest, found.contentBytes(), FileOpener.SYSTEM, () -> {});
+            DirectoryHeader header =
+                    DirectoryHeader.of(found.version(), content.manifestBytes(), keepVersions, withOwners);
+            return new SentDirectory(content, header, notes, Optional.empty());
+        } catch (IOException | IllegalArgumentException e) {
+            StoreException failure = e instanceof IOException io
+                    ? StoreException.of("read", directory, io)
+                    : new StoreException(StoreException.Kind.IO, "cannot send " + directory + ": " + e.getMessage(), e);
+            try {
+                manifest.close();
+            } catch (IOException again) {
+                failure.addSuppressed(again);
+            }
+            throw failure;
+        }
+    }
+
+    /**
+     * Scans a regular file as a directory that contains only this file. A symbolic link is followed.
+     *
+     * @param manifest an empty file, which is closed with the content or if this fails
+     */
+    public static SentDirectory ofFile(
+            Path file, List<String> executable, boolean withOwners, int keepVersions, FileChannel manifest)
+            throws IOException {
+        try {
+            // For its explanation of a file that is missing, unreadable or no regular file.
+            SourceFile.open(file, FileOpener.SYSTEM).close();
+            NodeState.requireOutside(file);
+            Path real = file.toRealPath();
+            SentModes modes = new SentModes(executable);
+            DirectoryScan.Found found = DirectoryScan.ofFile(real, withOwners, modes, manifest);
+            List<String> notes = joined(modes.finish(file), AttributeCheck.ofFile(real));
+            DirectoryContent content = DirectoryContent.of(
+                    Objects.requireNonNull(real.getParent()),
+                    manifest,
+                    found.contentBytes(),
+                    FileOpener.SYSTEM,
+                    () -> {});
+            DirectoryHeader header =
+                    DirectoryHeader.of(found.version(), content.manifestBytes(), keepVersions, withOwners);
+            return new SentDirectory(content, header, notes, Optional.empty());
+        } catch (IOException | IllegalArgumentException e) {
+            manifest.close();
+            throw e;
+        }
+    }
+
+    /**
+     * Validates the stream of a directory that another machine has scanned. No name in it reaches the file system.
+     *
+     * @param stream the manifest, followed by the contents of all files; stays open if this fails
+     * @param manifestBytes 1 to the size of the stream
+     * @throws StoreException if the manifest is malformed, or does not describe the stream
+     */
+    public static SentDirectory ofStream(
+            SourceContent stream, long manifestBytes, boolean withOwners, int keepVersions, List<String> notes)
+            throws IOException {
+        ManifestIndex.of(stream::read, manifestBytes, stream.sizeBytes() - manifestBytes);
+        MessageDigest version = Sha256.create();
+        ByteBuf block = Unpooled.buffer(BLOCK_BYTES);
+        for (long position = 0; position < manifestBytes; position += BLOCK_BYTES) {
+            stream.read(position, (int) Math.min(BLOCK_BYTES, manifestBytes - position), block.clear());
+            version.update(block.nioBuffer());
+        }
+        DirectoryHeader header =
+                DirectoryHeader.of(HexFormat.of().formatHex(version.digest()), manifestBytes, keepVersions, withOwners);
+        return new SentDirectory(stream, header, notes, Optional.empty());
+    }
+
+    private static List<String> joined(List<String> first, List<String> second) {
+        return Stream.concat(first.stream(), second.stream()).toList();
+    }
+
+    /** Reads the manifest from its first entry, which is the directory itself. */
+    public ManifestReader entries() {
+        return new ManifestReader(content::read, 0, header.manifestBytes(), 0);
+    }
+}

@@ -1,0 +1,38 @@
+package dev.banyan.overlay.files.release.scan;
+
+import dev.banyan.overlay.base.platform.RawNames;
+import dev.banyan.overlay.engine.bulk.disk.FileOpener;
+import dev.banyan.overlay.engine.bulk.disk.SourceFile;
+import dev.banyan.overlay.engine.bulk.disk.StoreException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * A single file that is to be sent.
+ *
+ * @param notes warnings for the person who sends it
+ */
+public record SentFile(SourceFile content, List<String> notes) {
+    /**
+     * Opens a file. A symbolic link is followed.
+     *
+     * @param executable patterns, each of which must match its name
+     */
+    public static SentFile open(Path file, List<String> executable) throws StoreException {
+        SourceFile content = SourceFile.open(file, FileOpener.SYSTEM);
+        try {
+            NodeState.requireOutside(file);
+            SentModes modes = new SentModes(executable);
+            int mode = modes.ofFile(file, RawNames.of(file), content.metadata().mode());
+            // Any other file without a mode follows the umask of each recipient.
+            if (SentModes.isExecutable(mode)) {
+                content.announceMode(mode);
+            }
+            return new SentFile(content, modes.finish(file));
+        } catch (IOException e) {
+            content.close();
+            throw StoreException.of("read", file, e);
+        }
+    }
+}

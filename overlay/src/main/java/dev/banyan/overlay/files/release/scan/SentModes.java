@@ -1,0 +1,124 @@
+package dev.banyan.overlay.files.release.scan;
+
+import dev.banyan.overlay.base.platform.FileModes;
+import dev.banyan.overlay.base.platform.RawNames;
+import dev.banyan.overlay.engine.bulk.disk.StoreException;
+import dev.banyan.overlay.files.release.manifest.ManifestEntry;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Chooses the modes that are sent. The sender can name executable files. Where its system has no modes, scripts and Linux programs are recognized by
+ * their first bytes, and everything gets the mode that the usual umask would give it. These modes are written into the manifest, so they are the same on
+ * all recipients of any release. One scan; one thread.
+ */
+final class SentModes {
+    private static final int DIRECTORY = 0755;
+    private static final int FILE = 0644;
+    private static final int OWNER_EXECUTES = 0100;
+    private static final int ALL_READ = 0444;
+
+    /** Linux reads no more of a script's first line. */
+    private static final int HEAD_BYTES = 256;
+
+    private static final String SCRIPT = "#!";
+    private static final String ELF = "\177ELF";
+
+    private final Map<String, IgnorePattern> patterns = new LinkedHashMap<>();
+    private final Set<String> unmatched;
+    private final Examples windowsScripts = new Examples();
+
+    /** @param globs in {@code .gitignore} syntax; one that matches a directory applies to all files below it */
+    SentModes(List<String> globs) {
+        unmatched = new LinkedHashSet<>(globs);
+        for (String glob : globs) {
+            IgnorePattern.of(RawNames.ofText(glob))
+                    .filter(pattern -> !pattern.isException())
+                    .ifPresent(pattern -> patterns.put(glob, pattern));
+        }
+    }
+
+    int ofDirectory(int ownMode) {
+        return ownMode == FileModes.NONE ? DIRECTORY : ownMode;
+    }
+
+    /** @param path raw, below the directory that is sent */
+    int ofFile(Path file, String path, int ownMode) throws IOException {
+        boolean isNamed = isNamed(path);
+        if (!isNamed && ownMode != FileModes.NONE) {
+            return ownMode;
+        }
+        String head;
+        try (InputStream in = Files.newInputStream(file)) {
+            head = new String(in.readNBytes(HEAD_BYTES), StandardCharsets.ISO_8859_1);
+        }
+        if (head.startsWith(SCRIPT) && head.startsWith("\r\n", head.indexOf('\n') - 1)) {
+            windowsScripts.add(RawNames.text(path));
+        }
+        int mode = ownMode == FileModes.NONE ? FILE : ownMode;
+        return isNamed || head.startsWith(SCRIPT) || head.startsWith(ELF)
+                ? mode | OWNER_EXECUTES | (mode & ALL_READ) >> 2
+                : mode;
+    }
+
+    /** A further name of a file gets the mode of the first. */
+    int ofHardLink(Path file, String path, String firstPath, int ownMode) throws IOException {
+        if (isNamed(path) && !isNamed(firstPath) && (ownMode & OWNER_EXECUTES) == 0) {
+            throw new StoreException(
+                    StoreException.Kind.IO,
+                    "--executable matches " + RawNames.text(path) + ", a hard link to " + RawNames.text(firstPath)
+                            + "; name that file too");
+        }
+        return ofFile(file, firstPath, ownMode);
+    }
+
+    /** Whether a mode from {@link #ofFile} lets the file run. */
+    static boolean isExecutable(int mode) {
+        return (mode & OWNER_EXECUTES) != 0;
+    }
+
+    private boolean isNamed(String path) {
+        boolean isNamed = false;
+        for (Map.Entry<String, IgnorePattern> pattern : patterns.entrySet()) {
+            if (matches(pattern.getValue(), path)) {
+                unmatched.remove(pattern.getKey());
+                isNamed = true;
+            }
+        }
+        return isNamed;
+    }
+
+    private static boolean matches(IgnorePattern pattern, String file) {
+        for (String path = file; !path.isEmpty(); path = ManifestEntry.parentOf(path)) {
+            if (pattern.matches(path, path.length() < file.length())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Ends the scan, and returns its warnings. Fails if a pattern has matched no file. */
+    List<String> finish(Path sent) throws StoreException {
+        if (!unmatched.isEmpty()) {
+            String glob = unmatched.iterator().next();
+            throw new StoreException(
+                    StoreException.Kind.IO,
+                    "cannot send " + sent + ": --executable '" + glob + "' matches no file that is sent; "
+                            + (glob.contains("\\")
+                                    ? "separate directories with '/'"
+                                    : "patterns are case-sensitive and relative to the directory"));
+        }
+        return windowsScripts
+                .warning("scripts with CRLF line ends do not start on Linux", "convert them to LF")
+                .stream()
+                .toList();
+    }
+}

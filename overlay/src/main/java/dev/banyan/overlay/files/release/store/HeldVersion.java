@@ -1,0 +1,90 @@
+package dev.banyan.overlay.files.release.store;
+
+import dev.banyan.overlay.engine.bulk.disk.FileOpener;
+import dev.banyan.overlay.engine.bulk.transfer.ReleaseStamp;
+import dev.banyan.overlay.files.release.core.History;
+import dev.banyan.overlay.files.release.core.Version;
+import dev.banyan.overlay.files.release.core.VersionId;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What a member reports about one of its versions. The fields are those of {@link VersionMetadata}.
+ *
+ * @param sinceMillis when it arrived or was replaced, in milliseconds since 1970
+ * @param content empty if unknown; the same for {@code beforeContent}
+ * @param keepVersions empty from a node of 0.3.0
+ */
+public record HeldVersion(
+        String name,
+        String version,
+        boolean present,
+        String before,
+        String transfer,
+        String source,
+        long bytes,
+        int names,
+        boolean owners,
+        long sinceMillis,
+        String content,
+        String beforeContent,
+        long sentMillis,
+        boolean forAll,
+        Optional<Integer> keepVersions) {
+    /**
+     * The versions in a receive directory, by name, each in the order of arrival.
+     *
+     * @param only the name to report; empty for all
+     */
+    public static List<HeldVersion> in(Path receiveDirectory, Optional<String> only) throws IOException {
+        List<HeldVersion> held = new ArrayList<>();
+        for (String name : VersionLayout.names(receiveDirectory)) {
+            if (only.isPresent() && !only.get().equals(name)) {
+                continue;
+            }
+            Versions versions = new Versions(receiveDirectory.resolve(name), FileOpener.SYSTEM);
+            int current = versions.current().map(StoredVersion::number).orElse(History.NONE);
+            for (StoredVersion version : versions.all()) {
+                VersionMetadata metadata = version.metadata();
+                held.add(new HeldVersion(
+                        name,
+                        metadata.version(),
+                        version.number() == current,
+                        metadata.before(),
+                        metadata.transfer(),
+                        metadata.source(),
+                        metadata.contentBytes(),
+                        metadata.entries() - 1, // The directory itself is one.
+                        metadata.withOwners(),
+                        version.lastUse().toEpochMilli(),
+                        metadata.content(),
+                        metadata.beforeContent(),
+                        metadata.sentMillis(),
+                        metadata.forAll(),
+                        Optional.of(metadata.keepVersions())));
+            }
+        }
+        return held;
+    }
+
+    /** One member's reports about one name as a history, whose versions are in the order of the list. */
+    public static History historyOf(List<HeldVersion> held) {
+        List<Version> versions = new ArrayList<>();
+        int current = History.NONE;
+        for (HeldVersion one : held) {
+            versions.add(one.asVersion(versions.size() + 1));
+            current = one.present ? versions.size() : current;
+        }
+        return new History(versions, current, ReleaseStamp.NONE, List.of());
+    }
+
+    private Version asVersion(int number) {
+        Optional<VersionId> replaced =
+                before.isEmpty() ? Optional.empty() : Optional.of(new VersionId(before, beforeContent));
+        VersionId id = new VersionId(version, content);
+        return new Version(number, id, replaced, new ReleaseStamp(sentMillis, transfer), forAll, 0, sinceMillis);
+    }
+}

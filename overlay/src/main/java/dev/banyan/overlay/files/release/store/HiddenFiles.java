@@ -1,0 +1,73 @@
+package dev.banyan.overlay.files.release.store;
+
+import dev.banyan.overlay.base.text.NameList;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Finds the files that a version has changed, and that its application does not see because shared storage takes precedence. Blocking. */
+public final class HiddenFiles {
+    private static final int NAMED_MAX = 3;
+
+    private HiddenFiles() {}
+
+    /**
+     * Names the files for an operator; empty if there are none. A file that the replaced version has shipped too is not named, because it is usually a
+     * template that the operator has filled in.
+     *
+     * @param version one whose shared paths are linked
+     */
+    public static Optional<String> describe(StoredVersion version, Optional<StoredVersion> replaced)
+            throws IOException {
+        SharedPaths paths = new SharedPaths(version.directory());
+        List<String> hidden = new ArrayList<>();
+        for (String shared : paths.linked()) {
+            Path shipped = paths.original(Path.of(shared));
+            if (shipped.startsWith(version.files())) {
+                continue;
+            }
+            try (Stream<Path> files = Files.find(shipped, Integer.MAX_VALUE, (path, facts) -> facts.isRegularFile())) {
+                for (Iterator<Path> each = files.iterator(); each.hasNext(); ) {
+                    Path file = each.next();
+                    Path relative = Path.of(shared).resolve(shipped.relativize(file));
+                    if (!isShipped(file, relative, replaced)
+                            && !isCopy(file, version.files().resolve(relative))) {
+                        hidden.add(relative.toString());
+                    }
+                }
+            } catch (UncheckedIOException e) {
+                throw e.getCause();
+            }
+        }
+        return Optional.of(hidden.stream().sorted().toList())
+                .filter(names -> !names.isEmpty())
+                .map(names -> NameList.abbreviated(names, NAMED_MAX));
+    }
+
+    private static boolean isShipped(Path file, Path relative, Optional<StoredVersion> version) {
+        return version.filter(other -> {
+                    Path original = new SharedPaths(other.directory()).original(relative);
+                    // Without a file of its own, the path leads into the shared storage.
+                    return Files.isRegularFile(original, LinkOption.NOFOLLOW_LINKS) && isCopy(file, original);
+                })
+                .isPresent();
+    }
+
+    /** A secret may be unreadable for the node. It then counts as different. */
+    private static boolean isCopy(Path file, Path other) {
+        try {
+            return Files.isRegularFile(other)
+                    && Files.size(file) == Files.size(other)
+                    && Files.mismatch(file, other) < 0;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,156 @@
+package dev.banyan.overlay.files.release.store;
+
+import dev.banyan.overlay.base.platform.FileStatus;
+import dev.banyan.overlay.base.platform.RawNames;
+import dev.banyan.overlay.engine.bulk.disk.FileOpener;
+import dev.banyan.overlay.files.release.manifest.DirectoryContent;
+import dev.banyan.overlay.files.release.manifest.ManifestEntry;
+import dev.banyan.overlay.files.release.manifest.ManifestIndex;
+import dev.banyan.overlay.files.release.manifest.ManifestReader;
+import java.io.File;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.OpenOption;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Checks that everything that was sent is still in a stored version, with the same type, contents and link target. Applications and hooks
+ * routinely add files and adjust times, owners and modes, so these changes are ignored unless a program lost its execute permission. Blocking.
+ */
+public final class Integrity {
+    private static final int OWNER_EXECUTES = 0100;
+    private static final Set<OpenOption> READ = Set.of(StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS);
+
+    private final StoredVersion version;
+    private final FileOpener opener;
+    private final ContentId id = new ContentId();
+    /** False if only metadata can be compared: the version has no content ID, or its modes forbid this node to read it. */
+    private boolean hashes;
+    /** The first file with a new modification time; the likely cause of a different digest. */
+    private Optional<String> touched = Optional.empty();
+
+    private Integrity(StoredVersion version, FileOpener opener) {
+        this.version = version;
+        this.opener = opener;
+        this.hashes = version.metadata().id().isExact();
+    }
+
+    /** Describes the first modification found; empty if the version is intact. Reads all its files. */
+    public static Optional<String> damage(StoredVersion version, FileOpener opener) {
+        try (FileChannel manifest = version.openManifest(opener)) {
+            return new Integrity(version, opener).check(manifest);
+        } catch (IOException e) {
+            return Optional.of("it cannot be read: " + e.getMessage());
+        }
+    }
+
+    /** The files and links at or below a relative path that appear to be as they were sent. No contents are read. */
+    static Set<Path> untouched(StoredVersion version, Path below, FileOpener opener) throws IOException {
+        Set<Path> paths = new HashSet<>();
+        try (FileChannel manifest = version.openManifest(opener)) {
+            for (ManifestReader entries = entries(version, manifest); entries.hasNext(); ) {
+                ManifestEntry entry = entries.next();
+                Path relative = RawNames.toPath(entry.path());
+                Path path = version.files().resolve(relative);
+                if (relative.startsWith(below) && Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
+                    FileStatus facts = FileStatus.of(path);
+                    if (facts.type() == FileStatus.Type.LINK
+                            || (facts.sizeBytes() == entry.sizeBytes()
+                                    && DirectoryContent.isTimeOf(entry.modified(), facts.modified()))) {
+                        paths.add(relative);
+                    }
+                }
+            }
+        }
+        return paths;
+    }
+
+    static ManifestReader entries(StoredVersion version, FileChannel manifest) throws IOException {
+        return ManifestIndex.of(
+                        ManifestReader.Bytes.of(manifest),
+                        manifest.size(),
+                        version.metadata().contentBytes())
+                .read();
+    }
+
+    /** Describes the first file that is missing or has another length; empty if there is none. No contents are read. */
+    public static Optional<String> missing(StoredVersion version, FileOpener opener) {
+        try (FileChannel manifest = version.openManifest(opener)) {
+            for (ManifestReader entries = ManifestReader.of(manifest); entries.hasNext(); ) {
+                ManifestEntry entry = entries.next();
+                File file = version.original(entry).toFile();
+                if (entry.kind() == ManifestEntry.Kind.FILE && !(file.isFile() && file.length() == entry.sizeBytes())) {
+                    return Optional.of(entry.text() + " is missing or incomplete");
+                }
+            }
+            return Optional.empty();
+        } catch (IOException e) {
+            return Optional.of("it cannot be read: " + e.getMessage());
+        }
+    }
+
+    private Optional<String> check(FileChannel manifest) throws IOException {
+        id.add(ManifestReader.Bytes.of(manifest), 0, manifest.size());
+        ManifestReader entries = entries(version, manifest);
+        while (entries.hasNext()) {
+            ManifestEntry entry = entries.next();
+            try {
+                if (!isIntact(entry)) {
+                    return Optional.of(entry.text() + " was modified");
+                }
+            } catch (NoSuchFileException e) {
+                return Optional.of(entry.text() + " is missing");
+            } catch (AccessDeniedException e) {
+                hashes = false;
+            }
+        }
+        Optional<String> suspect = touched.map(file -> file + " was modified");
+        if (!hashes) {
+            return suspect;
+        }
+        return id.finish().equals(version.metadata().content())
+                ? Optional.empty()
+                : suspect.or(() -> Optional.of("the contents differ from the version ID"));
+    }
+
+    private boolean isIntact(ManifestEntry entry) throws IOException {
+        Path path = pathOf(entry.path());
+        FileStatus facts = FileStatus.of(path);
+        return switch (entry.kind()) {
+            case DIRECTORY -> facts.type() == FileStatus.Type.DIRECTORY;
+            case SYMBOLIC_LINK ->
+                facts.type() == FileStatus.Type.LINK
+                        && Files.readSymbolicLink(path).equals(RawNames.toPath(entry.target()));
+            case HARD_LINK -> facts.type() == FileStatus.Type.FILE && Files.mismatch(path, pathOf(entry.target())) < 0;
+            case FILE -> facts.type() == FileStatus.Type.FILE && addFile(entry, path, facts);
+        };
+    }
+
+    private boolean addFile(ManifestEntry entry, Path path, FileStatus facts) throws IOException {
+        boolean lostExecute = entry.mode() >= 0 && (entry.mode() & ~facts.mode() & OWNER_EXECUTES) != 0;
+        if (facts.sizeBytes() != entry.sizeBytes() || lostExecute) {
+            return false;
+        }
+        if (touched.isEmpty() && !DirectoryContent.isTimeOf(entry.modified(), facts.modified())) {
+            touched = Optional.of(entry.text());
+        }
+        if (hashes && entry.sizeBytes() > 0) {
+            try (FileChannel file = opener.open(path, READ)) {
+                id.add(ManifestReader.Bytes.of(file), 0, entry.sizeBytes());
+            }
+        }
+        return true;
+    }
+
+    private Path pathOf(String raw) {
+        return new SharedPaths(version.directory()).original(RawNames.toPath(raw));
+    }
+}

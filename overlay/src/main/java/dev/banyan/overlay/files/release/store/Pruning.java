@@ -1,0 +1,65 @@
+package dev.banyan.overlay.files.release.store;
+
+import dev.banyan.overlay.files.release.core.History;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Deletes surplus versions when they are due. Any thread.
+ *
+ * @param clock wall clock, as that of the file system
+ * @param disk runs the deletions; may refuse
+ * @param discarded see {@code banyan.storage.discard}
+ */
+public record Pruning(InstantSource clock, Executor disk, Pins pins, List<String> discarded) {
+    private static final Logger LOG = LoggerFactory.getLogger(Pruning.class);
+    /** A version is pruned this much later than it may be. */
+    private static final Duration SLACK = Duration.ofSeconds(5);
+
+    /** The names with a version that waits for a process to end, each with one timer. */
+    private static final Set<Path> IN_USE = ConcurrentHashMap.newKeySet();
+
+    /** Prunes in the background, because a large version takes long and a transfer must not wait for that. */
+    public void schedule(Versions versions) {
+        disk.execute(() -> run(versions));
+        runLater(versions);
+    }
+
+    /** Blocking. */
+    public void runNowAndLater(Versions versions) {
+        run(versions);
+        runLater(versions);
+    }
+
+    private void runLater(Versions versions) {
+        later(() -> disk.execute(() -> run(versions)));
+    }
+
+    private static void later(Runnable task) {
+        CompletableFuture.delayedExecutor(History.GRACE.plus(SLACK).toSeconds(), TimeUnit.SECONDS, Runnable::run)
+                .execute(task);
+    }
+
+    private void run(Versions versions) {
+        try {
+            if (!versions.sweep(clock.instant(), pins, discarded) && IN_USE.add(versions.target())) {
+                later(() -> {
+                    IN_USE.remove(versions.target());
+                    disk.execute(() -> run(versions));
+                });
+            }
+        } catch (IOException e) {
+            LOG.warn("cannot prune the previous versions of {}: {}", versions.target(), e.toString());
+        }
+    }
+}

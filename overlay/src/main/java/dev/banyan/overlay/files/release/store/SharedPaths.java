@@ -1,0 +1,270 @@
+package dev.banyan.overlay.files.release.store;
+
+import dev.banyan.overlay.base.platform.AtomicFile;
+import dev.banyan.overlay.base.platform.Links;
+import dev.banyan.overlay.base.platform.RawNames;
+import dev.banyan.overlay.base.storage.ContentIndex;
+import dev.banyan.overlay.engine.bulk.disk.CommitGuard;
+import dev.banyan.overlay.engine.bulk.disk.StoreException;
+import dev.banyan.overlay.engine.bulk.disk.StoredName;
+import dev.banyan.overlay.files.release.manifest.ManifestEntry;
+import dev.banyan.overlay.files.release.manifest.ManifestReader;
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Links paths of one version to storage that outlives it. Idempotent at every step, and nothing is deleted. Blocking.
+ *
+ * <pre>
+ * NAME.shared/logs               the shared storage
+ * NAME.versions/2/files/logs     a link to it
+ * NAME.versions/2/shipped/logs   the version's own logs, if it has any; verification and transfers read them here
+ * NAME.versions/2/shared         the list of linked paths
+ * </pre>
+ *
+ * @param holder the directory of the version
+ */
+public record SharedPaths(Path holder) {
+
+    private static final Logger LOG = LoggerFactory.getLogger(SharedPaths.class);
+    private static final String SHIPPED = "shipped";
+    private static final String LIST = "shared";
+    private static final String DISPLACED = "displaced-";
+
+    /** The location of a path of the manifest. */
+    Path original(Path relative) {
+        Path shipped = holder.resolve(SHIPPED);
+        boolean isMoved = shipped.toFile().exists()
+                && !relative.toString().isEmpty()
+                && Files.exists(shipped.resolve(relative), LinkOption.NOFOLLOW_LINKS);
+        return (isMoved ? shipped : Versions.filesIn(holder)).resolve(relative);
+    }
+
+    /** The directories that contain the version's own files, whether their paths are linked or not. */
+    List<Path> roots() {
+        return List.of(Versions.filesIn(holder), holder.resolve(SHIPPED));
+    }
+
+    /** The files and directories with which an application had replaced a link. */
+    List<Path> displaced() {
+        return ContentIndex.list(holder, Integer.MAX_VALUE).stream()
+                .filter(path -> String.valueOf(path.getFileName()).startsWith(DISPLACED))
+                .toList();
+    }
+
+    /** The paths that are linked. */
+    public List<String> linked() throws IOException {
+        Path list = holder.resolve(LIST);
+        try {
+            return Files.exists(list) ? List.of(JsonFile.read(list, String[].class)) : List.of();
+        } catch (IOException e) {
+            if (!JsonFile.isDamage(e)) {
+                throw e;
+            }
+            LOG.warn("{} is damaged, so the version is searched for its links: {}", list, e.getMessage());
+            return findLinks();
+        }
+    }
+
+    private List<String> findLinks() throws IOException {
+        Path versions = Objects.requireNonNull(holder.getParent());
+        Path storage = versions.resolveSibling(StoredName.ofVersions(versions) + SharedStorage.SUFFIX);
+        Path files = Versions.filesIn(holder);
+        List<String> paths = new ArrayList<>();
+        try (Stream<Path> links = Files.find(files, Integer.MAX_VALUE, (path, facts) -> facts.isSymbolicLink())) {
+            for (Path link : links.sorted().toList()) {
+                Path relative = files.relativize(link);
+                if (isOwnLink(link, relative, storage)) {
+                    paths.add(relative.toString());
+                }
+            }
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
+        return paths;
+    }
+
+    /** Whether these paths are linked, themselves or through a parent, and all links are intact. */
+    public boolean areLinked(List<String> paths) throws IOException {
+        List<String> linked = linked();
+        return paths.stream().allMatch(path -> linked.stream().anyMatch(Path.of(path)::startsWith))
+                && linked.stream().allMatch(path -> {
+                    Path link = Versions.filesIn(holder).resolve(path);
+                    return Files.isSymbolicLink(link) && (Files.exists(link) || !SharedStorage.isDirectory(path));
+                });
+    }
+
+    /** Fails if a link or a file below the root of a version is where a shared path needs a directory. */
+    public static void requireParents(Path files, List<String> paths) throws StoreException {
+        for (String path : paths) {
+            for (Path parent = Path.of(path).getParent(); parent != null; parent = parent.getParent()) {
+                if (Files.exists(files.resolve(parent), LinkOption.NOFOLLOW_LINKS)
+                        && !Files.isDirectory(files.resolve(parent), LinkOption.NOFOLLOW_LINKS)) {
+                    throw notDirectory(Path.of(path), parent);
+                }
+            }
+        }
+    }
+
+    /** As {@link #requireParents(Path, List)}, for a version that is not on disk. */
+    public static void requireParents(ManifestReader entries, List<String> paths) throws IOException {
+        while (!paths.isEmpty() && entries.hasNext()) {
+            ManifestEntry entry = entries.next();
+            for (String path : paths) {
+                if (entry.kind() != ManifestEntry.Kind.DIRECTORY && path.startsWith(entry.text() + "/")) {
+                    throw notDirectory(Path.of(path), RawNames.toPath(entry.path()));
+                }
+            }
+        }
+    }
+
+    private static StoreException notDirectory(Path shared, Path parent) {
+        return new StoreException(
+                StoreException.Kind.NAME_REFUSED,
+                "cannot share " + shared + ": " + parent
+                        + " is a link or a file in this version; share that path instead");
+    }
+
+    /**
+     * Links exactly these paths.
+     *
+     * @param running the current version, whose data at these paths is carried over
+     */
+    public void link(SharedStorage shared, List<String> paths, Optional<StoredVersion> running) throws IOException {
+        link(shared, paths, running, false);
+    }
+
+    /**
+     * Links these paths for a migration. A path that the running version does not share yet leads into that version, because a copy would diverge before the
+     * switch. {@link #link} replaces such links.
+     */
+    public void linkProvisionally(SharedStorage shared, List<String> paths, Optional<StoredVersion> running)
+            throws IOException {
+        link(shared, paths, running, true);
+    }
+
+    private void link(SharedStorage shared, List<String> paths, Optional<StoredVersion> running, boolean isProvisional)
+            throws IOException {
+        Path storage = shared.root();
+        List<String> before = linked();
+        for (String path : before) {
+            if (!paths.contains(path)) {
+                unlink(Path.of(path), storage);
+            }
+        }
+        // Before the list is written, because a path in it must be unlinked before the version can run without it.
+        requireParents(Versions.filesIn(holder), paths);
+        if (!before.equals(paths)) {
+            JsonFile.write(holder.resolve(LIST), paths);
+        }
+        for (String path : paths) {
+            Path relative = Path.of(path);
+            Path inVersion = createParents(Versions.filesIn(holder), relative);
+            if (isProvisional && running.isPresent() && shared.isInUse(relative, running.get())) {
+                unlink(relative, storage);
+                replace(inVersion, relative, running.get().files());
+                continue;
+            }
+            shared.prepare(path, running, Versions.filesIn(holder));
+            if (!isLink(inVersion, storage.resolve(relative))) {
+                replace(inVersion, relative, storage);
+            }
+        }
+    }
+
+    private static Path linkText(Path link, Path shared) {
+        return Objects.requireNonNull(link.getParent()).relativize(shared);
+    }
+
+    private static boolean isLink(Path link, Path shared) throws IOException {
+        return Files.isSymbolicLink(link) && Files.readSymbolicLink(link).equals(linkText(link, shared));
+    }
+
+    /** Whether a link leads to the same path in the shared storage or in another version. */
+    private boolean isOwnLink(Path link, Path relative, Path storage) throws IOException {
+        if (!Files.isSymbolicLink(link)) {
+            return false;
+        }
+        Path target = link.resolveSibling(Files.readSymbolicLink(link)).normalize();
+        Path own = holder.normalize();
+        return isLink(link, storage.resolve(relative))
+                || (target.endsWith(relative)
+                        && target.startsWith(Objects.requireNonNull(own.getParent()))
+                        && !target.startsWith(own));
+    }
+
+    private void replace(Path inVersion, Path relative, Path storage) throws IOException {
+        whileWritable(inVersion, () -> {
+            if (isOwnLink(inVersion, relative, storage)) {
+                AtomicFile.at(inVersion).delete();
+            }
+            if (Files.exists(inVersion, LinkOption.NOFOLLOW_LINKS)) {
+                Path shipped = createParents(holder, Path.of(SHIPPED).resolve(relative));
+                // If the link has been replaced since an earlier activation, the original is already there.
+                Path saved = Files.exists(shipped, LinkOption.NOFOLLOW_LINKS)
+                        ? holder.resolve(DISPLACED + UUID.randomUUID())
+                        : shipped;
+                AtomicFile.at(saved).moveFrom(inVersion);
+            }
+            Links.createSymbolic(inVersion, linkText(inVersion, storage.resolve(relative)));
+            AtomicFile.at(inVersion).syncName();
+        });
+    }
+
+    private void unlink(Path relative, Path storage) throws IOException {
+        Path inVersion = createParents(Versions.filesIn(holder), relative);
+        Path shipped = holder.resolve(SHIPPED).resolve(relative);
+        whileWritable(inVersion, () -> {
+            if (isOwnLink(inVersion, relative, storage)) {
+                AtomicFile.at(inVersion).delete();
+            }
+            if (Files.exists(shipped, LinkOption.NOFOLLOW_LINKS)
+                    && !Files.exists(inVersion, LinkOption.NOFOLLOW_LINKS)) {
+                AtomicFile.at(inVersion).moveFrom(shipped);
+            }
+        });
+        for (Path parent = relative.getParent();
+                parent != null
+                        && holder.resolve(SHIPPED).resolve(parent).toFile().delete(); ) {
+            parent = parent.getParent();
+        }
+    }
+
+    /** A build may have made the directory that contains the path read-only. */
+    static void whileWritable(Path path, CommitGuard.Step step) throws IOException {
+        File parent = Objects.requireNonNull(path.getParent()).toFile();
+        boolean isOpened = !parent.canWrite() && parent.setWritable(true);
+        try {
+            step.run();
+        } finally {
+            if (isOpened && !parent.setWritable(false)) {
+                LOG.warn("cannot make {} read-only again", parent);
+            }
+        }
+    }
+
+    /** Returns the resolved path, after creating the directories above it without following a link. */
+    private static Path createParents(Path root, Path relative) throws IOException {
+        for (int count = 1; count < relative.getNameCount(); count++) {
+            Path parent = root.resolve(relative.subpath(0, count));
+            if (!Files.exists(parent, LinkOption.NOFOLLOW_LINKS)) {
+                whileWritable(parent, () -> VersionLayout.createOpenToAll(parent));
+            } else if (!Files.isDirectory(parent, LinkOption.NOFOLLOW_LINKS)) {
+                throw notDirectory(relative, relative.subpath(0, count));
+            }
+        }
+        return root.resolve(relative);
+    }
+}

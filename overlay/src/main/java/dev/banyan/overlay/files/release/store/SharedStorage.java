@@ -1,0 +1,307 @@
+package dev.banyan.overlay.files.release.store;
+
+import dev.banyan.overlay.base.platform.AtomicFile;
+import dev.banyan.overlay.base.platform.Permissions;
+import dev.banyan.overlay.base.storage.ContentIndex;
+import dev.banyan.overlay.base.storage.StorageKind;
+import dev.banyan.overlay.base.storage.StoredItem;
+import dev.banyan.overlay.engine.bulk.disk.FileOpener;
+import dev.banyan.overlay.engine.bulk.disk.RecursiveDelete;
+import dev.banyan.overlay.engine.bulk.disk.StoreException;
+import dev.banyan.overlay.engine.bulk.disk.StoredName;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.AtomicMoveNotSupportedException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The directory {@code NAME.shared}, which holds the data of the shared paths. The operator may replace it, or a shared path in it, with a link. Blocking. */
+public final class SharedStorage {
+    public static final String SUFFIX = ".shared";
+
+    /** Holds the older of two files that were both in use at one shared path, and {@link LateWrites}. */
+    private static final String REPLACED = ".replaced";
+
+    /** Holds the {@link UnsharedFiles} of pruned versions, in a directory for each. */
+    private static final String UNSHARED = ".unshared";
+
+    private static final String PARTIAL = ".banyan-partial";
+    private static final Logger LOG = LoggerFactory.getLogger(SharedStorage.class);
+
+    private final Path root;
+    private final FileOpener opener;
+
+    /** @param name the deployed name */
+    public SharedStorage(Path name, FileOpener opener) {
+        this.root = name.resolveSibling(name.getFileName() + SUFFIX);
+        this.opener = opener;
+    }
+
+    Path root() {
+        return root;
+    }
+
+    /** Fails if a path cannot be shared without losing data or using that of a sender, who need not be a deployer. */
+    public void require(String path, Optional<StoredVersion> running) throws IOException {
+        Path files = running.map(StoredVersion::files).orElse(null);
+        if (files != null
+                && !Files.exists(root.resolve(path), LinkOption.NOFOLLOW_LINKS)
+                && Files.exists(files.resolve(path))
+                && !isPlain(files, Path.of(path))) {
+            throw new StoreException(
+                    StoreException.Kind.NAME_REFUSED,
+                    "cannot share " + path + ": the running version links it to "
+                            + files.resolve(path).toRealPath() + "; create " + root.resolve(path)
+                            + " as a link to that, or as a copy");
+        }
+        if (StoredName.isReceivedDirectory(root)) {
+            throw new StoreException(
+                    StoreException.Kind.NAME_REFUSED,
+                    "cannot keep shared paths in " + root
+                            + ": it is a directory that was sent; delete the link, or replace it with a copy");
+        }
+    }
+
+    /**
+     * Makes a shared path ready to be linked. Idempotent.
+     *
+     * @param path relative; it ends with a slash if it is known to be a directory
+     * @param running the current version. If the path is not shared in it, the application's data is there
+     * @param files the root of the version to be activated
+     */
+    void prepare(String path, Optional<StoredVersion> running, Path files) throws IOException {
+        require(path, running);
+        Path relative = Path.of(path);
+        Path shared = root.resolve(relative);
+        StoredVersion inUse =
+                running.filter(version -> isPlain(version.files(), relative)).orElse(null);
+        if (inUse != null) {
+            new LateWrites(inUse.directory(), this).expect(relative);
+        }
+        if (Files.exists(shared, LinkOption.NOFOLLOW_LINKS)) {
+            if (inUse != null && Files.exists(shared)) {
+                merge(inUse.files(), relative, shared.toRealPath(), ignored(inUse, relative));
+            }
+            return;
+        }
+        for (int count = 0; count < relative.getNameCount(); count++) {
+            Path parent = count == 0 ? root : root.resolve(relative.subpath(0, count));
+            if (!Files.isDirectory(parent)) {
+                VersionLayout.createOpenToAll(parent);
+            }
+        }
+        if (inUse != null || isPlain(files, relative)) {
+            publish((inUse == null ? files : inUse.files()).resolve(relative), shared);
+        } else if (isDirectory(path)) {
+            VersionLayout.createOpenToAll(shared);
+        }
+    }
+
+    /** Whether the data of a path is still in the running version. A file that is as it was sent yields to existing storage. */
+    boolean isInUse(Path relative, StoredVersion running) throws IOException {
+        return isPlain(running.files(), relative)
+                && !(Files.exists(root.resolve(relative))
+                        && ignored(running, relative).contains(relative));
+    }
+
+    /** Whether a path that nobody supplies is created as a directory. */
+    static boolean isDirectory(String path) {
+        return path.endsWith("/")
+                || !String.valueOf(Path.of(path).getFileName()).contains(".");
+    }
+
+    /** Whether a path exists and involves no link, which could lead out of the version. */
+    static boolean isPlain(Path files, Path relative) {
+        for (int count = 1; count <= relative.getNameCount(); count++) {
+            if (Files.isSymbolicLink(files.resolve(relative.subpath(0, count)))) {
+                return false;
+            }
+        }
+        return Files.exists(files.resolve(relative));
+    }
+
+    /** A version's own files yield to existing storage, unless that exists only as the parent of a narrower shared path. */
+    private Set<Path> ignored(StoredVersion version, Path relative) throws IOException {
+        boolean isWidened = new SharedPaths(version.directory())
+                .linked().stream().anyMatch(path -> Path.of(path).startsWith(relative));
+        return isWidened ? Set.of() : Integrity.untouched(version, relative, opener);
+    }
+
+    /** Adds what the application has written while the path was not shared, as after a rollback. Follows no link. */
+    private void merge(Path files, Path relative, Path to, Set<Path> ignored) throws IOException {
+        Path from = files.resolve(relative);
+        boolean isDirectory = Files.isDirectory(from, LinkOption.NOFOLLOW_LINKS);
+        if (isDirectory && !Files.exists(to, LinkOption.NOFOLLOW_LINKS)) {
+            Files.copy(from, to, LinkOption.NOFOLLOW_LINKS, StandardCopyOption.COPY_ATTRIBUTES);
+        }
+        if (isDirectory && Files.isDirectory(to, LinkOption.NOFOLLOW_LINKS)) {
+            try (DirectoryStream<Path> children = Files.newDirectoryStream(from)) {
+                for (Path child : children) {
+                    merge(files, relative.resolve(child.getFileName()), to.resolve(child.getFileName()), ignored);
+                }
+            }
+        } else if (!ignored.contains(relative)) {
+            if (!Files.exists(to, LinkOption.NOFOLLOW_LINKS)) {
+                publish(from, to);
+            } else if (!Files.isSymbolicLink(from)) {
+                resolveConflict(from, to, relative);
+            }
+        }
+    }
+
+    private void resolveConflict(Path from, Path to, Path relative) throws IOException {
+        boolean areFiles = Files.isRegularFile(from, LinkOption.NOFOLLOW_LINKS)
+                && Files.isRegularFile(to, LinkOption.NOFOLLOW_LINKS);
+        if (areFiles && Files.mismatch(from, to) < 0) {
+            return;
+        }
+        boolean isNewer = areFiles && Files.getLastModifiedTime(from).compareTo(Files.getLastModifiedTime(to)) > 0;
+        Path saved = setAside(isNewer ? to : from, relative);
+        if (isNewer) {
+            publish(from, to);
+        }
+        LOG.warn("{} and {} differ; the older one has been saved as {}", from, to, saved);
+    }
+
+    /** Keeps a copy of a file that is not used at its shared path, and returns the copy. Idempotent. */
+    Path setAside(Path unused, Path relative) throws IOException {
+        long modifiedMillis =
+                Files.getLastModifiedTime(unused, LinkOption.NOFOLLOW_LINKS).toMillis();
+        Path saved = root.resolve(REPLACED).resolve(relative).resolve(Long.toString(modifiedMillis));
+        // Different files have the same time if the application preserves times.
+        for (int copy = 1;
+                Files.exists(saved, LinkOption.NOFOLLOW_LINKS)
+                        && !Files.isDirectory(unused, LinkOption.NOFOLLOW_LINKS)
+                        && !isCopy(unused, saved);
+                copy++) {
+            saved = saved.resolveSibling(modifiedMillis + "-" + copy);
+        }
+        if (!Files.exists(saved, LinkOption.NOFOLLOW_LINKS)) {
+            AtomicFile.at(root.resolve(REPLACED), opener).createDirectories();
+            // Private, because the directories that protected the file are not copied.
+            Permissions.set(root.resolve(REPLACED), Permissions.PRIVATE_DIRECTORY);
+            AtomicFile.at(Objects.requireNonNull(saved.getParent()), opener).createDirectories();
+            publish(unused, saved);
+        }
+        return saved;
+    }
+
+    /** Moves the rest of a pruned version here, and returns its new path. */
+    Path keepUnshared(Path files) throws IOException {
+        Path all = root.resolve(UNSHARED);
+        if (isSent() || Files.isSymbolicLink(all)) {
+            throw new IOException(all + " is a link, or part of a directory that was sent");
+        }
+        if (!Files.isDirectory(root)) {
+            VersionLayout.createOpenToAll(root);
+        }
+        AtomicFile.at(all, opener).withPermissions("rwx------").createDirectories();
+        String time = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString().replace(":", "");
+        Path kept = all.resolve(time);
+        for (int copy = 2; Files.exists(kept, LinkOption.NOFOLLOW_LINKS); copy++) {
+            kept = all.resolve(time + "-" + copy);
+        }
+        try {
+            AtomicFile.at(kept, opener).moveFrom(files);
+        } catch (AtomicMoveNotSupportedException e) {
+            publish(files, kept);
+        }
+        return kept;
+    }
+
+    /** The shared data, and what {@link #keepUnshared} has kept. */
+    List<StoredItem> items(String name) {
+        Path all = root.resolve(UNSHARED);
+        if (!Files.isDirectory(root) || isSent()) {
+            return List.of();
+        }
+        List<StoredItem> items = new ArrayList<>();
+        List<Path> shared = ContentIndex.list(root, Integer.MAX_VALUE).stream()
+                .filter(path -> !path.equals(all))
+                .toList();
+        if (!shared.isEmpty()) {
+            items.add(StoredItem.kept(StorageKind.SHARED, name, shared));
+        }
+        for (Path kept : Files.isSymbolicLink(all) ? List.<Path>of() : ContentIndex.list(all, Integer.MAX_VALUE)) {
+            items.add(new StoredItem(StorageKind.UNSHARED, name, List.of(kept), Instant.EPOCH, Optional.of(() -> {
+                RecursiveDelete.delete(kept);
+                return true;
+            })));
+        }
+        return items;
+    }
+
+    private boolean isSent() {
+        try {
+            return StoredName.isReceivedDirectory(root);
+        } catch (IOException e) {
+            return true;
+        }
+    }
+
+    /** Whether two paths are files with the same content, or links with the same target. */
+    static boolean isCopy(Path original, Path other) throws IOException {
+        if (Files.isSymbolicLink(original)) {
+            return Files.isSymbolicLink(other)
+                    && Files.readSymbolicLink(original).equals(Files.readSymbolicLink(other));
+        }
+        return Files.isRegularFile(original)
+                && Files.isRegularFile(other, LinkOption.NOFOLLOW_LINKS)
+                && Files.mismatch(original, other) < 0;
+    }
+
+    /** Copies a file or tree, which appears complete and durable or not at all. */
+    private void publish(Path from, Path to) throws IOException {
+        Path partial = to.resolveSibling(PARTIAL);
+        RecursiveDelete.delete(partial);
+        if (copy(from, partial)) {
+            AtomicFile.at(to, opener).moveFrom(partial);
+        }
+    }
+
+    /** Returns false for a socket, pipe or device, and for a file that the application has just deleted. */
+    private boolean copy(Path from, Path to) throws IOException {
+        BasicFileAttributes attributes;
+        try {
+            attributes = Files.readAttributes(from, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+            if (attributes.isOther()) {
+                return false;
+            }
+            Files.copy(from, to, LinkOption.NOFOLLOW_LINKS, StandardCopyOption.COPY_ATTRIBUTES);
+        } catch (NoSuchFileException e) {
+            if (Files.exists(from, LinkOption.NOFOLLOW_LINKS)) {
+                throw e;
+            }
+            return false;
+        }
+        if (attributes.isDirectory()) {
+            try (DirectoryStream<Path> children = Files.newDirectoryStream(from)) {
+                for (Path child : children) {
+                    Path copy = to.resolve(child.getFileName());
+                    SharedPaths.whileWritable(copy, () -> copy(child, copy));
+                }
+            }
+            AtomicFile.syncDirectory(to, opener);
+        } else if (attributes.isRegularFile()) {
+            try (FileChannel file = opener.open(to, Set.of(StandardOpenOption.READ))) {
+                file.force(true);
+            }
+        }
+        return true;
+    }
+}

@@ -1,0 +1,122 @@
+package dev.banyan.overlay.files.release.store;
+
+import dev.banyan.overlay.base.platform.AtomicFile;
+import dev.banyan.overlay.base.platform.RawNames;
+import dev.banyan.overlay.engine.bulk.disk.CommitGuard;
+import dev.banyan.overlay.engine.bulk.disk.FileOpener;
+import dev.banyan.overlay.files.release.core.Version;
+import dev.banyan.overlay.files.release.manifest.DirectoryContent;
+import dev.banyan.overlay.files.release.manifest.ManifestEntry;
+import dev.banyan.overlay.files.release.manifest.ManifestReader;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A complete version on disk.
+ *
+ * @param directory holds its files, manifest and metadata
+ * @param lastUse when it arrived or stopped being current
+ */
+public record StoredVersion(int number, Path directory, VersionMetadata metadata, Instant lastUse) {
+    private static final Logger LOG = LoggerFactory.getLogger(StoredVersion.class);
+
+    /** Contains the name of the only file, if the version was deployed as a single file. */
+    private static final String FILE = "file";
+
+    /** Describes a modification that a verification has found. */
+    private static final String MODIFIED = "modified";
+
+    public Path files() {
+        return Versions.filesIn(directory);
+    }
+
+    /** Where the version has the path of an entry, also if that is shared. */
+    public Path original(ManifestEntry entry) {
+        return new SharedPaths(directory).original(RawNames.toPath(entry.path()));
+    }
+
+    public Version asVersion() {
+        return metadata.asVersion(number, lastUse.toEpochMilli());
+    }
+
+    public FileChannel openManifest(FileOpener opener) throws IOException {
+        return opener.open(Versions.manifestIn(directory), Set.of(StandardOpenOption.READ));
+    }
+
+    /** The stream in which it arrived; the caller closes it. */
+    public DirectoryContent open(FileOpener opener, CommitGuard.Step keeping) throws IOException {
+        return DirectoryContent.of(files(), openManifest(opener), metadata.contentBytes(), opener, keeping)
+                .located(new SharedPaths(directory)::original, true);
+    }
+
+    public DirectoryContent open(FileOpener opener) throws IOException {
+        return open(opener, () -> {});
+    }
+
+    /** The stream for a recipient that verifies it against the content ID, so that changed modification times do not matter. */
+    public DirectoryContent openIgnoringTimes(FileOpener opener) throws IOException {
+        return open(opener).located(new SharedPaths(directory)::original, false);
+    }
+
+    /** The directory or file to which the name points while this version is current. */
+    public Path linkTarget() throws IOException {
+        Path file = directory.resolve(FILE);
+        try {
+            return Files.exists(file) ? files().resolve(JsonFile.read(file, String.class)) : files();
+        } catch (IOException e) {
+            if (!JsonFile.isDamage(e)) {
+                throw e;
+            }
+            LOG.warn("{} is damaged, so the manifest supplies the name: {}", file, e.getMessage());
+            return onlyFile();
+        }
+    }
+
+    private Path onlyFile() throws IOException {
+        try (FileChannel manifest = openManifest(FileOpener.SYSTEM)) {
+            ManifestReader entries = Integrity.entries(this, manifest);
+            // The first entry is the directory itself.
+            entries.next();
+            return files().resolve(RawNames.toPath(entries.next().path()));
+        }
+    }
+
+    /** Makes {@link #linkTarget} a file in the version, or the whole version if the name is empty. */
+    public void exposeFile(String name) throws IOException {
+        // A rollback must work on a full disk.
+        if (!linkTarget().equals(files().resolve(name))) {
+            mark(FILE, Optional.of(name).filter(text -> !text.isEmpty()));
+        }
+    }
+
+    /** The modification that the last verification has found. */
+    public Optional<String> modification() {
+        try {
+            return Files.exists(directory.resolve(MODIFIED))
+                    ? Optional.of(JsonFile.read(directory.resolve(MODIFIED), String.class))
+                    : Optional.empty();
+        } catch (IOException e) {
+            return Optional.of("its files were modified");
+        }
+    }
+
+    public void recordModification(Optional<String> description) throws IOException {
+        mark(MODIFIED, description);
+    }
+
+    private void mark(String name, Optional<String> text) throws IOException {
+        if (text.isPresent()) {
+            JsonFile.write(directory.resolve(name), text.get());
+        } else {
+            AtomicFile.at(directory.resolve(name)).delete();
+        }
+    }
+}

@@ -1,0 +1,261 @@
+package dev.banyan.overlay.files.release.store;
+
+import dev.banyan.overlay.base.platform.AtomicFile;
+import dev.banyan.overlay.base.platform.FileStatus;
+import dev.banyan.overlay.base.platform.RawNames;
+import dev.banyan.overlay.engine.bulk.disk.FileOpener;
+import dev.banyan.overlay.engine.bulk.disk.RecursiveDelete;
+import dev.banyan.overlay.files.release.manifest.DirectoryContent;
+import dev.banyan.overlay.files.release.manifest.ManifestEntry;
+import dev.banyan.overlay.files.release.manifest.ManifestReader;
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The files that an application has added to a version or changed in it, outside the shared paths. They are set aside when the version is pruned.
+ * Follows no link. Blocking; one thread.
+ */
+public final class UnsharedFiles {
+    private static final Logger LOG = LoggerFactory.getLogger(UnsharedFiles.class);
+    private static final int NAMED_MAX = 3;
+
+    /** A directory of the manifest whose entries are being read. */
+    private record Open(String rawPath, Path relative, boolean isExamined, Set<Path> sentNames) {}
+
+    private final Path holder;
+    private final Path files;
+    private final List<String> discarded;
+    private final FileOpener opener;
+    private final List<String> named = new ArrayList<>();
+    private final Set<Path> linked = new HashSet<>();
+    private final Set<Path> copied = new HashSet<>();
+    private long count;
+
+    /** Whether a sent file has its length, but another time. */
+    private boolean hasTouched;
+
+    private boolean ignoresTimes;
+    private boolean deletesOthers;
+
+    private UnsharedFiles(Path holder, List<String> discarded, FileOpener opener) {
+        this.holder = holder;
+        this.files = Versions.filesIn(holder);
+        this.discarded = discarded;
+        this.opener = opener;
+    }
+
+    /**
+     * Names the files for an operator; empty if there are none.
+     *
+     * @param discarded see {@code banyan.storage.discard}
+     */
+    public static Optional<String> describe(StoredVersion version, List<String> discarded, FileOpener opener)
+            throws IOException {
+        UnsharedFiles found = new UnsharedFiles(version.directory(), discarded, opener);
+        found.find();
+        return found.count == 0 ? Optional.empty() : Optional.of(found.names());
+    }
+
+    /** Moves them out of a version that is about to be deleted. Can be repeated after a crash. */
+    static void setAside(Path holder, SharedStorage storage, List<String> discarded, FileOpener opener)
+            throws IOException {
+        UnsharedFiles found = new UnsharedFiles(holder, discarded, opener);
+        if (!Files.isDirectory(found.files, LinkOption.NOFOLLOW_LINKS)) {
+            return;
+        }
+        for (Path displaced : new SharedPaths(holder).displaced()) {
+            open(found.files);
+            AtomicFile.at(found.files.resolve(displaced.getFileName()), opener).moveFrom(displaced);
+        }
+        String names;
+        try {
+            found.find();
+            if (found.count == 0) {
+                return;
+            }
+            names = found.names();
+            found.deletesOthers = true;
+            found.traverse();
+        } catch (IOException e) {
+            names = "files that cannot be compared with those that were sent (" + e + ")";
+            open(found.files);
+        }
+        if (Files.exists(found.files)) {
+            LOG.warn(
+                    "an application has written into {}: {}; they are now in {}",
+                    holder,
+                    names,
+                    storage.keepUnshared(found.files));
+        }
+    }
+
+    private String names() {
+        return String.join(", ", named) + (count > named.size() ? " and " + (count - named.size()) + " more" : "");
+    }
+
+    private void find() throws IOException {
+        new SharedPaths(holder).linked().forEach(path -> linked.add(Path.of(path)));
+        copied.addAll(LateWrites.copiedPaths(holder));
+        traverse();
+        // Hooks often change only the times.
+        if (hasTouched && isIntact()) {
+            ignoresTimes = true;
+            traverse();
+        }
+    }
+
+    private boolean isIntact() {
+        try {
+            return Integrity.damage(Versions.read(holder), opener).isEmpty();
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    private void traverse() throws IOException {
+        count = 0;
+        named.clear();
+        Deque<Open> open = new ArrayDeque<>();
+        try (FileChannel manifest = opener.open(Versions.manifestIn(holder), Set.of(StandardOpenOption.READ))) {
+            ManifestReader entries = ManifestReader.of(manifest);
+            open.push(enter(entries.next().path(), Path.of("")));
+            while (entries.hasNext()) {
+                ManifestEntry entry = entries.next();
+                while (open.size() > 1 && !open.element().rawPath().equals(entry.parent())) {
+                    leave(open.pop());
+                }
+                Path relative = RawNames.toPath(entry.path());
+                // The manifest is read from the disk again, and may be damaged.
+                if (!open.element()
+                                .relative()
+                                .resolve(Objects.requireNonNullElse(relative.getFileName(), relative))
+                                .equals(relative)
+                        || relative.endsWith("..")
+                        || relative.endsWith(".")
+                        || entry.path().isEmpty()) {
+                    throw ManifestReader.damaged(entry.text() + " is out of order");
+                }
+                boolean isSent = open.element().isExamined() && isAsSent(entry, relative);
+                if (isSent) {
+                    open.element().sentNames().add(relative.getFileName());
+                }
+                if (entry.kind() == ManifestEntry.Kind.DIRECTORY) {
+                    open.push(
+                            isSent ? enter(entry.path(), relative) : new Open(entry.path(), relative, false, Set.of()));
+                } else if (isSent) {
+                    dispose(relative);
+                }
+            }
+        }
+        while (!open.isEmpty()) {
+            leave(open.pop());
+        }
+    }
+
+    private Open enter(String rawPath, Path relative) {
+        if (deletesOthers) {
+            open(files.resolve(relative));
+        }
+        return new Open(rawPath, relative, true, new HashSet<>());
+    }
+
+    /** A build may have made a directory read-only. */
+    private static void open(Path directory) {
+        File file = directory.toFile();
+        if (!(file.setReadable(true) && file.setWritable(true) && file.setExecutable(true))) {
+            LOG.debug("{} belongs to another user", directory);
+        }
+    }
+
+    private boolean isAsSent(ManifestEntry entry, Path relative) throws IOException {
+        Path path = files.resolve(relative);
+        if (copied.contains(relative) || !Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
+            return false;
+        }
+        FileStatus facts = FileStatus.of(path);
+        return switch (entry.kind()) {
+            case DIRECTORY -> facts.type() == FileStatus.Type.DIRECTORY;
+            case SYMBOLIC_LINK ->
+                facts.type() == FileStatus.Type.LINK
+                        && Files.readSymbolicLink(path).equals(RawNames.toPath(entry.target()));
+            case FILE ->
+                facts.type() == FileStatus.Type.FILE && facts.sizeBytes() == entry.sizeBytes() && hasTime(entry, facts);
+            case HARD_LINK -> facts.type() == FileStatus.Type.FILE && hasTime(entry, facts);
+        };
+    }
+
+    private boolean hasTime(ManifestEntry entry, FileStatus facts) {
+        boolean isSame = ignoresTimes || DirectoryContent.isTimeOf(entry.modified(), facts.modified());
+        hasTouched |= !isSame;
+        return isSame;
+    }
+
+    private void leave(Open directory) {
+        if (directory.isExamined()) {
+            examineEntries(directory.relative(), directory.sentNames());
+        }
+    }
+
+    private void examineEntries(Path relative, Set<Path> sentNames) {
+        Path directory = files.resolve(relative);
+        try (Stream<Path> entries = Files.list(directory)) {
+            entries.filter(path -> !sentNames.contains(path.getFileName()))
+                    .forEach(path -> examine(relative.resolve(path.getFileName())));
+        } catch (IOException | UncheckedIOException e) {
+            written(relative);
+        }
+        if (deletesOthers && !directory.toFile().delete()) {
+            LOG.debug("{} has files to keep", directory);
+        }
+    }
+
+    /** Examines a path that is not as it was sent. */
+    private void examine(Path relative) {
+        Path path = files.resolve(relative);
+        boolean isLink = Files.isSymbolicLink(path);
+        if (copied.contains(relative)
+                || (isLink && linked.contains(relative))
+                || discarded.contains(String.valueOf(relative.getFileName()))) {
+            dispose(relative);
+        } else if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
+            examineEntries(relative, Set.of());
+        } else if (isLink || Files.isRegularFile(path)) {
+            written(relative);
+        } else {
+            dispose(relative);
+        }
+    }
+
+    private void written(Path relative) {
+        if (count++ < NAMED_MAX) {
+            named.add(relative.toString());
+        }
+    }
+
+    private void dispose(Path relative) {
+        try {
+            if (deletesOthers) {
+                RecursiveDelete.delete(files.resolve(relative));
+            }
+        } catch (IOException e) {
+            LOG.debug("{} is set aside too", files.resolve(relative), e);
+        }
+    }
+}

@@ -1,0 +1,226 @@
+package dev.banyan.overlay.files.release.store;
+
+import dev.banyan.overlay.base.platform.AtomicFile;
+import dev.banyan.overlay.base.platform.Permissions;
+import dev.banyan.overlay.engine.bulk.disk.FileOpener;
+import dev.banyan.overlay.engine.bulk.disk.StoreException;
+import dev.banyan.overlay.engine.bulk.disk.StoreException.Kind;
+import dev.banyan.overlay.engine.bulk.disk.StoredName;
+import dev.banyan.overlay.engine.bulk.transfer.ReleaseStamp;
+import dev.banyan.overlay.files.release.core.History;
+import java.io.IOException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The directories that hold the versions of one name. Blocking.
+ *
+ * <pre>
+ * NAME                            link to the current version: NAME.versions/2/files
+ * NAME.versions/banyan-state      {@link State}; also marks the directory as Banyan's
+ * NAME.versions/banyan-deployment {@code DeploymentFile}, if the name is deployed
+ * NAME.versions/2/files           the directory as it was sent
+ * NAME.versions/2/table           its names, modes, times and links
+ * NAME.versions/2/about           {@link VersionMetadata}
+ * .NAME.versions/1/...            written by an older node; never moved, because programs may be running there
+ * </pre>
+ */
+public final class VersionLayout {
+    /** The prefix of the link that is about to replace the name. */
+    static final String NEXT = "next";
+
+    private static final Logger LOG = LoggerFactory.getLogger(VersionLayout.class);
+    private static final Pattern NEXT_LINK = Pattern.compile(NEXT + "(\\.\\d+)?");
+    private static final String STATE = "banyan-state";
+    private static final String DEPLOYMENT = "banyan-deployment";
+    private static final Pattern OTHER_THAN_NEW_STATE =
+            Pattern.compile("(?!" + Pattern.quote(STATE + AtomicFile.TEMPORARY_SUFFIX) + "$).*", Pattern.DOTALL);
+
+    private final Path target;
+    private final Path visible;
+    private final Path hidden;
+
+    /** The part of a {@link History} that belongs to no single version. */
+    record State(int format, long appliedMillis, String appliedTransfer, List<Integer> good) {
+        static final int FORMAT = 1;
+        static final State INITIAL = of(History.EMPTY);
+
+        State {
+            Objects.requireNonNull(appliedTransfer, "appliedTransfer");
+            good = List.copyOf(Objects.requireNonNullElse(good, List.of()));
+        }
+
+        static State of(History history) {
+            ReleaseStamp applied = history.applied();
+            return new State(FORMAT, applied.millis(), applied.transfer(), history.goodNumbers());
+        }
+
+        ReleaseStamp applied() {
+            return new ReleaseStamp(appliedMillis, appliedTransfer);
+        }
+    }
+
+    VersionLayout(Path target) {
+        this.target = target;
+        this.visible = StoredName.versions(target);
+        this.hidden = StoredName.hiddenVersions(target);
+    }
+
+    /** The names under which directories were received there, including those whose link was removed. */
+    public static List<String> names(Path receiveDirectory) throws IOException {
+        return list(receiveDirectory, StoredName::isVersions).stream()
+                .map(StoredName::ofVersions)
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    /** Where new versions go. */
+    private Path home() throws IOException {
+        boolean isFree = !Files.exists(visible, LinkOption.NOFOLLOW_LINKS)
+                || (isDirectory(visible)
+                        && list(visible, named(OTHER_THAN_NEW_STATE)).isEmpty());
+        return isFree || isMarked(visible) ? visible : hidden;
+    }
+
+    private static boolean isDirectory(Path path) {
+        return Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS);
+    }
+
+    private static boolean isMarked(Path directory) {
+        return isDirectory(directory) && Files.exists(directory.resolve(STATE), LinkOption.NOFOLLOW_LINKS);
+    }
+
+    /** Those that exist and are Banyan's. */
+    private List<Path> directories() {
+        List<Path> directories = new ArrayList<>();
+        if (!visible.equals(hidden) && isMarked(visible)) {
+            directories.add(visible);
+        }
+        if (isDirectory(hidden)) {
+            directories.add(hidden);
+        }
+        return directories;
+    }
+
+    /** @throws StoreException if something else has the name, or versions would be written through a link */
+    void requireName() throws IOException {
+        if (Files.isSymbolicLink(home())) {
+            throw new StoreException(
+                    Kind.NAME_REFUSED,
+                    "cannot receive the directory " + target + ": its version directory " + home()
+                            + " is a symbolic link; remove the link");
+        }
+        if (Files.exists(target, LinkOption.NOFOLLOW_LINKS) && !StoredName.isReceivedDirectory(target)) {
+            String what = isDirectory(target) ? "a directory" : Files.isSymbolicLink(target) ? "a link" : "a file";
+            throw new StoreException(
+                    Kind.NAME_REFUSED,
+                    "cannot receive the directory " + target + ": " + what
+                            + " with this name exists and is not managed by Banyan; move or remove it");
+        }
+    }
+
+    /** Creates the directory for new versions if necessary, and returns it. */
+    public Path createHome() throws IOException {
+        Path home = home();
+        if (!isDirectory(home)) {
+            createOpenToAll(home);
+        }
+        if (!isMarked(home)) {
+            JsonFile.write(home.resolve(STATE), readState());
+        }
+        return home;
+    }
+
+    /** Creates a directory durably, as {@link #openToAll} leaves it. Missing parents get the default permissions. */
+    static void createOpenToAll(Path directory) throws IOException {
+        AtomicFile.at(Objects.requireNonNull(directory.getParent())).createDirectories();
+        AtomicFile.at(directory).withSetup(VersionLayout::openToAll).createDirectories();
+    }
+
+    /** Whatever the node's umask is, the modes of the files that were sent decide who may read them. */
+    static void openToAll(Path directory) throws IOException {
+        Permissions.set(directory, "rwxr-xr-x");
+    }
+
+    State readState() {
+        for (Path directory : directories()) {
+            if (isMarked(directory)) {
+                try {
+                    return JsonFile.read(directory.resolve(STATE), State.class, State.FORMAT);
+                } catch (IOException e) {
+                    LOG.warn("ignoring {}: {}", directory.resolve(STATE), e.toString());
+                }
+            }
+        }
+        return State.INITIAL;
+    }
+
+    void writeState(State state, FileOpener opener) throws IOException {
+        JsonFile.write(createHome().resolve(STATE), state, opener);
+    }
+
+    /** The file of the name's {@code DeploymentFile}, which need not exist. */
+    public Path deploymentFile() throws IOException {
+        return home().resolve(DEPLOYMENT);
+    }
+
+    /** The entries of all directories whose names have this form. */
+    List<Path> entries(Pattern form) throws IOException {
+        List<Path> found = new ArrayList<>();
+        for (Path directory : directories()) {
+            found.addAll(list(directory, named(form)));
+        }
+        return found;
+    }
+
+    private static DirectoryStream.Filter<Path> named(Pattern form) {
+        return path -> form.matcher(String.valueOf(path.getFileName())).matches();
+    }
+
+    private static List<Path> list(Path directory, DirectoryStream.Filter<Path> filter) throws IOException {
+        List<Path> found = new ArrayList<>();
+        try (DirectoryStream<Path> paths = Files.newDirectoryStream(directory, filter)) {
+            paths.forEach(found::add);
+        } catch (NoSuchFileException e) {
+            return List.of();
+        } catch (DirectoryIteratorException e) {
+            throw e.getCause();
+        }
+        return found;
+    }
+
+    /**
+     * Deletes the directories that hold nothing any more. Files of other programs stay.
+     *
+     * @param withState whether the name has no version left, so that its state goes too
+     */
+    void deleteEmpty(boolean withState) throws IOException {
+        for (Path directory : directories()) {
+            for (Path link : list(directory, named(NEXT_LINK))) {
+                if (Files.isSymbolicLink(link) && Files.readSymbolicLink(link).startsWith(directory.getFileName())) {
+                    Files.delete(link);
+                }
+            }
+            if (withState && !Files.exists(directory.resolve(DEPLOYMENT))) {
+                Files.deleteIfExists(directory.resolve(STATE));
+            }
+            try {
+                Files.deleteIfExists(directory);
+            } catch (DirectoryNotEmptyException e) {
+                LOG.debug("{} is still in use", directory);
+            }
+        }
+    }
+}

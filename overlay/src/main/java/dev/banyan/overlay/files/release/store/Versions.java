@@ -1,0 +1,525 @@
+package dev.banyan.overlay.files.release.store;
+
+import dev.banyan.overlay.base.platform.AtomicFile;
+import dev.banyan.overlay.base.platform.OpenFiles;
+import dev.banyan.overlay.base.threads.Lazy;
+import dev.banyan.overlay.engine.bulk.disk.FileOpener;
+import dev.banyan.overlay.engine.bulk.disk.RecursiveDelete;
+import dev.banyan.overlay.engine.bulk.disk.StoreException;
+import dev.banyan.overlay.engine.bulk.disk.StoreException.Kind;
+import dev.banyan.overlay.engine.bulk.disk.StoredName;
+import dev.banyan.overlay.engine.bulk.transfer.ReleaseStamp;
+import dev.banyan.overlay.files.release.core.History;
+import dev.banyan.overlay.files.release.core.Version;
+import dev.banyan.overlay.files.release.core.VersionId;
+import java.io.IOException;
+import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Stores the {@link History} of one directory name in its {@link VersionLayout}. A version is complete when it gets its number. Blocking; a
+ * caller that changes something after reading the history holds {@link #lock} for both.
+ */
+public final class Versions {
+    private static final Logger LOG = LoggerFactory.getLogger(Versions.class);
+    /** Shared by all nodes of the JVM, because several may receive into one directory. */
+    private static final List<Object> LOCKS =
+            Stream.generate(Object::new).limit(64).toList();
+
+    /** Held while the retired versions of a name are deleted, which takes long. Never held together with one of {@link #LOCKS}. */
+    private static final List<Object> DELETION_LOCKS =
+            Stream.generate(Object::new).limit(64).toList();
+
+    /** Counts the versions that the nodes of this JVM have added. */
+    static final AtomicLong ADDED = new AtomicLong();
+
+    /** The unreadable versions that have been logged. Every operation on a name lists its versions several times. */
+    private static final Set<Path> REPORTED = ConcurrentHashMap.newKeySet();
+
+    private static final int REPORTED_MAX = 1024;
+
+    private static final String MANIFEST = "table";
+    private static final String ABOUT = "about";
+    private static final String REMOVED = ".removed";
+    private static final Pattern NUMBER = Pattern.compile("[1-9][0-9]{0,8}");
+    private static final Pattern REMOVED_NUMBER = Pattern.compile(NUMBER.pattern() + Pattern.quote(REMOVED));
+    private static final Pattern ANY_NUMBER = Pattern.compile(NUMBER.pattern() + "|" + REMOVED_NUMBER.pattern());
+
+    private final Path target;
+    private final VersionLayout layout;
+    private final FileOpener opener;
+
+    /** @param target where the directory appears */
+    public Versions(Path target, FileOpener opener) {
+        this.target = target.toAbsolutePath().normalize();
+        this.layout = new VersionLayout(this.target);
+        this.opener = opener;
+    }
+
+    public static Path filesIn(Path holder) {
+        return holder.resolve(StoredName.FILES);
+    }
+
+    public static Path manifestIn(Path holder) {
+        return holder.resolve(MANIFEST);
+    }
+
+    public VersionLayout layout() {
+        return layout;
+    }
+
+    public FileOpener opener() {
+        return opener;
+    }
+
+    public Path target() {
+        return target;
+    }
+
+    public Object lock() {
+        return LOCKS.get(Math.floorMod(target.hashCode(), LOCKS.size()));
+    }
+
+    /** As {@link VersionLayout#requireName}. */
+    public void requireName() throws IOException {
+        layout.requireName();
+    }
+
+    /** In the order of arrival. */
+    public List<StoredVersion> all() throws IOException {
+        List<StoredVersion> versions = new ArrayList<>();
+        for (Path path : layout.entries(NUMBER)) {
+            try {
+                versions.add(read(path));
+            } catch (IOException e) {
+                // Another thread may have pruned it since the listing.
+                if (Files.exists(path) && isFirstReport(path)) {
+                    LOG.warn("ignoring a version of {}: cannot read {}: {}", target, path.resolve(ABOUT), e.toString());
+                }
+            }
+        }
+        versions.sort(Comparator.comparingInt(StoredVersion::number));
+        return versions;
+    }
+
+    static StoredVersion read(Path directory) throws IOException {
+        Path metadata = directory.resolve(ABOUT);
+        Instant lastUse = Files.getLastModifiedTime(metadata).toInstant();
+        return new StoredVersion(numberOf(directory), directory, VersionMetadata.read(metadata), lastUse);
+    }
+
+    /** The directories of all versions, including damaged and retired ones. */
+    List<Path> directories() throws IOException {
+        return layout.entries(ANY_NUMBER);
+    }
+
+    private static boolean isFirstReport(Path version) {
+        if (REPORTED.size() >= REPORTED_MAX) {
+            REPORTED.clear();
+        }
+        return REPORTED.add(version);
+    }
+
+    /** The directories of the versions that {@link #all} omits because their metadata is damaged. */
+    private List<Path> damaged() throws IOException {
+        List<Path> damaged = new ArrayList<>();
+        for (Path path : layout.entries(NUMBER)) {
+            try {
+                VersionMetadata.read(path.resolve(ABOUT));
+            } catch (IOException e) {
+                if (JsonFile.isDamage(e)) {
+                    damaged.add(path);
+                }
+            }
+        }
+        return damaged;
+    }
+
+    private static int numberOf(Path version) {
+        return Integer.parseInt(String.valueOf(version.getFileName()).replace(REMOVED, ""));
+    }
+
+    /** The version that the name points to. */
+    public Optional<StoredVersion> current() throws IOException {
+        return currentOf(all());
+    }
+
+    private Optional<StoredVersion> currentOf(List<StoredVersion> all) throws IOException {
+        Optional<Path> directory = StoredName.linkedVersion(target);
+        return all.stream()
+                .filter(version -> directory.equals(Optional.of(version.directory())))
+                .findFirst();
+    }
+
+    public History history() throws IOException {
+        return historyOf(all());
+    }
+
+    private History historyOf(List<StoredVersion> all) throws IOException {
+        Optional<Version> current = currentOf(all).map(StoredVersion::asVersion);
+        VersionLayout.State state = layout.readState();
+        // The state is written after the link, and not at all by older nodes.
+        ReleaseStamp released = current.map(Version::released).orElse(ReleaseStamp.NONE);
+        if (!state.applied().isKnown() && isCurrentUnreadable(all)) {
+            // Both records of the order are lost, but none of the replaced versions may return.
+            released = all.stream()
+                    .map(version -> version.asVersion().released())
+                    .max(Comparator.naturalOrder())
+                    .map(last -> new ReleaseStamp(last.millis() + 1, "unknown"))
+                    .orElse(released);
+        }
+        return new History(
+                all.stream().map(StoredVersion::asVersion).toList(),
+                current.map(Version::number).orElse(History.NONE),
+                Collections.max(List.of(state.applied(), released)),
+                state.good());
+    }
+
+    /** Returns the version with this number, or throws {@link StoreException} if it has been pruned. */
+    public StoredVersion get(int number) throws IOException {
+        return numbered(all(), number);
+    }
+
+    private StoredVersion numbered(List<StoredVersion> all, int number) throws StoreException {
+        return all.stream()
+                .filter(version -> version.number() == number)
+                .findFirst()
+                .orElseThrow(() -> removed(number));
+    }
+
+    private StoreException removed(int number) {
+        return new StoreException(
+                Kind.IO,
+                "version " + number + " of " + target + " was removed during the transfer; send the directory again");
+    }
+
+    /** As {@link History#find}, for a use that comes soon: the version is not pruned until then. */
+    public Optional<StoredVersion> take(VersionId id) throws IOException {
+        synchronized (lock()) {
+            List<StoredVersion> all = all();
+            Optional<Version> found = historyOf(all).find(id);
+            if (found.isEmpty()) {
+                return Optional.empty();
+            }
+            StoredVersion version = numbered(all, found.get().number());
+            AwaitedVersions.add(version);
+            setLastUse(version, Instant.now());
+            return Optional.of(version);
+        }
+    }
+
+    /** Computes the missing content IDs of the versions with this manifest. Reads all their files; a modified version stays without an ID. */
+    public void identify(String manifest) throws IOException {
+        for (StoredVersion version : all()) {
+            if (version.metadata().id().equals(new VersionId(manifest, ""))) {
+                try {
+                    setContentId(version.number(), ContentId.of(version, opener));
+                } catch (StoreException e) {
+                    LOG.info("cannot compute the content ID of {}: {}", version.directory(), e.getMessage());
+                }
+            }
+        }
+    }
+
+    private void setContentId(int number, String content) throws IOException {
+        synchronized (lock()) {
+            StoredVersion version = get(number);
+            rewrite(version, version.metadata().with(content, version.metadata().replaced()));
+            setLastUse(version, version.lastUse());
+        }
+    }
+
+    public int nextNumber() throws IOException {
+        return layout.entries(ANY_NUMBER).stream()
+                        .mapToInt(Versions::numberOf)
+                        .max()
+                        .orElse(0)
+                + 1;
+    }
+
+    /**
+     * Takes over a complete version.
+     *
+     * @param holder of its files and manifest, in the same file system
+     */
+    public StoredVersion add(Path holder, VersionMetadata metadata) throws IOException {
+        VersionLayout.openToAll(holder);
+        // Also syncs the holder, with its mode and its other names.
+        JsonFile.write(holder.resolve(ABOUT), metadata, opener);
+        Path home = layout.createHome();
+        for (int number = nextNumber(); ; number++) {
+            Path place = home.resolve(Integer.toString(number));
+            try {
+                AtomicFile.at(place, opener).moveFrom(holder);
+                StoredVersion added = new StoredVersion(number, place, metadata, Instant.now());
+                AwaitedVersions.addArrived(added);
+                ADDED.incrementAndGet();
+                return added;
+            } catch (FileAlreadyExistsException | DirectoryNotEmptyException e) {
+                LOG.debug("{} was created by another node that shares the receive directory", place);
+            }
+        }
+    }
+
+    public void rewrite(StoredVersion version, VersionMetadata metadata) throws IOException {
+        JsonFile.write(version.directory().resolve(ABOUT), metadata);
+    }
+
+    /**
+     * Points the name to a version, atomically.
+     *
+     * @param next the history in which that version is current
+     */
+    public void activate(StoredVersion version, History next) throws IOException {
+        requireName();
+        Path parent = version.directory().getParent();
+        if (parent == null || !Files.isDirectory(version.files(), LinkOption.NOFOLLOW_LINKS)) {
+            throw removed(version.number());
+        }
+        Optional<StoredVersion> replaced = current();
+        for (Version used : next.versions()) {
+            if (replaced.isPresent() && used.number() == replaced.get().number()) {
+                setLastUse(replaced.get(), Instant.ofEpochMilli(used.lastUseMillis()));
+            }
+        }
+        Optional<Path> linked = StoredName.linkedVersion(target);
+        if (replaced.isEmpty() && linked.isPresent() && damaged().contains(linked.get())) {
+            Files.setLastModifiedTime(linked.get().resolve(ABOUT), FileTime.from(Instant.now()));
+        }
+        // Nodes that share the receive directory switch to the same release together, each under its own number.
+        Path link = parent.resolve(VersionLayout.NEXT + "." + version.number());
+        Path receiveDirectory = parent.resolve("..").normalize();
+        AtomicFile.at(target, opener).linkTo(receiveDirectory.relativize(version.linkTarget()), link);
+        AwaitedVersions.remove(version);
+        try {
+            save(next);
+        } catch (IOException e) {
+            // A rollback must work on a full disk, and the name has changed already.
+            LOG.warn("cannot record that {} was switched: {}", target, e.toString());
+        }
+    }
+
+    private void save(History history) throws IOException {
+        layout.writeState(VersionLayout.State.of(history), opener);
+    }
+
+    /** As {@link History#hookSucceeded}. */
+    public void hookSucceeded(String id) throws IOException {
+        synchronized (lock()) {
+            History history = history();
+            History next = history.hookSucceeded(id);
+            if (!next.equals(history)) {
+                save(next);
+            }
+        }
+    }
+
+    private static void setLastUse(StoredVersion version, Instant time) throws IOException {
+        Files.setLastModifiedTime(version.directory().resolve(ABOUT), FileTime.from(time));
+    }
+
+    /**
+     * Deletes the {@link History#prunable} versions, those with damaged metadata, and what an interrupted deletion has left.
+     *
+     * @param discarded see {@code banyan.storage.discard}
+     * @return false if a version was left because a process uses it
+     */
+    public boolean sweep(Instant now, Pins pins, List<String> discarded) throws IOException {
+        Lazy<OpenFiles> open = new Lazy<>(Versions::openFiles);
+        boolean isDone = true;
+        synchronized (lock()) {
+            List<StoredVersion> all = all();
+            resetFutureUses(all, now);
+            if (!isCurrentUnreadable(all)) {
+                for (StoredVersion version : unclaimed(all, historyOf(all).prunable(now.toEpochMilli()), pins)) {
+                    if (open.get().uses(version.files())) {
+                        isDone = false;
+                        continue;
+                    }
+                    LOG.info(
+                            "pruning version {} of {}", version.asVersion().id().shortText(), target);
+                    retire(version.directory());
+                }
+                retireDamaged(now.minus(History.GRACE));
+            }
+        }
+        deleteRemoved(discarded);
+        synchronized (lock()) {
+            layout.deleteEmpty(layout.entries(ANY_NUMBER).isEmpty());
+        }
+        return isDone;
+    }
+
+    /** The files of versions that processes use now. */
+    static OpenFiles openFiles() {
+        return OpenFiles.containing("/" + StoredName.FILES);
+    }
+
+    /**
+     * Moves times of use from the future to the present, in their order. Each use is recorded as later than all others, so a clock that
+     * was once ahead would otherwise stop all pruning until that time.
+     */
+    private static void resetFutureUses(List<StoredVersion> all, Instant now) throws IOException {
+        if (all.stream().noneMatch(version -> version.lastUse().isAfter(now.plus(History.GRACE)))) {
+            return;
+        }
+        List<StoredVersion> future = all.stream()
+                .filter(version -> version.lastUse().isAfter(now))
+                .sorted(Comparator.comparing(StoredVersion::lastUse).thenComparing(StoredVersion::number))
+                .toList();
+        for (int rank = 0; rank < future.size(); rank++) {
+            setLastUse(future.get(rank), now.plusMillis(rank + 1L));
+        }
+    }
+
+    /** The history then has no current version, as if the user had removed the name, and would keep none for a rollback. */
+    private boolean isCurrentUnreadable(List<StoredVersion> all) throws IOException {
+        return currentOf(all).isEmpty()
+                && StoredName.linkedVersion(target).filter(Files::exists).isPresent();
+    }
+
+    private void retireDamaged(Instant usedBefore) throws IOException {
+        for (Path version : damaged()) {
+            if (Files.getLastModifiedTime(version.resolve(ABOUT)).toInstant().isBefore(usedBefore)) {
+                LOG.info("pruning the damaged version {}", version);
+                retire(version);
+            }
+        }
+    }
+
+    /** The {@link History#surplus} versions that can be deleted before their {@link History#GRACE} is over. */
+    List<StoredVersion> evictable(Instant now, Pins pins, Supplier<OpenFiles> open) throws IOException {
+        List<StoredVersion> all = all();
+        if (isCurrentUnreadable(all)) {
+            return List.of();
+        }
+        History history = historyOf(all);
+        // A successful hook has moved the application to the current version, and none runs from an image.
+        boolean isVacated = holdsImages()
+                || history.current().isEmpty()
+                || history.goodNumbers().indexOf(history.currentNumber()) == 0;
+        return unclaimed(all, history.surplus(), pins).stream()
+                .filter(version ->
+                        !AwaitedVersions.contains(version) && !open.get().uses(version.files()))
+                .filter(version -> isVacated
+                        || open.get().isComplete()
+                        || version.lastUse().plus(History.GRACE).isBefore(now))
+                .toList();
+    }
+
+    /** Deletes a version if it is still {@link #evictable}, and returns whether it has. */
+    boolean evict(StoredVersion version, Pruning pruning, Supplier<OpenFiles> open) throws IOException {
+        synchronized (lock()) {
+            if (!evictable(pruning.clock().instant(), pruning.pins(), open).contains(version)) {
+                return false;
+            }
+            LOG.info("evicting version {} of {}", version.asVersion().id().shortText(), target);
+            retire(version.directory());
+        }
+        deleteRemoved(pruning.discarded());
+        Path retired = version.directory().resolveSibling(version.number() + REMOVED);
+        if (Files.exists(version.directory()) || Files.exists(retired)) {
+            throw new IOException("files remain; the node's log has the cause");
+        }
+        return true;
+    }
+
+    /** Whether the name is a repository. Its blobs may be hard links to cache entries, and then have other times than their manifests state. */
+    public boolean holdsImages() {
+        return StoredImages.isName(String.valueOf(target.getFileName()));
+    }
+
+    /** The candidates that are not pinned, and have not just arrived. */
+    private List<StoredVersion> unclaimed(List<StoredVersion> all, List<Version> candidates, Pins pins)
+            throws IOException {
+        List<StoredVersion> unclaimed = new ArrayList<>();
+        for (Version candidate : candidates) {
+            unclaimed.add(numbered(all, candidate.number()));
+        }
+        for (VersionId id : pins.of(layout)) {
+            bestOf(all, id).ifPresent(pinned -> {
+                AwaitedVersions.remove(pinned);
+                unclaimed.removeIf(version -> version.number() == pinned.number());
+            });
+        }
+        unclaimed.removeIf(AwaitedVersions::hasArrived);
+        return unclaimed;
+    }
+
+    /** The copy of a deployed version to use: one that is not known to be modified, then the current one, then the newest. */
+    public Optional<StoredVersion> best(VersionId id) throws IOException {
+        return bestOf(all(), id);
+    }
+
+    private Optional<StoredVersion> bestOf(List<StoredVersion> all, VersionId id) throws IOException {
+        Optional<StoredVersion> current = currentOf(all);
+        return all.stream()
+                .filter(version -> id.isExact()
+                        ? version.metadata().id().equals(id)
+                        : version.metadata().id().matches(id))
+                .max(Comparator.comparing((StoredVersion version) ->
+                                version.modification().isEmpty())
+                        .thenComparing(version -> current.equals(Optional.of(version)))
+                        .thenComparingInt(StoredVersion::number));
+    }
+
+    /** Deletes the name and all its versions. */
+    public void deleteAll(List<String> discarded) throws IOException {
+        synchronized (lock()) {
+            if (StoredName.isReceivedDirectory(target)) {
+                AtomicFile.at(target, opener).delete();
+            }
+            for (StoredVersion version : all()) {
+                retire(version.directory());
+            }
+            retireDamaged(Instant.MAX);
+        }
+        sweep(Instant.EPOCH, Pins.NONE, discarded);
+    }
+
+    /** Marks a version for deletion, unless it has {@link LateWrites} that cannot be saved. */
+    private void retire(Path version) throws IOException {
+        if (!new LateWrites(version, new SharedStorage(target, opener)).save()) {
+            return;
+        }
+        // The rename is durable before any file is deleted, so that a partly deleted version never regains its number.
+        AtomicFile.at(version.resolveSibling(numberOf(version) + REMOVED), opener)
+                .moveFrom(version);
+    }
+
+    private void deleteRemoved(List<String> discarded) throws IOException {
+        synchronized (DELETION_LOCKS.get(Math.floorMod(target.hashCode(), DELETION_LOCKS.size()))) {
+            for (Path path : layout.entries(REMOVED_NUMBER)) {
+                try {
+                    if (!holdsImages()) {
+                        UnsharedFiles.setAside(path, new SharedStorage(target, opener), discarded, opener);
+                    }
+                    // First, because the manifest tells the application's files from the others after a crash.
+                    RecursiveDelete.delete(filesIn(path));
+                    RecursiveDelete.delete(path);
+                } catch (IOException e) {
+                    // The application may have created files as another user; that must not stop all pruning.
+                    LOG.warn("cannot delete {}: {}; check it for data, and delete it manually", path, e.toString());
+                }
+            }
+        }
+    }
+}

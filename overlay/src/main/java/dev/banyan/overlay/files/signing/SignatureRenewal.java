@@ -1,0 +1,49 @@
+package dev.banyan.overlay.files.signing;
+
+import dev.banyan.overlay.engine.bulk.transfer.TransferSignature;
+import dev.banyan.overlay.net.security.Certificates;
+import dev.banyan.overlay.net.security.NodeTls;
+import dev.banyan.overlay.net.security.Proof;
+import dev.banyan.overlay.net.security.Signer;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Signs a running transfer again when its source has moved to another CA, because recipients will stop trusting the former one. Thread-safe. */
+final class SignatureRenewal implements Runnable {
+    private final NodeTls tls;
+    private final byte[] statement;
+    private final Consumer<TransferSignature> publish;
+    private TransferSignature last;
+
+    /** @param statement keeps its expiry, so that no later signature outlives the position in {@link SignedOrders} that prevents its replay */
+    SignatureRenewal(NodeTls tls, byte[] statement, TransferSignature first, Consumer<TransferSignature> publish) {
+        this.tls = tls;
+        this.statement = statement;
+        this.last = first;
+        this.publish = publish;
+    }
+
+    /** Publishes a new signature if one is needed. Blocks briefly. */
+    @Override
+    public synchronized void run() {
+        Signer own = tls.signer();
+        if (hasOtherAuthority(own.chain())) {
+            last = new TransferSignature(statement, own.sign(statement).encode());
+            publish.accept(last);
+        }
+    }
+
+    private boolean hasOtherAuthority(List<X509Certificate> own) {
+        List<X509Certificate> former;
+        try {
+            former = Proof.decode(last.proof()).chain();
+        } catch (IllegalArgumentException e) {
+            return true; // The stored signature of a release is damaged.
+        }
+        return !former.equals(own)
+                && tls.trust().trusted().stream()
+                        .anyMatch(ca -> Certificates.isAnchored(own, List.of(ca))
+                                && !Certificates.isAnchored(former, List.of(ca)));
+    }
+}

@@ -1,0 +1,318 @@
+package dev.banyan.overlay.files.signing;
+
+import dev.banyan.overlay.engine.bulk.SourceCheck;
+import dev.banyan.overlay.engine.bulk.disk.StoreException;
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.engine.bulk.transfer.TransferSignature;
+import dev.banyan.overlay.group.Callbacks;
+import dev.banyan.overlay.net.security.CertificateNames;
+import dev.banyan.overlay.net.security.NodeNames;
+import dev.banyan.overlay.net.security.NodeTls;
+import dev.banyan.overlay.net.security.PeerTrust;
+import dev.banyan.overlay.net.security.Proof;
+import dev.banyan.overlay.net.security.Signer;
+import dev.banyan.tree.config.Durations;
+import dev.banyan.tree.config.Names;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArraySet;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Signs a node's transfers, and decides which transfers of others may take effect on it. Thread-safe. */
+public final class SourcePolicy {
+    /** Signs nothing and accepts everything. */
+    public static final SourcePolicy NONE = new SourcePolicy(
+            new SourceSettings(new NodeNames(List.of("*")), List.of(), Duration.ZERO),
+            "",
+            Optional.empty(),
+            Optional.empty(),
+            InstantSource.system());
+
+    private static final Logger LOG = LoggerFactory.getLogger(SourcePolicy.class);
+
+    /** A signature outlives its certificate by this time, because a transfer may run or be on offer across a renewal. */
+    private static final Duration EXPIRY_GRACE = Duration.ofDays(1);
+
+    private final SourceSettings settings;
+    private final String cluster;
+    private final Optional<NodeTls> tls;
+    private final SignedOrders orders;
+    private final InstantSource clock;
+
+    /**
+     * @param tls empty if this node neither signs nor verifies
+     * @param directory for the positions of past transfers; empty to keep them in memory
+     */
+    public SourcePolicy(
+            SourceSettings settings,
+            String cluster,
+            Optional<NodeTls> tls,
+            Optional<Path> directory,
+            InstantSource clock) {
+        this.settings = settings;
+        this.cluster = cluster;
+        this.tls = tls;
+        this.orders = new SignedOrders(directory, clock);
+        this.clock = clock;
+    }
+
+    private static boolean isSigned(TransferHeader header) {
+        return !header.isOpen() && header.kind().sendsChunks();
+    }
+
+    /** Signs a transfer of this node; empty without certificates, and for downloads and dry runs. Takes about a millisecond. */
+    public Optional<TransferSignature> sign(String group, TransferHeader exact, byte[] digest) {
+        return tls.filter(own -> isSigned(exact)).map(own -> {
+            Signer signer = own.signer();
+            byte[] statement = statement(group, exact, digest, signer);
+            return new TransferSignature(statement, signer.sign(statement).encode());
+        });
+    }
+
+    private byte[] statement(String group, TransferHeader exact, byte[] digest, Signer signer) {
+        return Statement.of(
+                        cluster,
+                        group,
+                        exact,
+                        digest,
+                        signer.certificate().getNotAfter().toInstant())
+                .encode();
+    }
+
+    /**
+     * The receiver of an outgoing transfer's signatures.
+     *
+     * @param presigned the stored signature of a version that this node only supplies
+     * @param publish called on any thread
+     * @param ended completes when the transfer needs no further signature
+     */
+    public record Outgoing(
+            Optional<TransferSignature> presigned, Consumer<TransferSignature> publish, CompletionStage<?> ended) {}
+
+    /** Publishes the signature of a transfer of this node, and another one whenever this node's CA is not that of the last. */
+    public void keepSigned(String group, TransferHeader exact, byte[] digest, Outgoing transfer) {
+        Optional<TransferSignature> first = transfer.presigned().or(() -> sign(group, exact, digest));
+        first.ifPresent(transfer.publish());
+        if (first.isPresent()
+                && tls.isPresent()
+                && transfer.presigned()
+                        .filter(stored -> !mayRenew(stored, tls.get().trust()))
+                        .isEmpty()) {
+            NodeTls own = tls.get();
+            byte[] statement = transfer.presigned().isPresent()
+                    ? statement(group, exact, digest, own.signer())
+                    : first.get().statement();
+            SignatureRenewal renewal = new SignatureRenewal(own, statement, first.get(), transfer.publish());
+            own.watch(renewal, transfer.ended());
+            Callbacks.POOL.execute(renewal);
+        }
+    }
+
+    /** This node must not vouch for a version whose source has been revoked. */
+    private static boolean mayRenew(TransferSignature stored, PeerTrust trust) {
+        try {
+            return trust.covering(Proof.decode(stored.proof()).signer()).isEmpty();
+        } catch (IllegalArgumentException e) {
+            return false;
+        }
+    }
+
+    /** Returns why this node does not accept a file, release, rollback or dry run from the source that its header names. */
+    public Optional<String> refusal(TransferHeader header) {
+        String source = header.source().name();
+        return settings.from().contains(source)
+                ? Optional.empty()
+                : Optional.of("refused: " + source + " may not send to this node; send from a deployer, or add "
+                        + source + " to banyan.receive.from on this node");
+    }
+
+    /**
+     * Returns the verification of a transfer that this node stores; empty if it needs none.
+     *
+     * @param isRepeat whether the transfer is known to have taken effect earlier
+     */
+    public Optional<Verification> verification(String group, TransferHeader header, BooleanSupplier isRepeat) {
+        return tls.isPresent() && isSigned(header)
+                ? Optional.of(new Verification(group, header, isRepeat))
+                : Optional.empty();
+    }
+
+    private record Accepted(TransferSignature signature, SignedOrders.Verified verified) {}
+
+    /** The verification of one transfer. */
+    public final class Verification implements SourceCheck {
+        private final String group;
+        private final TransferHeader header;
+        private final BooleanSupplier isRepeat;
+        private final Set<TransferSignature> signatures = new CopyOnWriteArraySet<>();
+        private final CompletableFuture<Boolean> decidable = new CompletableFuture<>();
+        private volatile boolean isAwaited;
+        private volatile Optional<TransferSignature> release = Optional.empty();
+        private volatile boolean isVerified;
+
+        private Verification(String group, TransferHeader header, BooleanSupplier isRepeat) {
+            this.group = group;
+            this.header = header;
+            this.isRepeat = isRepeat;
+        }
+
+        /** A signature has arrived; the caller passes at most {@link TransferSignature#PER_TRANSFER_MAX} different ones. */
+        public void signed(TransferSignature received) {
+            if (signatures.add(received) && isAwaited && !isOfUntrustedAuthority(received)) {
+                decidable.complete(true);
+            }
+        }
+
+        /** Such a signature is no reason to reject the transfer yet, because its successor may be on its way. */
+        private boolean isOfUntrustedAuthority(TransferSignature signature) {
+            try {
+                return !tls.orElseThrow()
+                        .trust()
+                        .isAnchored(Proof.decode(signature.proof()).chain());
+            } catch (IllegalArgumentException e) {
+                return false;
+            }
+        }
+
+        /** Whether {@link #commit} has found the signature valid. */
+        public boolean isVerified() {
+            return isVerified;
+        }
+
+        /** The verified signature of the release that brought this content; empty before {@link #commit}, and for other kinds. */
+        public Optional<TransferSignature> release() {
+            return release;
+        }
+
+        @Override
+        public CompletableFuture<?> ready() {
+            isAwaited = true;
+            if (!signatures.stream().allMatch(this::isOfUntrustedAuthority)) {
+                decidable.complete(true);
+            }
+            return decidable.completeOnTimeout(
+                    false, settings.signatureTimeout().toMillis(), TimeUnit.MILLISECONDS);
+        }
+
+        /** Whether a transfer without content is authentic. Call after {@link #ready} has completed. Blocks briefly. */
+        public boolean isAuthentic() {
+            try {
+                verify(header, new byte[0]);
+                return true;
+            } catch (StoreException e) {
+                return false;
+            }
+        }
+
+        @Override
+        public void commit(TransferHeader exact, byte[] digest, Step step) throws StoreException {
+            Accepted accepted;
+            try {
+                accepted = verify(exact, digest);
+            } catch (StoreException e) {
+                LOG.warn("{} ({}): {}", header.fileName(), header.id(), e.getMessage());
+                throw e;
+            }
+            isVerified = true;
+            SignedOrders.Verified verified = accepted.verified();
+            release = Optional.of(accepted.signature())
+                    .filter(known -> verified.statement().isRelease());
+            if (header.kind().isRequestedCopy()) {
+                step.run();
+            } else {
+                orders.advance(
+                        verified,
+                        tls.orElseThrow().trust(),
+                        header.kind().isDirectory() || isRepeat.getAsBoolean(),
+                        step);
+            }
+        }
+
+        /** One valid signature is enough. Otherwise, the first one from a trusted CA gives the reason. */
+        private Accepted verify(TransferHeader exact, byte[] digest) throws StoreException {
+            List<StoreException> failures = new ArrayList<>();
+            for (TransferSignature signature : signatures.stream()
+                    .sorted(Comparator.comparing(this::isOfUntrustedAuthority))
+                    .toList()) {
+                try {
+                    return new Accepted(signature, verify(signature, exact, digest));
+                } catch (StoreException e) {
+                    failures.add(e);
+                }
+            }
+            if (!failures.isEmpty()) {
+                throw failures.get(0);
+            }
+            throw rejected("no signature arrived within " + Durations.text(settings.signatureTimeout()) + "; "
+                    + header.source().name()
+                    + " has not signed it, or a relay withholds the signature");
+        }
+
+        private SignedOrders.Verified verify(TransferSignature received, TransferHeader exact, byte[] digest)
+                throws StoreException {
+            Statement signed;
+            Proof proof;
+            try {
+                signed = Statement.decode(received.statement());
+                proof = Proof.decode(received.proof());
+            } catch (IllegalArgumentException e) {
+                throw rejected("its signature is malformed");
+            }
+            String source = signed.id().source();
+            requireSigner(source, proof, received.statement());
+            Instant expiry = Collections.min(List.of(Instant.ofEpochMilli(signed.validUntilMillis()), proof.expiry()));
+            Statement actual = Statement.of(cluster, group, exact, digest, expiry);
+            Instant until = expiry.plus(EXPIRY_GRACE);
+            boolean isSupply = header.kind().isRequestedCopy();
+            // A stored version comes with the signature of its release, however old that is.
+            if (!isSupply || !signed.isReleaseOf(actual)) {
+                Optional<String> difference = signed.difference(actual);
+                if (difference.isPresent()) {
+                    throw rejected("its " + difference.get() + " differs from what " + source
+                            + " has signed; a relay has altered it");
+                }
+                if (clock.instant().isAfter(until)) {
+                    throw rejected("it was signed with a certificate of " + source + " that expired at " + expiry
+                            + "; it is a replay, or this node's clock is wrong");
+                }
+            }
+            if (isSupply && !settings.allowsVersionsOf(source)) {
+                throw rejected(
+                        "the version is signed only by " + source + ", which banyan.receive does not allow to send it");
+            }
+            return new SignedOrders.Verified(signed, proof.signer(), until);
+        }
+
+        private void requireSigner(String source, Proof proof, byte[] statement) throws StoreException {
+            PeerTrust trust = tls.orElseThrow().trust();
+            if (!trust.verifies(proof, statement)) {
+                throw rejected("its signature is invalid, or from a CA that this node does not trust");
+            }
+            Set<String> names = CertificateNames.of(proof.signer());
+            if (!names.contains(source) || !Names.NODE.matcher(source).matches()) {
+                throw rejected("it claims to come from " + source + ", but was signed by " + names);
+            }
+            if (!trust.covering(proof.signer()).isEmpty()) {
+                throw rejected("the certificate of " + source + " has been revoked");
+            }
+        }
+    }
+
+    private static StoreException rejected(String reason) {
+        return new StoreException(StoreException.Kind.NAME_REFUSED, "rejected: " + reason);
+    }
+}

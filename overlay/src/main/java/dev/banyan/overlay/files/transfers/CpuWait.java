@@ -1,0 +1,47 @@
+package dev.banyan.overlay.files.transfers;
+
+import dev.banyan.overlay.base.platform.ProcFiles;
+import java.util.function.LongSupplier;
+
+/** Tells whether one thread has had to wait for a CPU, according to the Linux scheduler. Used by that thread only. */
+final class CpuWait {
+    /** The time on a CPU, the time on a run queue, and the number of time slices. */
+    private static final String STATISTICS = "thread-self/schedstat";
+
+    /** A thread is busy if it waits for more than one part in this many of the time. */
+    private static final int BUSY_PARTS = 8;
+
+    private final LongSupplier nanoClock;
+    private final LongSupplier waitedNanos;
+    private boolean sampled;
+    private long lastNanos;
+    private long lastWaitedNanos;
+
+    CpuWait() {
+        this(System::nanoTime, CpuWait::read);
+    }
+
+    CpuWait(LongSupplier nanoClock, LongSupplier waitedNanos) {
+        this.nanoClock = nanoClock;
+        this.waitedNanos = waitedNanos;
+    }
+
+    /** Whether the thread was short of CPU time since the previous call. False for the first call, and on other systems. */
+    boolean wasBusy() {
+        long now = nanoClock.getAsLong();
+        long waited = waitedNanos.getAsLong();
+        boolean busy = sampled && BUSY_PARTS * (waited - lastWaitedNanos) > now - lastNanos;
+        sampled = true;
+        lastNanos = now;
+        lastWaitedNanos = waited;
+        return busy;
+    }
+
+    private static long read() {
+        try {
+            return Long.parseLong(ProcFiles.read(STATISTICS).orElse("").split(" ", -1)[1]);
+        } catch (NumberFormatException | IndexOutOfBoundsException unavailable) {
+            return 0;
+        }
+    }
+}

@@ -1,0 +1,42 @@
+package dev.banyan.overlay.files.transfers;
+
+import dev.banyan.overlay.engine.bulk.ContentSink;
+import dev.banyan.overlay.engine.bulk.TransferRunner;
+import dev.banyan.overlay.engine.bulk.coordinator.CoordinatorEffect;
+import dev.banyan.overlay.engine.bulk.transfer.MemberState;
+import dev.banyan.overlay.engine.bulk.transfer.TransferCore;
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.engine.bulk.transfer.TransferId;
+import java.util.concurrent.CompletionStage;
+
+/** Supplies the source or the destination of transfers that carry downloaded content. On the group's event loop. */
+public interface FetchHandler {
+    /** This node is to supply content, from the origin or from its cache. */
+    void granted(CoordinatorEffect.FetchOrigin grant);
+
+    /** Another member is about to download content that may be in this node's cache or, if its client is authorized, elsewhere on this node. */
+    void lookUp(String key, boolean isAuthorized);
+
+    /**
+     * Registers a transfer that starts on this node; {@link #run} follows.
+     *
+     * @param closed completes, on any thread, when the transfer has released its files
+     * @return where the transfer reports its verified content
+     */
+    ContentSink started(TransferHeader header, CompletionStage<Void> closed);
+
+    /** Creates the runner of a transfer. */
+    TransferRunner run(TransferRunner.Wiring runner, TransferCore transfer);
+
+    /** The coordinator has refused a transfer of this node, which may or may not carry downloaded content. */
+    void refused(TransferId id, String reason);
+
+    /** This node's state in a transfer has changed. */
+    void stateChanged(TransferHeader header, MemberState state);
+
+    /** The coordinator has ended a transfer; its runner may still be writing. */
+    void ended(TransferHeader header, CoordinatorEffect.End end);
+
+    /** The session is over. */
+    void close(String reason);
+}

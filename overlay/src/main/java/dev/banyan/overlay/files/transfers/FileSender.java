@@ -1,0 +1,635 @@
+package dev.banyan.overlay.files.transfers;
+
+import dev.banyan.overlay.DirectoryOptions;
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.Selector;
+import dev.banyan.overlay.SendOptions;
+import dev.banyan.overlay.SendOptions.Allow;
+import dev.banyan.overlay.Transfer;
+import dev.banyan.overlay.TransferTracer;
+import dev.banyan.overlay.base.platform.NameRules;
+import dev.banyan.overlay.base.text.UnreachableNote;
+import dev.banyan.overlay.engine.bulk.coordinator.InlineContent;
+import dev.banyan.overlay.engine.bulk.disk.ChunkFile;
+import dev.banyan.overlay.engine.bulk.disk.SourceContent;
+import dev.banyan.overlay.engine.bulk.disk.SourceFile;
+import dev.banyan.overlay.engine.bulk.disk.StoreException;
+import dev.banyan.overlay.engine.bulk.disk.StreamedFile;
+import dev.banyan.overlay.engine.bulk.transfer.DirectoryHeader;
+import dev.banyan.overlay.engine.bulk.transfer.FileMetadata;
+import dev.banyan.overlay.engine.bulk.transfer.RecipientSet;
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.engine.bulk.transfer.TransferId;
+import dev.banyan.overlay.engine.bulk.transfer.TransferKind;
+import dev.banyan.overlay.files.release.ReleaseSender;
+import dev.banyan.overlay.files.release.ReleaseStamps;
+import dev.banyan.overlay.files.release.Retention;
+import dev.banyan.overlay.files.release.Rollback;
+import dev.banyan.overlay.files.release.core.RollbackPlan;
+import dev.banyan.overlay.files.release.manifest.DirectoryContent;
+import dev.banyan.overlay.files.release.scan.AttributeCheck;
+import dev.banyan.overlay.files.release.scan.EmptyContent;
+import dev.banyan.overlay.files.release.scan.SecretCheck;
+import dev.banyan.overlay.files.release.scan.SentDirectory;
+import dev.banyan.overlay.files.release.scan.SentFile;
+import dev.banyan.overlay.group.Recipients;
+import dev.banyan.overlay.group.membership.ControlSystem;
+import dev.banyan.tree.protocol.NodeId;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.IntSupplier;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
+
+/** Opens the content that the application sends, builds its header and submits it to the group. Any thread. */
+public final class FileSender implements ReleaseSender {
+    /**
+     * A chunk of a directory of small files spans many of them, and the first byte waits for a page of chunk digests. With 20,000 files and 8 members, chunks of
+     * 1 MiB took 8 % longer.
+     */
+    private static final int DIRECTORY_CHUNK_BYTES_MAX = 256 * 1024;
+
+    /** From this many bytes of content for each byte of its manifest, the files of a directory average about 1 MiB. */
+    private static final int LARGE_FILES_RATIO = 32_768;
+
+    /** The names of recipients may fill a quarter of an announcement, which may also contain a small file. */
+    private static final int RECIPIENTS_SHARE = 4;
+
+    private static final int NAMES_MAX = 1000;
+    private static final int OWNER_ONLY = 0600;
+
+    /** The members of the group, as far as this node knows them. */
+    public interface Members {
+        /** Their number, including this node. */
+        int count();
+
+        /** Whether this node has no site label, and has links only to its own LAN. */
+        boolean areOnLan();
+
+        /** See {@link Recipients#resolve}. */
+        List<String> resolve(List<String> recipients);
+
+        /** The sorted names of the members that failed in the last 24 hours, and that the recipients would select. */
+        List<String> unreachable(List<String> recipients);
+    }
+
+    private final TransferWiring wiring;
+    private final SendSettings settings;
+    private final Announcer announcer;
+    private final Members members;
+    private final TransferTraces traces;
+    private final ReleaseStamps stamps;
+    private final Retention retention;
+    private final CompletableFuture<String> ended;
+    private final Spool spool;
+    private final PatchHandler.Offers patches;
+    /** The names that this node has sent, least recent first. Their recipients probably have a previous version. */
+    private final Set<String> sentNames = new LinkedHashSet<>();
+
+    public FileSender(
+            TransferWiring wiring,
+            Announcer announcer,
+            Members members,
+            ReleaseStamps stamps,
+            Retention retention,
+            PatchHandler.Offers patches) {
+        this.patches = patches;
+        this.wiring = wiring;
+        this.settings = wiring.settings();
+        this.announcer = announcer;
+        this.members = members;
+        this.traces = wiring.history().traces();
+        this.stamps = stamps;
+        this.retention = retention;
+        this.ended = wiring.group().ended().toCompletableFuture();
+        this.spool = new Spool(
+                settings.spool(), settings.chunkBytesMax(), wiring.factory().budget());
+    }
+
+    /** Sends a file or a directory under its own name. */
+    public Transfer send(Path file, SendOptions options) {
+        Path name = file.toAbsolutePath().normalize().getFileName();
+        if (name == null) {
+            throw new OverlayException("cannot send " + file + ": it has no name; specify one with --name");
+        }
+        return send(file, name.toString(), options);
+    }
+
+    /** Sends a file or a directory that the recipients store as {@code fileName}. */
+    public Transfer send(Path file, String fileName, SendOptions options) {
+        requireMember(file.toString());
+        RecipientSet recipients = recipients(file.toString(), options);
+        requireName(fileName, NameRules.current().garbled(fileName));
+        try {
+            TransferHeader.requireFileName(fileName);
+        } catch (IllegalArgumentException e) {
+            throw new OverlayException("cannot send " + file + ": " + e.getMessage(), e);
+        }
+        try {
+            if (Files.isDirectory(file)) {
+                return sendDirectory(file, fileName, recipients, options);
+            }
+            long stamp = options.rehearsal() ? 0 : fileStamp();
+            SentFile sent = SentFile.open(file, options.directory().executable());
+            OutgoingTransfer transfer =
+                    beginFile(fileName, sent.content(), sent.content().metadata(), stamp, recipients, options);
+            transfer.note(sent.notes());
+            return transfer;
+        } catch (StoreException e) {
+            throw new OverlayException(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    /**
+     * Sends like {@link #send(Path, String, SendOptions)}, and also warns about attributes of a single file that are not transferred. That check
+     * starts a process, which applications that send many small files should not pay for.
+     *
+     * @param fileName empty for the file's own name
+     */
+    public Transfer sendWithWarnings(Path file, Optional<String> fileName, SendOptions options) {
+        Transfer transfer = fileName.map(other -> send(file, other, options)).orElseGet(() -> send(file, options));
+        if (transfer instanceof OutgoingTransfer outgoing && Files.isRegularFile(file)) {
+            outgoing.note(AttributeCheck.ofFile(file));
+        }
+        return transfer;
+    }
+
+    /**
+     * Sends content that a client has uploaded. The transfer closes it; the caller does if this fails.
+     *
+     * @param directory present if the content is the validated stream of a directory
+     * @param notes warnings for the user
+     */
+    public Transfer sendUploaded(
+            String fileName,
+            SourceContent content,
+            Optional<DirectoryHeader> directory,
+            List<String> notes,
+            SendOptions options) {
+        requireMember(fileName);
+        RecipientSet recipients = recipients(fileName, options);
+        OutgoingTransfer transfer;
+        if (directory.isPresent()) {
+            IntSupplier check = retention.startCheck(fileName, recipients.members(), options);
+            long stamp = options.rehearsal() ? 0 : stamps.next(fileName, recipients.members());
+            int kept = check.getAsInt();
+            DirectoryHeader read = directory.get();
+            DirectoryHeader header = DirectoryHeader.of(read.version(), read.manifestBytes(), kept, read.withOwners());
+            transfer = beginDirectory(fileName, content, new TransferKind.Release(header, stamp), recipients, options);
+        } else {
+            long stamp = options.rehearsal() ? 0 : fileStamp();
+            transfer = beginFile(fileName, content, content.metadata(), stamp, recipients, options);
+        }
+        transfer.note(notes);
+        // It shortens the next upload on any network, and no application can overwrite it.
+        transfer.retain();
+        return transfer;
+    }
+
+    /** See {@link PatchHandler.Offers#lastSent}. */
+    public Optional<SourceContent> lastSent(String fileName) throws IOException {
+        return patches.lastSent(fileName);
+    }
+
+    /** Adds a note that names the failed members that might otherwise be recipients of a new transfer. */
+    public void warnOfUnreachable(Transfer transfer, SendOptions options) {
+        if (transfer instanceof OutgoingTransfer outgoing) {
+            outgoing.noteUnreachable(UnreachableNote.REPEAT.appendTo(
+                    List.of(), members.unreachable(options.receivers()), options.receivers()));
+        }
+    }
+
+    /** An edge node learns of the other members only over its tree link. */
+    private long fileStamp() {
+        return stamps.nextForFile(members.count() <= 1 && !wiring.self().isEdge());
+    }
+
+    private Transfer sendDirectory(Path directory, String name, RecipientSet recipients, SendOptions options)
+            throws StoreException {
+        IntSupplier kept = retention.startCheck(name, recipients.members(), options);
+        // Before the scan, so that a large release does not overtake one that begins while it is read.
+        long stamp = options.rehearsal() ? 0 : stamps.next(name, recipients.members());
+        DirectoryOptions how = options.directory();
+        SentDirectory sent = SentDirectory.open(
+                directory,
+                how.exclude(),
+                how.reincluded(),
+                how.executable(),
+                how.withOwners(),
+                kept.getAsInt(),
+                spool.file(name));
+        OutgoingTransfer transfer = beginDirectory(
+                name, sent.content(), new TransferKind.Release(sent.header(), stamp), recipients, options);
+        transfer.note(sent.notes());
+        return transfer;
+    }
+
+    @Override
+    public Transfer rollBack(
+            String name, RollbackPlan plan, List<String> selection, SendOptions options, List<String> notes) {
+        requireMember(name);
+        requireName(name, NameRules.current().violation(name));
+        NodeId self = wiring.self();
+        RecipientSet recipients =
+                selection.equals(List.of(self.name())) ? new RecipientSet(selection) : recipients(name, options);
+        TransferKind kind =
+                TransferKind.Rollback.to(plan.version().manifest(), plan.offer(), stamps.next(name, selection));
+        SourceFile nothing = SourceFile.nameless(Path.of(name), spool.file(name), 0);
+        TransferHeader header =
+                header(name, nothing, FileMetadata.UNKNOWN, kind, recipients, options, Optional.empty());
+        OutgoingTransfer transfer = new OutgoingTransfer(header, wiring);
+        transfer.isRollback(new Rollback(plan, self, selection.isEmpty() || selection.contains(self.name())));
+        transfer.note(notes);
+        return begin(new GroupTransfers.Sending(nothing, transfer), Optional.empty(), options);
+    }
+
+    @Override
+    public Transfer supply(String fileName, SentDirectory version, Path name, List<String> to) {
+        requireMember(fileName, version.content());
+        // The recipients probably have another version, so small chunks are worthwhile.
+        isSentAgain(fileName, false);
+        TransferHeader header = header(
+                fileName,
+                version.content(),
+                FileMetadata.UNKNOWN,
+                new TransferKind.Supply(version.header()),
+                fitting(to, String.join(",", to)),
+                SendOptions.defaults(),
+                Optional.empty());
+        OutgoingTransfer transfer = new OutgoingTransfer(
+                version.signature()
+                        .map(signed -> header.withChunkBytes(signed.chunkBytes()))
+                        .orElse(header),
+                wiring);
+        version.signature().ifPresent(signed -> transfer.presigned(signed.signature()));
+        patches.supplying(transfer.header(), version.content(), name);
+        return begin(
+                new GroupTransfers.Sending(version.content(), transfer),
+                inline(version.content()),
+                SendOptions.defaults().allowing(Allow.UNREACHABLE));
+    }
+
+    /**
+     * Sends piped input while it arrives.
+     *
+     * @param system runs the stream
+     * @param begun called on any thread when the transfer has started
+     * @return completes at the end of the input
+     */
+    public CompletionStage<Transfer> send(
+            String fileName,
+            Source<ByteString, ?> content,
+            SendOptions options,
+            ControlSystem system,
+            Consumer<Transfer> begun) {
+        return spool.take(fileName, content, system, pipedSender(fileName, options, begun))
+                .thenApply(transfer -> transfer);
+    }
+
+    /** Sends piped input while this thread reads it, and returns at its end. */
+    public Transfer send(String fileName, InputStream content, SendOptions options) {
+        Objects.requireNonNull(content, "content");
+        return spool.take(fileName, content, pipedSender(fileName, options, begun -> {}));
+    }
+
+    private Spool.Sender pipedSender(String fileName, SendOptions options, Consumer<Transfer> begun) {
+        requireMember(fileName);
+        if (options.rehearsal()) {
+            throw new OverlayException("a dry run is not possible with piped input; send a file instead");
+        }
+        try {
+            TransferHeader.requireFileName(fileName);
+        } catch (IllegalArgumentException e) {
+            throw new OverlayException("cannot send piped input: " + e.getMessage(), e);
+        }
+        requireName(fileName, NameRules.current().violation(fileName));
+        RecipientSet recipients = recipients(fileName, options);
+        // Now, so that slow input does not overtake a send that begins before its first chunk is complete.
+        long stamp = fileStamp();
+        FileMetadata metadata = FileMetadata.ofStream(options.streamMode());
+        TransferTracer.Caller caller = traces.caller();
+        return new Spool.Sender() {
+
+            @Override
+            public OutgoingTransfer begin(StreamedFile stream) {
+                requireMember(fileName, stream);
+                OutgoingTransfer transfer = caller.call(() -> FileSender.this.begin(
+                        new GroupTransfers.Sending(
+                                null, stream, transfer(fileName, stream, metadata, recipients, stamp)),
+                        Optional.empty(),
+                        options));
+                begun.accept(transfer);
+                return transfer;
+            }
+
+            @Override
+            public OutgoingTransfer begin(SourceFile whole) {
+                requireMember(fileName, whole);
+                OutgoingTransfer transfer =
+                        caller.call(() -> beginFile(fileName, whole, metadata, stamp, recipients, options));
+                begun.accept(transfer);
+                return transfer;
+            }
+        };
+    }
+
+    private void requireMember(String fileName, ChunkFile content) {
+        if (ended.isDone()) {
+            wiring.factory().abandon(content);
+        }
+        requireMember(fileName);
+    }
+
+    private OutgoingTransfer transfer(
+            String fileName, StreamedFile stream, FileMetadata metadata, RecipientSet recipients, long stamp) {
+        long most = spool.bytesMax();
+        TransferHeader header = new TransferHeader(
+                wiring.nextId(),
+                wiring.self(),
+                fileName,
+                most,
+                metadata,
+                spool.chunkBytes(),
+                stripes(most, recipients),
+                recipients,
+                new TransferKind.Piped(most, stamp));
+        return new OutgoingTransfer(header, stream::sizeBytes, wiring);
+    }
+
+    private static void requireName(String fileName, Optional<String> violation) {
+        if (violation.isPresent()) {
+            throw new OverlayException("cannot send '" + fileName + "': " + violation.get());
+        }
+    }
+
+    private void requireMember(String fileName) {
+        if (ended.isDone()) {
+            throw new OverlayException(
+                    "cannot send " + fileName + " to group " + wiring.group().name() + ": " + ended.join());
+        }
+    }
+
+    /** Closes the content if it is refused. */
+    private void requireContent(
+            String fileName, SourceContent source, Optional<DirectoryHeader> directory, SendOptions options) {
+        try {
+            if (!options.allowed().contains(Allow.EMPTY)
+                    && (directory.isPresent()
+                            ? EmptyContent.isDirectory(source, directory.get())
+                            : EmptyContent.isFile(source))) {
+                throw new StoreException(
+                        StoreException.Kind.IO,
+                        "cannot send " + fileName + ": it is empty, so the members keep what they have; check "
+                                + (directory.isPresent() ? "the build and the exclude patterns" : "what produced it")
+                                + ", or add --allow-empty");
+            }
+        } catch (IOException e) {
+            wiring.factory().abandon(source);
+            throw new OverlayException(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    /** A secret that comes through a pipe or a browser has lost its mode, and must not get the public default. */
+    private FileMetadata withSecretMode(SourceContent source, FileMetadata traits) {
+        try {
+            return !traits.hasMode() && SecretCheck.isSecret(source)
+                    ? new FileMetadata(OWNER_ONLY, traits.modifiedNanos())
+                    : traits;
+        } catch (StoreException e) {
+            wiring.factory().abandon(source);
+            throw new OverlayException(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    private OutgoingTransfer beginFile(
+            String fileName,
+            SourceContent source,
+            FileMetadata traits,
+            long stamp,
+            RecipientSet recipients,
+            SendOptions options) {
+        requireContent(fileName, source, Optional.empty(), options);
+        TransferHeader header = header(
+                fileName,
+                source,
+                withSecretMode(source, traits),
+                new TransferKind.File(stamp),
+                recipients,
+                options,
+                dryRun(options, Optional.empty()));
+        return begin(header, source, options);
+    }
+
+    private OutgoingTransfer beginDirectory(
+            String fileName,
+            SourceContent source,
+            TransferKind.Directory kind,
+            RecipientSet recipients,
+            SendOptions options) {
+        requireContent(fileName, source, Optional.of(kind.directory()), options);
+        return begin(
+                header(
+                        fileName,
+                        source,
+                        FileMetadata.UNKNOWN,
+                        kind,
+                        recipients,
+                        options,
+                        dryRun(options, Optional.of(kind.directory()))),
+                source,
+                options);
+    }
+
+    private OutgoingTransfer begin(TransferHeader header, SourceContent source, SendOptions options) {
+        Optional<InlineContent> content = options.rehearsal() ? Optional.empty() : inline(source);
+        OutgoingTransfer transfer = new OutgoingTransfer(header, wiring);
+        patches.sending(transfer, source, options.limitBitsPerSecond());
+        return begin(new GroupTransfers.Sending(source, transfer), content, options);
+    }
+
+    private OutgoingTransfer begin(GroupTransfers.Sending send, Optional<InlineContent> content, SendOptions options) {
+        OutgoingTransfer transfer = send.transfer();
+        if (options.allowed().contains(Allow.UNREACHABLE)) {
+            warnOfUnreachable(transfer, options);
+        } else {
+            transfer.expect(members.unreachable(options.receivers()));
+        }
+        if (options.allowed().contains(Allow.SKIPPED_HOOK)) {
+            transfer.allowSkippedHooks();
+        }
+        traces.sends(transfer.header());
+        var unused = transfer.completion().whenComplete((result, failure) -> {
+            if (failure != null) {
+                traces.refused(transfer.header(), String.valueOf(failure.getMessage()));
+            }
+        });
+        // A session that has ended, or whose node crashes, never runs the command.
+        var unusedEnd = CompletableFuture.anyOf(ended, transfer.completion().toCompletableFuture())
+                .thenRun(() -> {
+                    if (!transfer.isDone()) {
+                        send.abandon(wiring.factory());
+                        transfer.fail(ended.join());
+                    }
+                });
+        wiring.group().enqueue(() -> announcer.send(send, content, options.limitBitsPerSecond()));
+        return transfer;
+    }
+
+    /** The content of a file that is small enough to be part of its announcement. */
+    private Optional<InlineContent> inline(SourceContent source) {
+        long bytes = source.sizeBytes();
+        if (bytes == 0 || bytes > wiring.group().host().settings().directory().inlineMax()) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(new InlineContent(source.readAll()));
+        } catch (StoreException e) {
+            wiring.factory().abandon(source);
+            throw new OverlayException(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    /**
+     * Resolves the recipients of a send. This node is omitted, so that the same list can be used on every node.
+     *
+     * @throws OverlayException if no other member is selected
+     */
+    public RecipientSet recipients(String fileName, SendOptions options) {
+        if (options.receivers().isEmpty()) {
+            return RecipientSet.ALL;
+        }
+        List<String> others = members.resolve(options.receivers()).stream()
+                .filter(receiver -> !receiver.equals(wiring.self().name()))
+                .toList();
+        if (others.isEmpty() && options.receivers().stream().anyMatch(receiver -> receiver.indexOf('=') >= 0)) {
+            throw new OverlayException("cannot send " + fileName + ": no member other than the source, "
+                    + wiring.self().name() + ", "
+                    + (Selector.in(options.receivers()).isPresent() ? "matches " : "has the label ")
+                    + Recipients.describe(options.receivers()));
+        }
+        if (others.isEmpty()) {
+            throw new OverlayException("cannot send " + fileName + " to "
+                    + wiring.self().name() + ": it is the source; select other members");
+        }
+        return fitting(others, Recipients.describe(options.receivers()));
+    }
+
+    /** The names, or a selection if they do not fit into an announcement. */
+    private RecipientSet fitting(List<String> names, String description) {
+        return bytesOf(names) <= recipientBytesMax()
+                ? new RecipientSet(names)
+                : RecipientSet.selection(names, description);
+    }
+
+    private static int bytesOf(List<String> names) {
+        return names.stream()
+                .mapToInt(name -> name.getBytes(StandardCharsets.UTF_8).length)
+                .sum();
+    }
+
+    private int recipientBytesMax() {
+        return wiring.group().host().settings().controlBytesMax() / RECIPIENTS_SHARE;
+    }
+
+    /** Creates an unnamed temporary file for a manifest. */
+    public FileChannel spoolFile(String name) {
+        return spool.file(name);
+    }
+
+    private int stripes(long fileBytes, RecipientSet recipients) {
+        return recipients.areAll()
+                ? settings.stripesFor(fileBytes, members.count() - 1)
+                : settings.stripesForSome(fileBytes, recipients.size());
+    }
+
+    /** See {@link SmallFiles}. */
+    private boolean isSmall(long fileBytes, RecipientSet recipients, SendOptions options) {
+        return recipients.areAll()
+                && isFastLan(options)
+                && (wiring.group().host().isOnLoopback()
+                        || wiring.factory().smallFiles().isUplinkFast())
+                && SmallFiles.includes(fileBytes, settings.fanOut());
+    }
+
+    /** Whether the members are on a LAN that is neither limited nor known to be slow. */
+    private boolean isFastLan(SendOptions options) {
+        return options.limitBitsPerSecond() == 0
+                && members.areOnLan()
+                && wiring.factory().sendsFast();
+    }
+
+    /** The whole size if the content has no separate manifest, as an upload. */
+    private static long manifestBytes(SourceContent source) {
+        return source instanceof DirectoryContent directory ? directory.manifestBytes() : source.sizeBytes();
+    }
+
+    private int firstChunkBytes(long fileBytes, int stripes, RecipientSet recipients, SendOptions options) {
+        return isFastLan(options)
+                ? settings.preferredChunkBytesOnLan(
+                        fileBytes, stripes, recipients.areAll() ? members.count() - 1 : recipients.size())
+                : settings.preferredChunkBytes(fileBytes, stripes);
+    }
+
+    /** Whether this node has sent a file of that name before. Records the name, except in a dry run. */
+    private boolean isSentAgain(String fileName, boolean rehearsal) {
+        synchronized (sentNames) {
+            if (rehearsal) {
+                return sentNames.contains(fileName);
+            }
+            boolean again = sentNames.remove(fileName);
+            sentNames.add(fileName);
+            if (sentNames.size() > NAMES_MAX) {
+                sentNames.remove(sentNames.iterator().next());
+            }
+            return again;
+        }
+    }
+
+    private static Optional<TransferKind.DryRun> dryRun(SendOptions options, Optional<DirectoryHeader> directory) {
+        return options.rehearsal() ? Optional.of(new TransferKind.DryRun(directory)) : Optional.empty();
+    }
+
+    private TransferHeader header(
+            String fileName,
+            SourceContent source,
+            FileMetadata traits,
+            TransferKind kind,
+            RecipientSet recipients,
+            SendOptions options,
+            Optional<TransferKind.DryRun> dryRun) {
+        TransferId id = wiring.nextId();
+        try {
+            boolean isSmall = isSmall(source.sizeBytes(), recipients, options);
+            int stripes = isSmall ? 1 : stripes(source.sizeBytes(), recipients);
+            boolean isAgain = isSentAgain(fileName, dryRun.isPresent())
+                    || (source.sizeBytes() >= TransferHeader.REUSE_BYTES_MIN && patches.hasSent(fileName));
+            int preferred = isAgain
+                    ? settings.preferredChunkBytesAgain(source.sizeBytes(), stripes, isFastLan(options))
+                    : isSmall
+                            ? SmallFiles.chunkBytes(source.sizeBytes())
+                            : firstChunkBytes(source.sizeBytes(), stripes, recipients, options);
+            boolean isCapped =
+                    kind.isDirectory() && (isAgain || source.sizeBytes() / LARGE_FILES_RATIO < manifestBytes(source));
+            int chunk = TransferHeader.chunkBytesFor(
+                    source.sizeBytes(), isCapped ? Math.min(preferred, DIRECTORY_CHUNK_BYTES_MAX) : preferred);
+            TransferHeader header = new TransferHeader(
+                    id, wiring.self(), fileName, source.sizeBytes(), traits, chunk, stripes, recipients, kind);
+            return dryRun.map(run -> run.headerFor(header)).orElse(header);
+        } catch (IllegalArgumentException e) {
+            wiring.factory().abandon(source);
+            throw new OverlayException("cannot send " + source.path() + ": " + e.getMessage(), e);
+        }
+    }
+}

@@ -1,0 +1,649 @@
+package dev.banyan.overlay.files.transfers;
+
+import dev.banyan.overlay.base.threads.Lazy;
+import dev.banyan.overlay.engine.bulk.ContentSink;
+import dev.banyan.overlay.engine.bulk.PatchSupplier;
+import dev.banyan.overlay.engine.bulk.SourceCheck;
+import dev.banyan.overlay.engine.bulk.TransferListener;
+import dev.banyan.overlay.engine.bulk.TransferRunner;
+import dev.banyan.overlay.engine.bulk.TransferSample;
+import dev.banyan.overlay.engine.bulk.TransferSnapshot;
+import dev.banyan.overlay.engine.bulk.coordinator.CoordinatorEffect;
+import dev.banyan.overlay.engine.bulk.coordinator.InlineContent;
+import dev.banyan.overlay.engine.bulk.coordinator.TransferCoordinator;
+import dev.banyan.overlay.engine.bulk.coordinator.TransferMessage;
+import dev.banyan.overlay.engine.bulk.coordinator.TransferOutcome;
+import dev.banyan.overlay.engine.bulk.disk.ChunkFile;
+import dev.banyan.overlay.engine.bulk.disk.CommitGuard;
+import dev.banyan.overlay.engine.bulk.disk.SourceContent;
+import dev.banyan.overlay.engine.bulk.disk.StoreException;
+import dev.banyan.overlay.engine.bulk.disk.StreamedFile;
+import dev.banyan.overlay.engine.bulk.transfer.AccessRate;
+import dev.banyan.overlay.engine.bulk.transfer.MemberState;
+import dev.banyan.overlay.engine.bulk.transfer.SiteSlot;
+import dev.banyan.overlay.engine.bulk.transfer.TransferCore;
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.engine.bulk.transfer.TransferId;
+import dev.banyan.overlay.engine.bulk.transfer.TransferSignature;
+import dev.banyan.overlay.files.release.Releases;
+import dev.banyan.overlay.files.release.receive.ReceiveCompletion;
+import dev.banyan.overlay.files.release.receive.ReceiveStorage;
+import dev.banyan.overlay.files.signing.ReleaseSignature;
+import dev.banyan.overlay.files.signing.SourcePolicy;
+import dev.banyan.overlay.group.Callbacks;
+import dev.banyan.overlay.group.DataAddress;
+import dev.banyan.overlay.group.GroupContext;
+import dev.banyan.overlay.group.TransferFeature;
+import dev.banyan.overlay.net.link.LinkEnd;
+import dev.banyan.overlay.net.link.LinkListener;
+import dev.banyan.overlay.net.link.OfferedLink;
+import dev.banyan.overlay.net.link.frame.LinkKind;
+import dev.banyan.overlay.net.link.frame.LinkReason;
+import dev.banyan.tree.protocol.LinkRole;
+import dev.banyan.tree.protocol.NodeId;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The transfers of one session: starts and ends their runners, dials and accepts their links, and reports their progress to the group's core. Each
+ * runner has an event loop of its own. On the group's event loop only.
+ */
+public final class GroupTransfers implements TransferFeature, Announcer {
+    private static final Logger LOG = LoggerFactory.getLogger(GroupTransfers.class);
+
+    /**
+     * A transfer whose source is this node.
+     *
+     * @param file null for piped input, and for content that this node is still downloading
+     * @param stream piped input; null for all other content
+     */
+    public record Sending(
+            @Nullable SourceContent file, @Nullable StreamedFile stream, OutgoingTransfer transfer) {
+        public Sending(@Nullable SourceContent file, OutgoingTransfer transfer) {
+            this(file, null, transfer);
+        }
+
+        /** Closes the content of a transfer that will not start. */
+        void abandon(TransferFactory factory) {
+            ChunkFile content = stream == null ? file : stream;
+            if (content != null) {
+                factory.abandon(content);
+            }
+        }
+    }
+
+    /** @param number distinguishes it from an earlier run of the same transfer, which may still be closing */
+    private record Run(
+            long number,
+            TransferRunner runner,
+            KindHandler handler,
+            ReceiveCompletion completion,
+            Optional<SourcePolicy.Verification> verification) {}
+
+    private final TransferWiring wiring;
+    private final NodeId self;
+    private final GroupContext group;
+    private final TransferHistory history;
+    private final ReceiveStorage storage;
+    private final Releases releases;
+    private final Lazy<? extends FetchHandler> fetches;
+    private final PatchHandler patches;
+    private final Map<TransferId, Run> running = new HashMap<>();
+    private final Map<TransferId, Sending> sending = new HashMap<>();
+    private long runs;
+    private boolean knowsOffers;
+    /** Called when the last transfer has closed; null until {@link #close}. */
+    private @Nullable Runnable afterLast;
+
+    private String endReason = "";
+
+    /** The handlers are not called during construction, because they send through this object. */
+    public GroupTransfers(
+            TransferWiring wiring,
+            ReceiveStorage storage,
+            Releases releases,
+            Lazy<? extends FetchHandler> fetches,
+            PatchHandler patches) {
+        this.wiring = wiring;
+        this.self = wiring.self();
+        this.group = wiring.group();
+        this.history = wiring.history();
+        this.storage = storage;
+        this.releases = releases;
+        this.fetches = fetches;
+        this.patches = patches;
+    }
+
+    @Override
+    public void send(Sending send, Optional<InlineContent> content, long limitBitsPerSecond) {
+        if (afterLast != null) {
+            abandon(send, endReason);
+            return;
+        }
+        TransferHeader header = send.transfer().header();
+        sending.put(header.id(), send);
+        wiring.tell((coordinator, now) -> coordinator.send(now, header, limitBitsPerSecond, content));
+    }
+
+    private void abandon(Sending send, String reason) {
+        send.abandon(wiring.factory());
+        send.transfer().fail(reason);
+    }
+
+    /** Samples a transfer; {@link TransferSample#NONE} if it does not run here. Never completes if the session ends first. Any thread. */
+    public CompletionStage<TransferSample> sample(TransferId id) {
+        CompletableFuture<TransferSample> sample = new CompletableFuture<>();
+        group.later(() -> {
+            Run run = running.get(id);
+            if (run == null) {
+                sample.complete(TransferSample.NONE);
+            } else {
+                run.runner().sample(group.host().links(), sample::complete);
+            }
+        });
+        // Encoding the response must not delay the transfer.
+        return Callbacks.handOver(sample);
+    }
+
+    // ---- tree links
+
+    @Override
+    public TransferMessage traced(TransferMessage message) {
+        return history.traces().traced(message);
+    }
+
+    @Override
+    public void announced(TransferHeader header) {
+        releases.stamps().observe(header.stamp().millis());
+        if (!knowsOffers && header.isWorthReusing()) {
+            patches.missedOffer(header);
+        }
+    }
+
+    @Override
+    public void offersKnown(boolean known) {
+        knowsOffers = known;
+        releases.stamps().knowsOffers(known);
+    }
+
+    // ---- bulk links
+
+    @Override
+    public void offered(OfferedLink offered, String transferId) {
+        NodeId peer = offered.hello().from();
+        Run run = idOf(transferId).map(running::get).orElse(null);
+        if (run == null) {
+            refuse(offered, "transfer " + transferId + " is unknown on this node");
+            return;
+        }
+        Optional<LinkRole> role = group.core().roleOnBulkLink(run.runner().header(), peer);
+        if (role.isEmpty()) {
+            refuse(offered, self + " is not a tree neighbour of " + peer);
+        } else {
+            offered.accept(linkListener(run, peer, role.get()));
+        }
+    }
+
+    private LinkListener linkListener(Run run, NodeId peer, LinkRole role) {
+        return group.core()
+                .otherSiteOf(run.runner().header().id(), peer)
+                .map(site -> run.runner()
+                        .crossSiteListener(peer, role, site, wiring.factory().crossSiteLimit()))
+                .orElseGet(() -> run.runner().linkListener(peer, role));
+    }
+
+    private static void refuse(OfferedLink offered, String why) {
+        offered.refuse(LinkReason.UNKNOWN_TRANSFER, why + "; try again later", List.of());
+    }
+
+    private static Optional<TransferId> idOf(String text) {
+        try {
+            return Optional.of(TransferId.parse(text));
+        } catch (IllegalArgumentException e) {
+            return Optional.empty();
+        }
+    }
+
+    @Override
+    public void openBulkLink(TransferId id, NodeId peer, String dataAddress) {
+        Run run = running.get(id);
+        Optional<InetSocketAddress> address = parsed(peer, dataAddress);
+        if (run == null || address.isEmpty()) {
+            wiring.tell((coordinator, now) ->
+                    coordinator.bulkLinkClosed(now, id, peer, TransferCoordinator.Closing.ORDERLY));
+            return;
+        }
+        group.host()
+                .links()
+                .dial(
+                        address.get(),
+                        peer,
+                        group.name(),
+                        new LinkKind.Bulk(id.toString()),
+                        linkListener(run, peer, LinkRole.PARENT));
+    }
+
+    /** The address was reported by a peer and may be invalid. */
+    private static Optional<InetSocketAddress> parsed(NodeId peer, String address) {
+        try {
+            return Optional.of(DataAddress.parse(address));
+        } catch (IllegalArgumentException e) {
+            LOG.warn("cannot dial {} for a transfer: {}", peer, e.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    @Override
+    public void closeBulkLinks(CoordinatorEffect.CloseBulkLinks effect) {
+        Run run = running.get(effect.id());
+        if (run != null) {
+            run.runner().closeLinks(effect.peer(), "no longer needed");
+        }
+    }
+
+    // ---- effects of the core
+
+    @Override
+    public void start(CoordinatorEffect.Start effect) {
+        TransferHeader header = effect.header();
+        TransferCore core = group.core().newTransfer(effect);
+        if (effect.learntFrom().isEmpty()) {
+            history.traces().sends(header);
+        } else if (!header.isRelayedOnlyBy(self) && !KindHandlers.isOwnSend(header, self)) {
+            history.traces().receives(header, effect.trace());
+        }
+        Sending send = sending.get(header.id());
+        KindHandler handler = KindHandlers.select(header, wiring, storage, releases, fetches, patches);
+        RunListener listener = new RunListener(header, ++runs, handler);
+        TransferRunner runner = wiring.factory()
+                .start(
+                        listener,
+                        storage.directories().reportingTo(listener.completion),
+                        listener.closed,
+                        parts -> createRunner(parts, core, effect.content(), listener));
+        running.put(header.id(), new Run(listener.number, runner, handler, listener.completion, listener.verification));
+        handler.record(send != null);
+        if (send != null && send.transfer().includesSelf()) {
+            rollBackHere(send.transfer());
+        }
+    }
+
+    private TransferRunner createRunner(
+            TransferRunner.Wiring parts, TransferCore core, Optional<InlineContent> content, RunListener listener) {
+        Sending send = sending.get(core.header().id());
+        SourceContent file = send == null ? null : send.file();
+        StreamedFile stream = send == null ? null : send.stream();
+        if (file != null) {
+            return TransferRunner.send(parts, core, file);
+        }
+        if (stream != null) {
+            return TransferRunner.stream(parts, core, stream);
+        }
+        return listener.handler.createRunner(new KindHandler.Start(
+                parts, core, content, listener.completion, listener.settled, listener.verification));
+    }
+
+    private void rollBackHere(OutgoingTransfer transfer) {
+        releases.rollBackHere(
+                transfer.header(),
+                state -> group.later(() -> {
+                    if (!transfer.isDone()) {
+                        transfer.ownState(state).ifPresent(others -> resultsChanged(transfer, others));
+                    }
+                }));
+    }
+
+    @Override
+    public void refused(CoordinatorEffect.Refused effect) {
+        LOG.warn("transfer {} refused: {}", effect.id(), effect.reason());
+        if (!running.containsKey(effect.id())) {
+            fetches.ifStarted().ifPresent(started -> started.refused(effect.id(), effect.reason()));
+            patches.ended(effect.id());
+        }
+        Sending send = sending.get(effect.id());
+        if (send != null && !running.containsKey(effect.id())) {
+            sending.remove(effect.id());
+            abandon(send, effect.reason());
+        }
+    }
+
+    @Override
+    public void planned(CoordinatorEffect.Planned effect) {
+        Run run = running.get(effect.id());
+        if (run != null) {
+            run.runner().planned(effect.parents());
+        }
+    }
+
+    @Override
+    public void limited(CoordinatorEffect.Limited effect) {
+        Run run = running.get(effect.id());
+        if (run != null) {
+            run.runner().limit(effect.bitsPerSecond());
+            history.limited(effect.id(), effect.bitsPerSecond());
+            patches.limited(effect.id(), effect.bitsPerSecond());
+        }
+    }
+
+    @Override
+    public void crossSiteLimited(CoordinatorEffect.CrossSiteLimited effect) {
+        Run run = running.get(effect.id());
+        if (run != null) {
+            run.runner().crossSiteLimited(effect.bitsPerSecond());
+        }
+    }
+
+    @Override
+    public void slotGranted(CoordinatorEffect.SlotGranted effect) {
+        Run run = running.get(effect.id());
+        if (run != null) {
+            run.runner().slotGranted(effect.inbound(), effect.slot());
+        }
+    }
+
+    @Override
+    public void signed(CoordinatorEffect.Signed effect) {
+        Run run = running.get(effect.id());
+        if (run != null) {
+            run.verification().ifPresent(check -> check.signed(effect.signature()));
+        }
+    }
+
+    @Override
+    public void end(CoordinatorEffect.End effect) {
+        Optional<TransferOutcome> outcome = group.core().outcome(effect.id());
+        // The last results may have arrived with the message that ends the transfer.
+        resultsChanged(effect.id(), outcome);
+        // Before the sender is notified, because it may query the status immediately.
+        history.ended(effect.id(), effect.reason());
+        patches.ended(effect.id());
+        Sending send = sending.get(effect.id());
+        if (send != null) {
+            outcome.ifPresent(known -> send.transfer().ended(known, effect.reason()));
+        }
+        Run run = running.get(effect.id());
+        if (run == null) {
+            return;
+        }
+        run.completion().offerEnded();
+        if (run.handler().ended(effect)) {
+            run.runner().suspend(effect.reason());
+        } else {
+            run.runner().cancel(effect.reason());
+        }
+    }
+
+    @Override
+    public void resultsChanged(CoordinatorEffect.ResultsChanged effect) {
+        resultsChanged(effect.id(), group.core().outcome(effect.id()));
+    }
+
+    private void resultsChanged(TransferId id, Optional<TransferOutcome> outcome) {
+        Run run = running.get(id);
+        if (run != null && outcome.isPresent()) {
+            // Results can overtake the periodic snapshot, and they make the figures final.
+            record(id, run.runner().recount());
+        }
+        Sending send = sending.get(id);
+        if (send == null) {
+            outcome.ifPresent(known -> history.results(id, known));
+        } else {
+            outcome.ifPresent(known -> resultsChanged(send.transfer(), known));
+        }
+    }
+
+    private void record(TransferId id, TransferSnapshot snapshot) {
+        history.snapshot(id, snapshot);
+        Sending send = sending.get(id);
+        if (send != null) {
+            send.transfer().sent(snapshot.sentBytes());
+        }
+    }
+
+    private void resultsChanged(OutgoingTransfer transfer, TransferOutcome others) {
+        history.results(transfer.header().id(), transfer.membersAhead(), transfer.counted(others));
+        transfer.update(others);
+    }
+
+    @Override
+    public void makePlan(CoordinatorEffect.MakePlan effect) {
+        PlannerThread.run(
+                effect.job(),
+                fault -> group.later(() -> {
+                    if (fault != null) {
+                        // On the event loop, this fails the session.
+                        throw fault;
+                    }
+                    wiring.tell((coordinator, now) -> coordinator.planMade(now, effect.id(), effect.job()));
+                }));
+    }
+
+    @Override
+    public void fetchOrigin(CoordinatorEffect.FetchOrigin effect) {
+        fetches.get().granted(effect);
+    }
+
+    @Override
+    public void lookInStore(CoordinatorEffect.LookInStore effect) {
+        fetches.get().lookUp(effect.key(), effect.isAuthorized());
+    }
+
+    @Override
+    public void close(String peerReason, String localReason, boolean keepPartial, Runnable done) {
+        afterLast = done;
+        fetches.whenStarted(started -> started.close(localReason));
+        endReason = localReason;
+        for (Run run : running.values()) {
+            if (keepPartial) {
+                run.runner().suspend(peerReason);
+            } else {
+                run.runner().cancel(peerReason);
+            }
+        }
+        sending.values().stream()
+                .filter(send -> !send.transfer().isDone())
+                .forEach(send -> send.transfer().fail(localReason));
+        finishIfClosed();
+    }
+
+    private void finishIfClosed() {
+        if (afterLast != null && running.isEmpty()) {
+            afterLast.run();
+        }
+    }
+
+    /** Forwards the events of a runner from its event loop to the group's. */
+    private final class RunListener implements TransferListener {
+        private final KindHandler handler;
+        private final TransferHeader header;
+        private final TransferId id;
+        private final long number;
+        private final ContentSink sink;
+        private final CpuWait cpuWait = new CpuWait();
+        private final ReceiveCompletion completion;
+        private final Optional<SourcePolicy.Verification> verification;
+        private final Optional<TransferSignature> presigned;
+        /** As {@link KindHandler.Start#settled}. */
+        private final CompletableFuture<Optional<String>> settled = new CompletableFuture<>();
+        /** Completes when the runner has released its resources. */
+        private final CompletableFuture<Void> closed = new CompletableFuture<>();
+
+        RunListener(TransferHeader header, long number, KindHandler handler) {
+            this.handler = handler;
+            this.header = header;
+            this.id = header.id();
+            this.number = number;
+            this.sink = handler.openSink(closed);
+            this.completion = new ReceiveCompletion(storage, header, this::isAuthentic);
+            this.verification = header.isRelayedOnlyBy(self) || handler.isAuthorised()
+                    ? Optional.empty()
+                    : wiring.sources().verification(group.name(), header, completion::isRepeat);
+            this.presigned = Optional.ofNullable(sending.get(id))
+                    .flatMap(send -> send.transfer().presigned());
+        }
+
+        private boolean isAuthentic() {
+            return verification.map(SourcePolicy.Verification::isVerified).orElse(true);
+        }
+
+        @Override
+        public SourceCheck sourceCheck() {
+            return verification.isPresent() ? verification.get() : SourceCheck.NONE;
+        }
+
+        @Override
+        public void digested(TransferHeader exact, byte[] digest) {
+            SourcePolicy.Outgoing outgoing = new SourcePolicy.Outgoing(
+                    presigned, signature -> pass((coordinator, now) -> coordinator.signed(now, id, signature)), closed);
+            wiring.sources().keepSigned(group.name(), exact, digest, outgoing);
+        }
+
+        @Override
+        public ContentSink sink() {
+            return sink;
+        }
+
+        @Override
+        public PatchSupplier patches() {
+            return patches.supplier(header);
+        }
+
+        private void pass(TransferCoordinator.Call call) {
+            group.later(() -> wiring.tell(call));
+        }
+
+        @Override
+        public void measured(AccessRate rate) {
+            boolean busy = cpuWait.wasBusy();
+            wiring.factory().smallFiles().measured(rate, busy);
+            pass((coordinator, now) -> coordinator.measured(now, id, rate, busy));
+            group.later(() -> patches.measured(rate));
+        }
+
+        @Override
+        public void slotWanted(SiteSlot.Request request) {
+            pass((coordinator, now) -> coordinator.slotWanted(now, id, request));
+        }
+
+        @Override
+        public CommitGuard admission() {
+            return completion.admission();
+        }
+
+        @Override
+        public void naming(Path target, Path what, boolean wasThere) throws StoreException {
+            verification
+                    .flatMap(SourcePolicy.Verification::release)
+                    .ifPresent(signature -> ReleaseSignature.write(what, signature));
+            completion.naming(target, what, wasThere);
+        }
+
+        @Override
+        public void stateChanged(MemberState state) {
+            if (completion.isLeftAlone(state)) {
+                group.later(() -> history.receivedEarlier(id));
+            }
+            completion.stateChanged(state, this::tellState);
+            if (state instanceof MemberState.Failed && completion.isRepeat()) {
+                // It counts as received, but cannot be served from here.
+                linksWanted();
+            }
+            if (state.isFinal()) {
+                settled.complete(
+                        state instanceof MemberState.Failed failed ? Optional.of(failed.reason()) : Optional.empty());
+            }
+        }
+
+        private MemberState withSavings(MemberState state) {
+            return state instanceof MemberState.Verified verified
+                    ? history.saved(id).map(verified::with).orElse(verified)
+                    : state;
+        }
+
+        private void tellState(MemberState state) {
+            group.later(() -> {
+                history.stateChanged(id, state, completion.isUnchanged());
+                wiring.tell(
+                        (coordinator, now) -> coordinator.localState(now, id, withSavings(completion.reported(state))));
+                handler.stateChanged(state);
+                patches.stateChanged(header, state);
+            });
+        }
+
+        @Override
+        public void snapshot(TransferSnapshot snapshot) {
+            group.later(() -> record(id, snapshot));
+        }
+
+        @Override
+        public void streamEnded() {
+            pass((coordinator, now) -> coordinator.streamEnded(now, id));
+        }
+
+        @Override
+        public void linkOpened(NodeId peer) {
+            pass((coordinator, now) -> coordinator.bulkLinkOpened(now, id, peer));
+        }
+
+        @Override
+        public void linkClosed(NodeId peer, LinkEnd end, boolean wasOpen) {
+            pass((coordinator, now) -> coordinator.bulkLinkClosed(now, id, peer, closing(end, wasOpen)));
+        }
+
+        private static TransferCoordinator.Closing closing(LinkEnd end, boolean wasOpen) {
+            if (end.peerAtFault()) {
+                return TransferCoordinator.Closing.PEER_AT_FAULT;
+            }
+            if (!wasOpen && end.peerUnreachable()) {
+                return TransferCoordinator.Closing.UNREACHABLE;
+            }
+            return end.peerLost() ? TransferCoordinator.Closing.LOST : TransferCoordinator.Closing.ORDERLY;
+        }
+
+        @Override
+        public void linkDone(NodeId peer) {
+            pass((coordinator, now) -> coordinator.bulkLinkDone(now, id, peer));
+        }
+
+        @Override
+        public void linksWanted() {
+            pass((coordinator, now) -> coordinator.bulkLinksWanted(now, id));
+        }
+
+        @Override
+        public void peersWanted() {
+            pass((coordinator, now) -> coordinator.peersWanted(now, id));
+        }
+
+        @Override
+        public void parallelLinksWanted(NodeId peer) {
+            pass((coordinator, now) -> coordinator.parallelLinksWanted(now, id, peer));
+        }
+
+        @Override
+        public void ended() {
+            // Before a successor that waits for this transfer can commit.
+            completion.transferEnded();
+            closed.complete(null);
+            completion.offerEnded();
+            settled.complete(Optional.of("the transfer from " + id.source() + " ended early"));
+            group.later(() -> {
+                Run run = running.get(id);
+                if (run != null && run.number() == number) {
+                    running.remove(id);
+                    sending.remove(id);
+                    finishIfClosed();
+                }
+            });
+        }
+    }
+}

@@ -1,0 +1,55 @@
+package dev.banyan.overlay.files.transfers;
+
+import dev.banyan.overlay.engine.bulk.ContentSink;
+import dev.banyan.overlay.engine.bulk.TransferRunner;
+import dev.banyan.overlay.engine.bulk.coordinator.CoordinatorEffect;
+import dev.banyan.overlay.engine.bulk.coordinator.InlineContent;
+import dev.banyan.overlay.engine.bulk.transfer.MemberState;
+import dev.banyan.overlay.engine.bulk.transfer.TransferCore;
+import dev.banyan.overlay.engine.bulk.transfer.TransferKind;
+import dev.banyan.overlay.files.release.receive.ReceiveCompletion;
+import dev.banyan.overlay.files.signing.SourcePolicy;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** The steps of one transfer on this node that depend on its {@link TransferKind}. On the group's event loop only. */
+interface KindHandler {
+    /**
+     * The inputs for creating a runner.
+     *
+     * @param content the whole file, if it arrived in the announcement
+     * @param settled completes when this node has the file, or with the reason why it has not
+     * @param verification empty unless this node requires a signature
+     */
+    record Start(
+            TransferRunner.Wiring parts,
+            TransferCore core,
+            Optional<InlineContent> content,
+            ReceiveCompletion completion,
+            CompletableFuture<Optional<String>> settled,
+            Optional<SourcePolicy.Verification> verification) {}
+
+    /** Creates the runner of a transfer whose content this node does not have yet. */
+    TransferRunner createRunner(Start start);
+
+    /** Whether a signed record already authorises the content, so that the source's signature is irrelevant. */
+    default boolean isAuthorised() {
+        return false;
+    }
+
+    /** Adds the transfer to the history that operators see. */
+    void record(boolean isSource);
+
+    /** Opens the sink from which clients read the content while it arrives. {@code closed} completes when the runner has closed. */
+    default ContentSink openSink(CompletableFuture<Void> closed) {
+        return ContentSink.NONE;
+    }
+
+    /** Called when the state of this node changes. */
+    default void stateChanged(MemberState state) {}
+
+    /** Called when the transfer ends. Returns whether a partial copy is kept. */
+    default boolean ended(CoordinatorEffect.End end) {
+        return end.mayReturn();
+    }
+}

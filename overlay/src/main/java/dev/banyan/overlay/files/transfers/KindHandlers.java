@@ -1,0 +1,304 @@
+package dev.banyan.overlay.files.transfers;
+
+import dev.banyan.overlay.base.platform.Scratch;
+import dev.banyan.overlay.engine.bulk.ContentSink;
+import dev.banyan.overlay.engine.bulk.TransferRunner;
+import dev.banyan.overlay.engine.bulk.coordinator.CoordinatorEffect;
+import dev.banyan.overlay.engine.bulk.transfer.MemberState;
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.engine.bulk.transfer.TransferId;
+import dev.banyan.overlay.engine.bulk.transfer.TransferKind;
+import dev.banyan.overlay.files.release.Releases;
+import dev.banyan.overlay.files.release.VersionSupply;
+import dev.banyan.overlay.files.release.receive.ReceiveStorage;
+import dev.banyan.overlay.group.Callbacks;
+import dev.banyan.tree.protocol.NodeId;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/** Selects the {@link KindHandler} of one transfer. This is where the kinds are connected to their features. */
+final class KindHandlers implements TransferKind.Visitor<KindHandler> {
+    private final TransferHeader header;
+    private final TransferWiring wiring;
+    private final ReceiveStorage storage;
+    private final Releases releases;
+    private final Supplier<? extends FetchHandler> fetches;
+    private final PatchHandler patches;
+
+    private KindHandlers(
+            TransferHeader header,
+            TransferWiring wiring,
+            ReceiveStorage storage,
+            Releases releases,
+            Supplier<? extends FetchHandler> fetches,
+            PatchHandler patches) {
+        this.header = header;
+        this.wiring = wiring;
+        this.storage = storage;
+        this.releases = releases;
+        this.fetches = fetches;
+        this.patches = patches;
+    }
+
+    static KindHandler select(
+            TransferHeader header,
+            TransferWiring wiring,
+            ReceiveStorage storage,
+            Releases releases,
+            Supplier<? extends FetchHandler> fetches,
+            PatchHandler patches) {
+        return header.isRelayedOnlyBy(wiring.self())
+                ? new RelayHandler(header.id(), wiring.settings().spool(), wiring.history())
+                : header.kind().accept(new KindHandlers(header, wiring, storage, releases, fetches, patches));
+    }
+
+    /** Whether this node, in any incarnation, has sent the content. A download is excluded, because its source may request it again. */
+    static boolean isOwnSend(TransferHeader header, NodeId self) {
+        return !header.isOpen() && header.source().name().equals(self.name());
+    }
+
+    /** For an extra relay: it stores nothing under a name, runs no hook, and does not list the transfer. */
+    private record RelayHandler(TransferId id, SpoolSettings spool, TransferHistory history) implements KindHandler {
+        @Override
+        public TransferRunner createRunner(Start start) {
+            return start.core().header().bytesMin() > spool.bytesMax()
+                    ? TransferRunner.relay(start.parts(), start.core(), "it exceeds banyan.bulk.spool.limit")
+                    : TransferRunner.spool(
+                            start.parts(), start.core(), spool.directory().orElseGet(Scratch::directory));
+        }
+
+        @Override
+        public void record(boolean isSource) {
+            history.relayStarted(id);
+        }
+    }
+
+    @Override
+    public KindHandler file(TransferKind.File kind) {
+        return new FileHandler();
+    }
+
+    @Override
+    public KindHandler piped(TransferKind.Piped kind) {
+        return new FileHandler();
+    }
+
+    @Override
+    public KindHandler fetched(TransferKind.Fetched kind) {
+        return PatchHandler.carriesPatch(header) ? new PatchCarrier() : new FetchedHandler();
+    }
+
+    @Override
+    public KindHandler release(TransferKind.Release kind) {
+        return new PushHandler();
+    }
+
+    @Override
+    public KindHandler supply(TransferKind.Supply kind) {
+        return new SupplyHandler();
+    }
+
+    @Override
+    public KindHandler rollback(TransferKind.Rollback kind) {
+        return new RollbackHandler();
+    }
+
+    @Override
+    public KindHandler dryRun(TransferKind.DryRun kind) {
+        return new DryRunHandler(kind);
+    }
+
+    /** Stores the content in the receive directory, or only relays it if there is none. */
+    private class PushHandler implements KindHandler {
+        private final boolean isOwn = isOwnSend(header, wiring.self());
+
+        /** Empty also for a transfer of this node or of an earlier incarnation. */
+        final Optional<Path> directory = isOwn ? Optional.empty() : storage.directory();
+
+        @Override
+        public final TransferRunner createRunner(Start start) {
+            Optional<String> refusal = directory.flatMap(path -> refusal());
+            if (refusal.isPresent()) {
+                return TransferRunner.relay(start.parts(), start.core(), refusal.get());
+            }
+            String reason = isOwn ? "this node sent it before its restart" : ReceiveStorage.NO_DIRECTORY;
+            return directory
+                    .map(path -> receive(start, path))
+                    .orElseGet(() -> TransferRunner.relay(start.parts(), start.core(), reason));
+        }
+
+        Optional<String> refusal() {
+            return storage.refusal(targetName()).or(() -> wiring.sources().refusal(header));
+        }
+
+        String targetName() {
+            return header.fileName();
+        }
+
+        TransferRunner receive(Start start, Path path) {
+            return receiveAfter(CompletableFuture.completedFuture(null), start, path);
+        }
+
+        final TransferRunner receiveAfter(CompletableFuture<Void> ready, Start start, Path path) {
+            return TransferRunner.receive(
+                    start.parts(),
+                    start.core(),
+                    path,
+                    start.content(),
+                    CompletableFuture.allOf(wiring.factory().predecessorsClosed(header), ready));
+        }
+
+        /** A send of an earlier incarnation is only relayed. Listing it would report a failure, although it may have been delivered. */
+        @Override
+        public void record(boolean isSource) {
+            if (isSource || !isOwn) {
+                wiring.history().started(header, isSource, listedDirectory());
+            }
+        }
+
+        Optional<Path> listedDirectory() {
+            return directory;
+        }
+    }
+
+    /** Commits the file only if no later send of its name has taken effect. */
+    private final class FileHandler extends PushHandler {
+        @Override
+        TransferRunner receive(Start start, Path path) {
+            start.completion().delivers(storage.files().announced(wiring.group().name(), path, header));
+            return super.receive(start, path);
+        }
+    }
+
+    /** Accepts only a version that this member has requested. */
+    private final class SupplyHandler extends PushHandler {
+        private final Optional<VersionSupply.Arrival> arrival =
+                directory.flatMap(path -> releases.supply().accept(header));
+
+        @Override
+        public boolean isAuthorised() {
+            return arrival.flatMap(VersionSupply.Arrival::contentId).isPresent();
+        }
+
+        @Override
+        public ContentSink openSink(CompletableFuture<Void> closed) {
+            return arrival.map(VersionSupply.Arrival::sink).orElse(ContentSink.NONE);
+        }
+
+        /** Any holder may supply it; its signature or its content ID decides. */
+        @Override
+        Optional<String> refusal() {
+            return Optional.empty();
+        }
+
+        @Override
+        TransferRunner receive(Start start, Path path) {
+            if (arrival.isEmpty()) {
+                return TransferRunner.relay(start.parts(), start.core(), "this member has not requested that version");
+            }
+            start.completion().requires(arrival.get().contentId());
+            var unused = start.settled().thenAccept(arrival.get().ended());
+            return super.receive(start, path);
+        }
+
+        /** Nothing appears under the name of a supply, so it has no path. */
+        @Override
+        Optional<Path> listedDirectory() {
+            return Optional.empty();
+        }
+    }
+
+    /** First obtains the version from another member, if necessary. */
+    private final class RollbackHandler extends PushHandler {
+        @Override
+        TransferRunner receive(Start start, Path path) {
+            // A forged rollback must not make this member download anything.
+            CompletableFuture<Boolean> isAuthentic = start.verification()
+                    .map(check -> check.ready().thenApplyAsync(done -> check.isAuthentic(), Callbacks.POOL))
+                    .orElseGet(() -> CompletableFuture.completedFuture(true));
+            return receiveAfter(
+                    isAuthentic.thenCompose(yes ->
+                            yes ? releases.supply().obtain(header, path) : CompletableFuture.completedFuture(null)),
+                    start,
+                    path);
+        }
+    }
+
+    private final class DryRunHandler extends PushHandler {
+        private final TransferKind.DryRun kind;
+
+        DryRunHandler(TransferKind.DryRun kind) {
+            this.kind = kind;
+        }
+
+        @Override
+        String targetName() {
+            return kind.realHeader(header).fileName();
+        }
+
+        @Override
+        TransferRunner receive(Start start, Path path) {
+            return TransferRunner.dryRun(start.parts(), start.core(), path);
+        }
+
+        @Override
+        public void record(boolean isSource) {
+            // A dry run changes nothing, so it is not listed.
+        }
+    }
+
+    /** A patch is distributed like a download, but bypasses the cache. */
+    private final class PatchCarrier implements KindHandler {
+        @Override
+        public TransferRunner createRunner(Start start) {
+            return patches.receive(start.parts(), start.core());
+        }
+
+        @Override
+        public void record(boolean isSource) {
+            wiring.history().started(header, isSource, Optional.empty());
+        }
+
+        @Override
+        public ContentSink openSink(CompletableFuture<Void> closed) {
+            return patches.openSink(header);
+        }
+
+        @Override
+        public boolean ended(CoordinatorEffect.End end) {
+            return false;
+        }
+    }
+
+    /** Delegates to the cache. */
+    private final class FetchedHandler implements KindHandler {
+        @Override
+        public TransferRunner createRunner(Start start) {
+            return fetches.get().run(start.parts(), start.core());
+        }
+
+        @Override
+        public void record(boolean isSource) {
+            wiring.history().started(header, isSource, Optional.empty());
+        }
+
+        @Override
+        public ContentSink openSink(CompletableFuture<Void> closed) {
+            return fetches.get().started(header, closed);
+        }
+
+        @Override
+        public void stateChanged(MemberState state) {
+            fetches.get().stateChanged(header, state);
+        }
+
+        /** The next download of the key resumes the partial copy, unless its content is wrong. */
+        @Override
+        public boolean ended(CoordinatorEffect.End end) {
+            fetches.get().ended(header, end);
+            return end.mayReturn() || !end.isWrongContent();
+        }
+    }
+}

@@ -1,0 +1,337 @@
+package dev.banyan.overlay.files.transfers;
+
+import dev.banyan.overlay.MemberProgress;
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.Savings;
+import dev.banyan.overlay.SendOptions;
+import dev.banyan.overlay.Subscription;
+import dev.banyan.overlay.Transfer;
+import dev.banyan.overlay.TransferProgress;
+import dev.banyan.overlay.TransferResult;
+import dev.banyan.overlay.base.threads.FeedSubscription;
+import dev.banyan.overlay.engine.bulk.coordinator.TransferOutcome;
+import dev.banyan.overlay.engine.bulk.transfer.HookRun;
+import dev.banyan.overlay.engine.bulk.transfer.MemberState;
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.engine.bulk.transfer.TransferSignature;
+import dev.banyan.overlay.files.release.Rollback;
+import dev.banyan.overlay.group.Callbacks;
+import dev.banyan.tree.protocol.NodeId;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.stream.javadsl.Source;
+import org.jspecify.annotations.Nullable;
+
+/** The source's handle of a transfer. Updated on the group's event loop; any thread may read it. */
+public final class OutgoingTransfer implements Transfer {
+    private static final Duration PROGRESS_EVERY = Duration.ofMillis(200);
+
+    private final TransferHeader header;
+    /** The size of the file, or the length of piped input so far. */
+    private final LongSupplier fileBytes;
+
+    private final TransferWiring wiring;
+    private final Set<NodeId> membersAhead;
+    private final long startedNanos;
+    private final CompletableFuture<TransferResult> result = new CompletableFuture<>();
+    private final CompletionStage<TransferResult> completion = Callbacks.handOver(result);
+    private final CompletableFuture<Void> retention = new CompletableFuture<>();
+    private volatile TransferProgress progress;
+    private volatile long bytesSent;
+    private volatile @Nullable TransferOutcome latest;
+    private volatile Optional<Rollback> rollback = Optional.empty();
+    /** This node's own state in a rollback. */
+    private MemberState ownState = new MemberState.Receiving(0);
+
+    private volatile List<String> notes = List.of();
+    private volatile List<String> unreachableNotes = List.of();
+    private volatile List<String> expected = List.of();
+    private volatile boolean allowsSkippedHooks;
+    private volatile Optional<String> skippedNote = Optional.empty();
+    private volatile Optional<TransferSignature> presigned = Optional.empty();
+    private volatile long endNanos = Long.MAX_VALUE;
+    private volatile String endReason = "";
+
+    public OutgoingTransfer(TransferHeader header, TransferWiring wiring) {
+        this(header, header::fileBytes, wiring);
+    }
+
+    /** @param fileBytes the length of piped input so far; any thread */
+    public OutgoingTransfer(TransferHeader header, LongSupplier fileBytes, TransferWiring wiring) {
+        this.header = header;
+        this.fileBytes = fileBytes;
+        this.wiring = wiring;
+        this.membersAhead = RelayOnlyMembers.ahead(header, wiring.members());
+        this.startedNanos = wiring.nowNanos();
+        this.progress = new TransferProgress(fileBytes.getAsLong(), 0, 0, 0, 0, 0, false);
+    }
+
+    /** See {@link RelayOnlyMembers#ahead}. */
+    Set<NodeId> membersAhead() {
+        return membersAhead;
+    }
+
+    /** Sets the action that starts to copy the content, as a base for later versions. It must not block. */
+    public void onRetention(Runnable action) {
+        var unused = retention.thenRun(action);
+    }
+
+    /** Runs the action of {@link #onRetention}, at most once. Any thread. */
+    public void retain() {
+        retention.complete(null);
+    }
+
+    public TransferHeader header() {
+        return header;
+    }
+
+    @Override
+    public String id() {
+        return header.id().toString();
+    }
+
+    @Override
+    public List<String> notes() {
+        return Stream.of(notes, unreachableNotes, skippedNote.stream().toList())
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    void note(List<String> sentences) {
+        notes = Stream.concat(notes.stream(), sentences.stream()).toList();
+    }
+
+    void noteUnreachable(List<String> sentences) {
+        unreachableNotes = sentences;
+    }
+
+    @Override
+    public Savings savings() {
+        TransferOutcome outcome = latest;
+        return outcome == null ? Savings.NONE : SavingsSum.of(header, outcome);
+    }
+
+    @Override
+    public TransferProgress progressNow() {
+        return progress;
+    }
+
+    @Override
+    public List<MemberProgress> unfinished(int atMost) {
+        TransferOutcome outcome = latest;
+        return outcome == null
+                ? List.of()
+                : outcome.unverified().stream()
+                        .filter(entry -> !entry.state().isFinal())
+                        .map(entry -> new MemberProgress(entry.node().name(), RecipientResults.verifiedBytes(entry)))
+                        .sorted(Comparator.comparingLong(MemberProgress::verifiedBytes)
+                                .thenComparing(MemberProgress::member))
+                        .limit(atMost)
+                        .toList();
+    }
+
+    @Override
+    public Duration elapsed() {
+        return Duration.ofNanos(Math.min(endNanos, wiring.nowNanos()) - startedNanos);
+    }
+
+    @Override
+    public Source<TransferProgress, NotUsed> progress() {
+        return Source.tick(Duration.ZERO, PROGRESS_EVERY, NotUsed.getInstance())
+                .mapMaterializedValue(cancellable -> NotUsed.getInstance())
+                .map(tick -> progress)
+                .statefulMapConcat(Changes::new)
+                .takeWhile(p -> !p.done(), true);
+    }
+
+    @Override
+    public Subscription onProgress(Consumer<? super TransferProgress> listener) {
+        return FeedSubscription.<TransferProgress>start(
+                "the progress of transfer " + id(), wake -> new ProgressFeed(this, PROGRESS_EVERY, wake), listener);
+    }
+
+    /** Drops consecutive duplicates. */
+    private static final class Changes
+            implements org.apache.pekko.japi.function.Function<TransferProgress, Iterable<TransferProgress>> {
+        private static final long serialVersionUID = 1;
+
+        @SuppressWarnings("serial")
+        private List<TransferProgress> last = List.of();
+
+        @Override
+        public Iterable<TransferProgress> apply(TransferProgress now) {
+            if (last.equals(List.of(now))) {
+                return List.of();
+            }
+            last = List.of(now);
+            return last;
+        }
+    }
+
+    @Override
+    public CompletionStage<TransferResult> completion() {
+        return completion;
+    }
+
+    @Override
+    public void limit(long bitsPerSecond) {
+        long limit = SendOptions.requireLimit(bitsPerSecond);
+        wiring.enqueue((coordinator, now) -> coordinator.limit(now, header.id(), limit));
+    }
+
+    @Override
+    public void cancel(String reason) {
+        wiring.enqueue((coordinator, now) -> coordinator.end(now, header.id(), reason));
+    }
+
+    /** Why the transfer ended; empty until then. */
+    String endReason() {
+        return endReason;
+    }
+
+    /** Whether nothing will change any more. */
+    boolean isDone() {
+        return result.isDone();
+    }
+
+    void sent(long bytes) {
+        bytesSent = Math.max(bytesSent, bytes);
+        TransferProgress p = progress;
+        progress = new TransferProgress(
+                fileBytes.getAsLong(),
+                p.members(),
+                p.verified(),
+                p.failed(),
+                p.verifiedBytes(),
+                bytesSent,
+                p.done(),
+                p.hooks());
+    }
+
+    /** Counts these members as recipients, although they are not in the group. Call before the transfer begins. */
+    void expect(List<String> unreachable) {
+        expected = unreachable;
+    }
+
+    /** Call before the transfer begins. */
+    void allowSkippedHooks() {
+        allowsSkippedHooks = true;
+    }
+
+    /** Call before the transfer begins. */
+    void isRollback(Rollback what) {
+        rollback = Optional.of(what);
+    }
+
+    /** Sends the signature of the content's original source instead of this node's. Call before the transfer begins. */
+    void presigned(TransferSignature signature) {
+        presigned = Optional.of(signature);
+    }
+
+    Optional<TransferSignature> presigned() {
+        return presigned;
+    }
+
+    /** Whether this is a rollback that applies to this node too. */
+    boolean includesSelf() {
+        return rollback.filter(Rollback::includesSelf).isPresent();
+    }
+
+    @Override
+    public Optional<String> rollbackVersion() {
+        return rollback.map(what -> what.plan().version().text());
+    }
+
+    /** This node's own part in a rollback has advanced. Returns the last results of the others, to be passed to {@link #update} again. */
+    synchronized Optional<TransferOutcome> ownState(MemberState state) {
+        ownState = state;
+        return Optional.ofNullable(latest);
+    }
+
+    /** The results as they count for the command that started the transfer. */
+    synchronized TransferOutcome counted(TransferOutcome others) {
+        TransferOutcome all = rollback.map(what -> what.results(others, ownState))
+                .orElse(others)
+                .expecting(expected);
+        return allowsSkippedHooks ? all.withoutSkippedHooks() : all;
+    }
+
+    private TransferOutcome ofRecipients(TransferOutcome others) {
+        TransferOutcome all = counted(others);
+        skippedNote = RelayOnlyMembers.note(header, membersAhead, all);
+        return RelayOnlyMembers.omit(header, membersAhead, all);
+    }
+
+    /** Applies new results of the recipients, unless the transfer is done. */
+    synchronized void update(TransferOutcome others) {
+        if (result.isDone()) {
+            return;
+        }
+        latest = others;
+        TransferOutcome outcome = ofRecipients(others);
+        progress = RecipientResults.progress(fileBytes.getAsLong(), outcome, bytesSent);
+        if (outcome.sourceFailure().isPresent()) {
+            fail(outcome.sourceFailure().get());
+        } else if (outcome.complete()) {
+            complete(outcome, "finished");
+        }
+    }
+
+    /** The transfer has ended. If only this node's own part in a rollback is left, that is still awaited. */
+    synchronized void ended(TransferOutcome outcome, String reason) {
+        if (result.isDone() || outcome.complete()) {
+            return;
+        }
+        TransferOutcome known = ofRecipients(outcome);
+        if (showsOnlySuccess(known)) {
+            // The root's roster has not arrived, so the recipients that lack the file cannot be named.
+            fail(reason);
+        } else {
+            progress = over(progress);
+            complete(known, reason);
+        }
+    }
+
+    private static boolean showsOnlySuccess(TransferOutcome outcome) {
+        return outcome.verifiedCount() > 0
+                && outcome.unverified().isEmpty()
+                && outcome.absent().isEmpty()
+                && outcome.hooks().values().stream().allMatch(HookRun::worked);
+    }
+
+    private static TransferProgress over(TransferProgress p) {
+        return new TransferProgress(
+                p.fileBytes(),
+                p.members(),
+                p.verified(),
+                p.failed(),
+                p.verifiedBytes(),
+                p.bytesSent(),
+                true,
+                p.hooks());
+    }
+
+    void fail(String reason) {
+        endNanos = wiring.nowNanos();
+        endReason = reason;
+        progress = over(progress);
+        result.completeExceptionally(
+                new OverlayException("sending " + header.fileName() + " (" + header.id() + ") failed: " + reason));
+    }
+
+    private void complete(TransferOutcome outcome, String reason) {
+        endNanos = wiring.nowNanos();
+        endReason = reason;
+        result.complete(new TransferResult(
+                id(), fileBytes.getAsLong(), elapsed(), bytesSent, RecipientResults.results(outcome, reason)));
+    }
+}

@@ -1,0 +1,85 @@
+package dev.banyan.overlay.files.transfers;
+
+import dev.banyan.overlay.engine.bulk.ContentSink;
+import dev.banyan.overlay.engine.bulk.PatchSupplier;
+import dev.banyan.overlay.engine.bulk.TransferRunner;
+import dev.banyan.overlay.engine.bulk.disk.SourceContent;
+import dev.banyan.overlay.engine.bulk.transfer.AccessRate;
+import dev.banyan.overlay.engine.bulk.transfer.MemberState;
+import dev.banyan.overlay.engine.bulk.transfer.TransferCore;
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.engine.bulk.transfer.TransferId;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/** Adds patches to the transfers of a session. On the group's event loop, except where noted. */
+public interface PatchHandler {
+    /** Starts the cache key of a transfer that carries a patch, and names the patch format. */
+    String KEY_PREFIX = "patch 1 ";
+
+    /** Offers patches for this node's transfers, before they are announced. Any thread; blocks, and never fails. */
+    interface Offers {
+        /** Offers nothing. */
+        Offers NONE = new Offers() {};
+
+        /** Whether this node retains a sent version of the name. */
+        default boolean hasSent(String name) {
+            return false;
+        }
+
+        /** Opens the newest retained version that was sent under this name or its family. The caller closes it. Blocks. */
+        default Optional<SourceContent> lastSent(String name) throws IOException {
+            return Optional.empty();
+        }
+
+        /** Offers patches for a file or a release, and retains it as a base if that can pay. The content stays open until its transfer ends. */
+        default void sending(OutgoingTransfer transfer, SourceContent content, long limitBitsPerSecond) {}
+
+        /** Offers patches for one of the stored versions of the directory {@code name}. */
+        default void supplying(TransferHeader header, SourceContent content, Path name) {}
+
+        /**
+         * Offers patches for downloaded content.
+         *
+         * @param bases the cache keys of its earlier versions
+         */
+        default void sharing(TransferHeader header, List<String> bases, long limitBitsPerSecond) {}
+
+        /** Withdraws the offer for a transfer that will not be announced. Does not block. */
+        default void withdraw(TransferId id) {}
+    }
+
+    /** Whether the transfer carries a patch. Any thread. */
+    static boolean carriesPatch(TransferHeader header) {
+        return header.kind()
+                .cacheKey()
+                .filter(key -> key.startsWith(KEY_PREFIX))
+                .isPresent();
+    }
+
+    /** A transfer was announced before this node joined the tree, so it has not heard the offer. */
+    void missedOffer(TransferHeader header);
+
+    /** Returns the supplier for a transfer that starts on this node. */
+    PatchSupplier supplier(TransferHeader header);
+
+    /** Returns the sink of a transfer that carries a patch. */
+    ContentSink openSink(TransferHeader header);
+
+    /** Creates the runner that receives a patch. */
+    TransferRunner receive(TransferRunner.Wiring parts, TransferCore core);
+
+    /** The rate limit of any transfer has changed. */
+    void limited(TransferId id, long bitsPerSecond);
+
+    /** This node has received a transfer at this rate. */
+    void measured(AccessRate rate);
+
+    /** The state of this node in any transfer has changed. */
+    void stateChanged(TransferHeader header, MemberState state);
+
+    /** Any transfer has ended, or was refused before its start. */
+    void ended(TransferId id);
+}

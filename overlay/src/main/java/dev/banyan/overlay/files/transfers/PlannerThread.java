@@ -1,0 +1,43 @@
+package dev.banyan.overlay.files.transfers;
+
+import dev.banyan.overlay.base.threads.LibraryThreads;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Computes stripe plans for all nodes of this JVM on one thread, which exits when idle. */
+final class PlannerThread {
+    private static final int IDLE_SECONDS = 1;
+    private static final ExecutorService THREAD = thread();
+
+    private PlannerThread() {}
+
+    /** The number of running transfers bounds the queue: each has at most one job at a time. */
+    private static ExecutorService thread() {
+        ThreadPoolExecutor thread = new ThreadPoolExecutor(
+                1,
+                1,
+                IDLE_SECONDS,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(),
+                LibraryThreads.factory("banyan-planner", true));
+        thread.allowCoreThreadTimeOut(true);
+        return LibraryThreads.drainedWithLastNode(thread);
+    }
+
+    /** Runs a job, and then calls {@code done} on the same thread with its exception, or null. */
+    static void run(Runnable job, Consumer<@Nullable RuntimeException> done) {
+        THREAD.execute(() -> {
+            RuntimeException fault = null;
+            try {
+                job.run();
+            } catch (RuntimeException e) {
+                fault = e;
+            }
+            done.accept(fault);
+        });
+    }
+}

@@ -1,0 +1,164 @@
+package dev.banyan.overlay.files.transfers;
+
+import dev.banyan.overlay.HookResult;
+import dev.banyan.overlay.MemberResult;
+import dev.banyan.overlay.TransferProgress;
+import dev.banyan.overlay.engine.bulk.coordinator.ResultEntry;
+import dev.banyan.overlay.engine.bulk.coordinator.TransferOutcome;
+import dev.banyan.overlay.engine.bulk.transfer.HookRun;
+import dev.banyan.overlay.engine.bulk.transfer.MemberState;
+import dev.banyan.tree.protocol.NodeId;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.stream.Stream;
+
+/** Converts a source's knowledge of its recipients to the types of the API. */
+final class RecipientResults {
+    private static final String ABSENT = "not a member of the group";
+
+    private RecipientResults() {}
+
+    static long verifiedBytes(ResultEntry entry) {
+        return entry.state() instanceof MemberState.Receiving receiving ? receiving.verifiedBytes() : 0;
+    }
+
+    /** The combined progress of all recipients. */
+    static TransferProgress progress(long fileBytes, TransferOutcome outcome, long bytesSent) {
+        long bytes = fileBytes * outcome.verifiedCount();
+        int failed = outcome.absent().size();
+        for (ResultEntry entry : outcome.unverified()) {
+            bytes += verifiedBytes(entry);
+            failed += entry.state().isFinal() ? 1 : 0;
+        }
+        // The sum includes failed members, and the subtree of a frozen relay until its link is closed.
+        bytes = Math.max(
+                bytes,
+                Math.min(
+                        outcome.summedBytes(),
+                        fileBytes * (outcome.membersCount() + outcome.absent().size() - failed)));
+        List<HookRun> hooks = List.copyOf(outcome.hooks().values());
+        int running = (int) hooks.stream().filter(run -> !run.over()).count();
+        int worked = (int) hooks.stream().filter(HookRun::worked).count();
+        return new TransferProgress(
+                fileBytes,
+                outcome.membersCount() + outcome.absent().size(),
+                outcome.verifiedCount(),
+                failed,
+                bytes,
+                bytesSent,
+                outcome.complete(),
+                new TransferProgress.Hooks(running, worked, hooks.size() - running - worked));
+    }
+
+    static HookResult hookResult(HookRun run) {
+        HookResult.State state = run.worked()
+                ? HookResult.State.WORKED
+                : run.over() ? HookResult.State.FAILED : HookResult.State.RUNNING;
+        return new HookResult(
+                state, run.exitCode() < 0 ? OptionalInt.empty() : OptionalInt.of(run.exitCode()), run.output());
+    }
+
+    private static Optional<HookResult> hook(TransferOutcome outcome, NodeId member) {
+        return Optional.ofNullable(outcome.hooks().get(member.name())).map(RecipientResults::hookResult);
+    }
+
+    /**
+     * The result of each recipient, ordered by name.
+     *
+     * @param end why the transfer ended, for recipients that had not finished
+     */
+    static List<MemberResult> results(TransferOutcome outcome, String end) {
+        List<MemberResult> results = new ArrayList<>();
+        outcome.verified()
+                .forEach(node -> results.add(new MemberResult(
+                        node.name(),
+                        MemberResult.Outcome.VERIFIED,
+                        "",
+                        hook(outcome, node),
+                        Stream.ofNullable(outcome.lackingBytes().get(node.name()))
+                                .mapToLong(Long::longValue)
+                                .findFirst())));
+        outcome.unverified().forEach(entry -> results.add(entry.state().accept(new Result(entry, end))));
+        outcome.absent().forEach(name -> results.add(new MemberResult(name, MemberResult.Outcome.GONE, ABSENT)));
+        results.sort(Comparator.comparing(MemberResult::member));
+        return results;
+    }
+
+    /**
+     * The status of each recipient, ordered by name.
+     *
+     * @param over whether the transfer has ended
+     * @param end why it ended
+     */
+    static List<RecipientStatus> stands(long fileBytes, TransferOutcome outcome, boolean over, String end) {
+        List<RecipientStatus> statuses = new ArrayList<>();
+        outcome.verified()
+                .forEach(node -> statuses.add(new RecipientStatus(
+                        node.name(), RecipientStatus.State.VERIFIED, fileBytes, "", hook(outcome, node))));
+        outcome.unverified().forEach(entry -> statuses.add(status(entry, over, end)));
+        outcome.absent()
+                .forEach(name -> statuses.add(new RecipientStatus(name, RecipientStatus.State.GONE, 0, ABSENT)));
+        statuses.sort(Comparator.comparing(RecipientStatus::member));
+        return statuses;
+    }
+
+    private static RecipientStatus status(ResultEntry entry, boolean over, String end) {
+        if (over || entry.state().isFinal()) {
+            MemberResult result = entry.state().accept(new Result(entry, end));
+            return new RecipientStatus(
+                    result.member(),
+                    RecipientStatus.State.valueOf(result.outcome().name()),
+                    verifiedBytes(entry),
+                    result.detail());
+        }
+        return new RecipientStatus(
+                entry.node().name(),
+                entry.state() instanceof MemberState.Waiting
+                        ? RecipientStatus.State.WAITING
+                        : RecipientStatus.State.RECEIVING,
+                verifiedBytes(entry),
+                "");
+    }
+
+    /** A recipient's result in a transfer that has ended. */
+    private record Result(ResultEntry entry, String end) implements MemberState.Visitor<MemberResult> {
+        private MemberResult as(MemberResult.Outcome outcome, String detail) {
+            return new MemberResult(entry.node().name(), outcome, detail);
+        }
+
+        @Override
+        public MemberResult waiting(MemberState.Waiting state) {
+            return as(MemberResult.Outcome.CANCELLED, "the transfer ended before it started on this member: " + end);
+        }
+
+        @Override
+        public MemberResult receiving(MemberState.Receiving state) {
+            return as(
+                    MemberResult.Outcome.CANCELLED,
+                    "the transfer ended after " + state.verifiedBytes() + " bytes: " + end);
+        }
+
+        @Override
+        public MemberResult verified(MemberState.Verified state) {
+            return as(MemberResult.Outcome.VERIFIED, "");
+        }
+
+        @Override
+        public MemberResult failed(MemberState.Failed state) {
+            return as(MemberResult.Outcome.FAILED, state.reason());
+        }
+
+        @Override
+        public MemberResult gone(MemberState.Gone state) {
+            return as(MemberResult.Outcome.GONE, "crashed or became unreachable");
+        }
+
+        @Override
+        public MemberResult left(MemberState.Left state) {
+            return as(MemberResult.Outcome.LEFT, "left the group");
+        }
+    }
+}

@@ -1,0 +1,37 @@
+package dev.banyan.overlay.files.transfers;
+
+import dev.banyan.overlay.HookResult;
+import java.util.Optional;
+
+/**
+ * The progress of one recipient of a transfer, as known to the source.
+ *
+ * @param verifiedBytes as last reported
+ * @param detail why the recipient did not get the file; empty if it has it or may still get it
+ * @param hook the result of its hook; empty if it runs none for the file
+ */
+public record RecipientStatus(
+        String member, State state, long verifiedBytes, String detail, Optional<HookResult> hook) {
+    /** A recipient without a hook. */
+    RecipientStatus(String member, State state, long verifiedBytes, String detail) {
+        this(member, state, verifiedBytes, detail, Optional.empty());
+    }
+
+    /** The state of a recipient. */
+    public enum State {
+        /** It has not reported on the transfer yet. */
+        WAITING,
+        /** It has a part of the file. */
+        RECEIVING,
+        /** It has the whole file, verified. */
+        VERIFIED,
+        /** It could not store the file. */
+        FAILED,
+        /** It crashed or became unreachable before it had the file. */
+        GONE,
+        /** It left the group before it had the file. */
+        LEFT,
+        /** The transfer was cancelled before it had the file. */
+        CANCELLED
+    }
+}

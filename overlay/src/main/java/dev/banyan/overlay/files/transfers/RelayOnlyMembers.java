@@ -1,0 +1,78 @@
+package dev.banyan.overlay.files.transfers;
+
+import dev.banyan.overlay.base.text.NameList;
+import dev.banyan.overlay.engine.bulk.coordinator.ResultEntry;
+import dev.banyan.overlay.engine.bulk.coordinator.TransferOutcome;
+import dev.banyan.overlay.engine.bulk.transfer.MemberState;
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.files.release.receive.ReceiveStorage;
+import dev.banyan.tree.protocol.NodeId;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/**
+ * Members without a receive directory, which are not recipients of a transfer to all members. They report a failure, which every release
+ * relays, and the source omits it. The failure counts if the member was selected, or if no other member could receive the transfer.
+ */
+final class RelayOnlyMembers {
+    private static final int LISTED_MAX = 20;
+
+    private RelayOnlyMembers() {}
+
+    /**
+     * Returns the current members that appear to have started after the transfer, because their clock is or was ahead. Call it before the
+     * transfer is announced.
+     */
+    static Set<NodeId> ahead(TransferHeader header, Supplier<List<NodeId>> members) {
+        if (!header.isForAll() || !header.stamp().isKnown()) {
+            return Set.of();
+        }
+        return members.get().stream()
+                .filter(member -> member.incarnation() > header.stamp().millis())
+                .collect(Collectors.toUnmodifiableSet());
+    }
+
+    /**
+     * Returns the results of the recipients alone.
+     *
+     * @param ahead the result of {@link #ahead}
+     */
+    static TransferOutcome omit(TransferHeader header, Set<NodeId> ahead, TransferOutcome outcome) {
+        return omitted(header, ahead, outcome).isEmpty()
+                ? outcome
+                : outcome.with(
+                        outcome.entries().stream()
+                                .filter(entry -> !isRelayOnly(header, ahead, entry))
+                                .toList(),
+                        true);
+    }
+
+    /** Returns a note that names the members that {@link #omit} removes; empty if there are none. */
+    static Optional<String> note(TransferHeader header, Set<NodeId> ahead, TransferOutcome outcome) {
+        return Optional.of(omitted(header, ahead, outcome))
+                .filter(names -> !names.isEmpty())
+                .map(names ->
+                        "skipped members without a receive directory: " + NameList.abbreviated(names, LISTED_MAX));
+    }
+
+    private static List<String> omitted(TransferHeader header, Set<NodeId> ahead, TransferOutcome outcome) {
+        List<String> names = outcome.unverified().stream()
+                .filter(entry -> isRelayOnly(header, ahead, entry))
+                .map(entry -> entry.node().name())
+                .toList();
+        return header.isForAll() && names.size() < outcome.membersCount() ? names : List.of();
+    }
+
+    /** A node that started after the transfer may have heard of it before its application could set a directory. */
+    private static boolean isRelayOnly(TransferHeader header, Set<NodeId> ahead, ResultEntry entry) {
+        boolean startedLater = header.stamp().isKnown()
+                && entry.node().incarnation() > header.stamp().millis()
+                && !ahead.contains(entry.node());
+        return !startedLater
+                && entry.state() instanceof MemberState.Failed failed
+                && failed.reason().startsWith(ReceiveStorage.NO_DIRECTORY_PREFIX);
+    }
+}

@@ -1,0 +1,47 @@
+package dev.banyan.overlay.files.transfers;
+
+import dev.banyan.overlay.Savings;
+import dev.banyan.overlay.engine.bulk.coordinator.TransferOutcome;
+import dev.banyan.overlay.engine.bulk.transfer.SavedBytes;
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** Sums the savings of recipients. */
+public final class SavingsSum {
+    /** Further reasons are counted together. */
+    private static final int REASONS_MAX = 16;
+
+    private SavingsSum() {}
+
+    /** Over the recipients that have the file. */
+    static Savings of(TransferHeader header, TransferOutcome outcome) {
+        if (!TransferEntry.hasContent(header)) {
+            return Savings.NONE;
+        }
+        return of(outcome.saved(), outcome.verifiedCount() - outcome.saved().size());
+    }
+
+    public static Savings of(Collection<SavedBytes> recipients, int unreported) {
+        Map<String, Integer> reasons = new TreeMap<>();
+        for (SavedBytes saved : recipients) {
+            String reason = saved.notPatched();
+            if (!reason.isEmpty()) {
+                reasons.merge(bounded(reason, reasons.keySet()), 1, Integer::sum);
+            }
+        }
+        return new Savings(
+                recipients.stream().mapToLong(SavedBytes::compression).sum(),
+                recipients.stream().mapToLong(SavedBytes::reuse).sum(),
+                recipients.stream().mapToLong(SavedBytes::patch).sum(),
+                reasons,
+                unreported);
+    }
+
+    /** The key under which to count a reason. */
+    static String bounded(String reason, Set<String> listed) {
+        return listed.size() < REASONS_MAX || listed.contains(reason) ? reason : "other reasons";
+    }
+}

@@ -1,0 +1,105 @@
+package dev.banyan.overlay.files.transfers;
+
+import dev.banyan.overlay.engine.bulk.plan.StripePlanner;
+import dev.banyan.overlay.engine.bulk.transfer.StripeSet;
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import dev.banyan.tree.config.Section;
+
+/**
+ * How a source divides its transfers into chunks and stripes.
+ *
+ * @param spool where piped input is buffered
+ * @param chunkBytesMax maximum chunk size; a power of two
+ * @param stripes maximum number of stripes
+ * @param fanOut maximum number of children in the group's tree
+ * @param retainedBytesMax disk space for the sent versions from which patches are made
+ */
+public record SendSettings(SpoolSettings spool, int chunkBytesMax, int stripes, int fanOut, long retainedBytesMax) {
+    /** Target number of chunks of a delta transfer, unless that would make them smaller than the minimum. */
+    private static final int DELTA_CHUNKS_MAX = 16_384;
+
+    /** The least chunk size of a small group on a LAN. A fresh node needs a quarter less CPU time than with 64 KiB. */
+    private static final int LAN_CHUNK_BYTES_MIN = 256 * 1024;
+
+    /** Twice this size would save a little more CPU time, but double the memory that every recipient needs. */
+    private static final int LAN_CHUNK_BYTES_MAX = 2 << 20;
+
+    /** With these bounds, four stripes have two levels, and filling them takes at most 5 % of the transfer. */
+    private static final int LAN_CHUNKS_MIN = 160;
+
+    /** Filling the stripes with such chunks takes about 20 ms at 1 Gbit/s, which a smaller file does not regain. */
+    private static final int LAN_FILE_BYTES_MIN = 8 << 20;
+
+    /** From this size, fine chunks take seconds more on a fast LAN if the content is new, and save only milliseconds if it is not. */
+    private static final int LAN_DELTA_FILE_BYTES_MIN = 160 << 20;
+
+    private static final int LAN_RECIPIENTS_MAX = 20;
+
+    /** A chunk of this size occupies a link of 100 Mbit/s for 84 ms. */
+    private static final int CHUNK_BYTES_MAX = 1 << 20;
+
+    /** The smallest file that has several stripes. Smaller files follow the group's tree, which needs no plan. */
+    private static final long STRIPED_BYTES_MIN = 1024 * 1024;
+
+    /** Reads {@code banyan.bulk}. */
+    public static SendSettings from(Section bulk, int fanOut) {
+        return new SendSettings(
+                SpoolSettings.from(bulk.section("spool")),
+                CHUNK_BYTES_MAX,
+                // With more stripes a lost member interrupts a smaller share, and each chunk takes more hops.
+                bulk.intBetween(1, StripeSet.COUNT_MAX, "stripes", 4),
+                fanOut,
+                bulk.bytesBetween(0, TransferHeader.FILE_BYTES_MAX, "retain-sent", 4L << 30));
+    }
+
+    /**
+     * The stripes of a transfer to all members. A small file has one, because it arrives sooner than a plan would. A larger one is striped even
+     * without recipients, so that members that join later download it from each other instead of from the source.
+     */
+    int stripesFor(long fileBytes, int recipients) {
+        return fileBytes < STRIPED_BYTES_MIN ? 1 : StripePlanner.stripesFor(Math.max(2, recipients), stripes);
+    }
+
+    /** The stripes of a transfer to selected members, which follows a plan however small it is. */
+    public int stripesForSome(long fileBytes, int recipients) {
+        long chunks = 1 + fileBytes / TransferHeader.CHUNK_BYTES_MIN;
+        return (int) Math.min(chunks, StripePlanner.stripesFor(recipients, stripes));
+    }
+
+    /** A chunk size that is small enough to pipeline through a tree and large enough to have little overhead. */
+    public int preferredChunkBytes(long fileBytes, int stripes) {
+        return powerOfTwo(pipelinedBytes(fileBytes, stripes), chunkBytesMax);
+    }
+
+    private long pipelinedBytes(long fileBytes, int stripes) {
+        // depth x fan-out x chunk <= file / 10, for four levels. A quarter of that with stripes, which together take
+        // only as long as one copy.
+        return fileBytes / (stripes == 1 ? 10L * 4 * Math.max(1, fanOut) : 40L * 4 * stripes);
+    }
+
+    private static int powerOfTwo(long bytes, int bytesMax) {
+        return (int) Long.highestOneBit(Math.max(TransferHeader.CHUNK_BYTES_MIN, Math.min(bytesMax, bytes)));
+    }
+
+    /**
+     * The chunk size on a fast LAN, where the CPU time per chunk limits a transfer sooner than pipelining does. On unequal links, these chunks would
+     * cost up to a third more time.
+     */
+    int preferredChunkBytesOnLan(long fileBytes, int stripes, int recipients) {
+        boolean isShallow = recipients <= (stripes > 1 ? LAN_RECIPIENTS_MAX : 1) && fileBytes >= LAN_FILE_BYTES_MIN;
+        long shallow = Math.max(fileBytes / LAN_CHUNKS_MIN, LAN_CHUNK_BYTES_MIN);
+        return powerOfTwo(Math.max(isShallow ? shallow : 0, pipelinedBytes(fileBytes, stripes)), LAN_CHUNK_BYTES_MAX);
+    }
+
+    /**
+     * The chunk size for recipients that may have a previous version. Each change costs a whole chunk, so chunks are small; but small chunks cost
+     * CPU, 1.6 times as much for a file of 1 GB.
+     */
+    int preferredChunkBytesAgain(long fileBytes, int stripes, boolean onFastLan) {
+        long least = onFastLan && fileBytes >= LAN_DELTA_FILE_BYTES_MIN
+                ? LAN_CHUNK_BYTES_MIN
+                : TransferHeader.CHUNK_BYTES_MIN;
+        long fine = Math.max(least, Long.highestOneBit(fileBytes / DELTA_CHUNKS_MAX) * 2);
+        return (int) Math.min(fine, preferredChunkBytes(fileBytes, stripes));
+    }
+}

@@ -1,0 +1,319 @@
+package dev.banyan.overlay.files.transfers;
+
+import com.fasterxml.jackson.databind.util.ClassUtil;
+import dev.banyan.overlay.Await;
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.base.platform.Scratch;
+import dev.banyan.overlay.base.storage.Claim;
+import dev.banyan.overlay.base.storage.DiskBudget;
+import dev.banyan.overlay.base.storage.NoSpaceException;
+import dev.banyan.overlay.engine.bulk.disk.ScratchFile;
+import dev.banyan.overlay.engine.bulk.disk.SourceFile;
+import dev.banyan.overlay.engine.bulk.disk.StreamedFile;
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.group.membership.ControlSystem;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.ThreadPerTaskExecutor;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import org.apache.pekko.stream.ActorAttributes;
+import org.apache.pekko.stream.Attributes;
+import org.apache.pekko.stream.KillSwitches;
+import org.apache.pekko.stream.SharedKillSwitch;
+import org.apache.pekko.stream.StreamLimitReachedException;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Buffers piped input in a file, so that members can request chunks again. The transfer starts with the first complete chunk; shorter
+ * input is sent as an ordinary file. The file is unlinked, so it disappears however the process ends.
+ */
+final class Spool {
+    /**
+     * The transfer starts after this many bytes. Smaller chunks would suit slow input, and add overhead to long input.
+     * The size must not depend on the speed of the input, or a repeated send could not resume.
+     */
+    private static final int CHUNK_BYTES = 256 * 1024;
+
+    private static final long TRANSFER_BYTES_MAX = (long) TransferHeader.CHUNKS_MAX * TransferHeader.CHUNK_BYTES_MAX;
+
+    private static final int READ_BYTES = 64 * 1024;
+
+    /** Input is gathered up to these limits, because only large writes bypass the page cache. */
+    private static final int WRITE_BYTES = 2 << 20;
+
+    private static final Executor AFTER_WRITE_DELAY = CompletableFuture.delayedExecutor(
+            250, TimeUnit.MILLISECONDS, new ThreadPerTaskExecutor(new DefaultThreadFactory("banyan-spool", true)));
+    private static final ByteString FLUSH = ByteString.emptyByteString();
+
+    /** How long a transfer that has closed its file may take to report why. */
+    private static final Duration FAILURE_TIMEOUT = Duration.ofSeconds(30);
+
+    private final SpoolSettings settings;
+    private final long bytesMax;
+    private final int chunkBytes;
+    private final DiskBudget budget;
+
+    /** Starts transfers; called on any thread, which it may block. */
+    interface Sender {
+        /** The first chunk is complete, and the input has not ended. */
+        OutgoingTransfer begin(StreamedFile stream);
+
+        /** The input has ended within the first chunk. */
+        OutgoingTransfer begin(SourceFile whole);
+    }
+
+    /** @param chunkBytesMax largest chunk that this node sends */
+    Spool(SpoolSettings settings, int chunkBytesMax, DiskBudget budget) {
+        this.budget = budget;
+        this.settings = settings;
+        this.bytesMax = Math.min(settings.bytesMax(), TRANSFER_BYTES_MAX);
+        this.chunkBytes = TransferHeader.chunkBytesFor(bytesMax, Math.min(CHUNK_BYTES, chunkBytesMax));
+    }
+
+    /** The maximum length of the input. */
+    long bytesMax() {
+        return bytesMax;
+    }
+
+    int chunkBytes() {
+        return chunkBytes;
+    }
+
+    /**
+     * Consumes the input as fast as the disk allows.
+     *
+     * @param name for messages
+     * @param system runs the stream
+     * @return completes at the end of the input, or fails with an {@link OverlayException}
+     */
+    CompletionStage<OutgoingTransfer> take(
+            String name, Source<ByteString, ?> content, ControlSystem system, Sender sender) {
+        Upload upload;
+        try {
+            upload = new Upload(name, sender);
+        } catch (OverlayException e) {
+            return CompletableFuture.failedStage(e);
+        }
+        return content.limitWeighted(bytesMax, bytes -> (long) bytes.size())
+                .concatLazy(Source.single(FLUSH))
+                .via(upload.ending.flow())
+                .runWith(
+                        Sink.<Upload, ByteString>fold(upload, Upload::write)
+                                .withAttributes(ActorAttributes.dispatcher(
+                                                ActorAttributes.IODispatcher().dispatcher())
+                                        .and(Attributes.inputBuffer(4, 4))),
+                        system.system())
+                .handle((written, failure) ->
+                        failure == null ? CompletableFuture.completedStage(upload.end()) : upload.fail(failure))
+                .thenCompose(sent -> sent);
+    }
+
+    /**
+     * Like {@link #take(String, Source, ControlSystem, Sender)}, but reads on this thread.
+     *
+     * @throws OverlayException if the input or its transfer fails
+     */
+    OutgoingTransfer take(String name, InputStream content, Sender sender) {
+        Upload upload = new Upload(name, sender);
+        try {
+            byte[] buffer = new byte[READ_BYTES];
+            long total = 0;
+            for (int count = content.read(buffer); count >= 0 && !upload.isOver(); count = content.read(buffer)) {
+                total += count;
+                if (total > bytesMax) {
+                    throw new StreamLimitReachedException(bytesMax);
+                }
+                upload.write(ByteString.fromArrayUnsafe(buffer, 0, count));
+            }
+            upload.write(FLUSH);
+        } catch (Throwable e) {
+            return Await.result(upload.fail(e), FAILURE_TIMEOUT);
+        }
+        return upload.end();
+    }
+
+    /**
+     * Creates an empty file that only this user can read.
+     *
+     * @param name of the transfer, for messages
+     * @throws OverlayException if it cannot be created
+     */
+    FileChannel file(String name) {
+        return create(name, 0).channel();
+    }
+
+    private ScratchFile create(String name, long directBytesMax) {
+        try {
+            return ScratchFile.create(directory(), ".spool", directBytesMax);
+        } catch (IOException e) {
+            throw cannot(name, "cannot create a spool file (banyan.bulk.spool.directory): " + e, e);
+        }
+    }
+
+    private Path directory() {
+        return settings.directory().orElseGet(Scratch::directory);
+    }
+
+    /** One stream, from its first byte to its end. Thread-safe, because a timer writes while the input pauses. */
+    private final class Upload {
+        private final String name;
+        private final StreamedFile file;
+        private final Sender sender;
+        private final Claim room;
+        /** Ends the stream when its transfer has ended. */
+        private final SharedKillSwitch ending;
+
+        /** Reused, because parts that wait would survive young collections and fill the old generation. */
+        private final ByteBuf gathered = Unpooled.buffer();
+
+        private boolean isTimerSet;
+        private @Nullable Exception timerFailure;
+        private @Nullable OutgoingTransfer transfer;
+        /** Why no transfer could begin. */
+        private @Nullable OverlayException refusal;
+
+        Upload(String name, Sender sender) {
+            this.name = name;
+            this.file = new StreamedFile(Path.of(name), create(name, bytesMax), chunkBytes);
+            this.sender = sender;
+            this.ending = KillSwitches.shared(name);
+            this.room = budget.claim(directory().resolve(UUID.randomUUID().toString()), "the spool of " + name);
+        }
+
+        /** Gathers a part. An empty one writes what has been gathered. */
+        synchronized Upload write(ByteString part) throws Exception {
+            if (timerFailure != null) {
+                throw timerFailure;
+            }
+            for (ByteBuffer bytes : part.getByteBuffers()) {
+                while (bytes.hasRemaining()) {
+                    int length = Math.min(bytes.remaining(), WRITE_BYTES - gathered.readableBytes());
+                    gathered.writeBytes(bytes.slice(bytes.position(), length));
+                    bytes.position(bytes.position() + length);
+                    if (gathered.readableBytes() == WRITE_BYTES) {
+                        flush();
+                    }
+                }
+            }
+            if (part.isEmpty() && gathered.isReadable()) {
+                flush();
+            } else if (gathered.isReadable() && !isTimerSet) {
+                isTimerSet = true;
+                AFTER_WRITE_DELAY.execute(this::timerFired);
+            }
+            return this;
+        }
+
+        private synchronized void timerFired() {
+            isTimerSet = false;
+            try {
+                write(FLUSH);
+            } catch (Exception e) {
+                timerFailure = e;
+                ending.abort(e);
+            }
+        }
+
+        private void flush() throws IOException {
+            room.write(gathered.readableBytes());
+            file.append(gathered.nioBuffer());
+            gathered.clear();
+            if (transfer == null && file.hasChunk()) {
+                OutgoingTransfer begun = begin();
+                transfer = begun;
+                begun.completion().whenComplete((result, failure) -> ending.shutdown());
+            }
+        }
+
+        /** Whether the transfer has ended, so that further input is useless. */
+        synchronized boolean isOver() {
+            return transfer != null && transfer.isDone();
+        }
+
+        private OutgoingTransfer begin() {
+            try {
+                return sender.begin(file);
+            } catch (OverlayException e) {
+                refusal = e;
+                throw e;
+            }
+        }
+
+        synchronized OutgoingTransfer end() {
+            gathered.clear();
+            room.close();
+            OutgoingTransfer begun = transfer;
+            if (begun == null) {
+                return sender.begin(file.whole());
+            }
+            if (begun.isDone()) {
+                throw endedBefore(begun, null);
+            }
+            file.end();
+            return begun;
+        }
+
+        private OverlayException endedBefore(OutgoingTransfer begun, @Nullable Throwable failure) {
+            return cannot(name, "the transfer ended before the end of the input: " + begun.endReason(), failure);
+        }
+
+        /** Returns a stage that fails with the exception for the sender. */
+        synchronized CompletionStage<OutgoingTransfer> fail(Throwable failure) {
+            gathered.clear();
+            room.close();
+            OutgoingTransfer begun = transfer;
+            String reason = reason(failure);
+            if (begun == null) {
+                close(failure);
+                return CompletableFuture.failedStage(refusal != null ? refusal : cannot(name, reason, failure));
+            }
+            // Asked first: the failure itself ends the transfer, on another thread and maybe at once.
+            boolean transferRan = file.isOpen() && !begun.isDone();
+            file.fail(reason);
+            if (transferRan) {
+                return CompletableFuture.failedStage(cannot(name, reason, failure));
+            }
+            // A transfer closes its file shortly before it reports why it has ended.
+            return begun.completion().handle((result, ended) -> {
+                throw endedBefore(begun, failure);
+            });
+        }
+
+        private void close(Throwable failure) {
+            try {
+                file.close();
+            } catch (IOException e) {
+                failure.addSuppressed(e);
+            }
+        }
+    }
+
+    private String reason(Throwable failure) {
+        Throwable root = ClassUtil.getRootCause(failure);
+        if (!(root instanceof StreamLimitReachedException)) {
+            return "the input failed: "
+                    + (root instanceof OverlayException || root instanceof NoSpaceException ? root.getMessage() : root);
+        }
+        return bytesMax == settings.bytesMax()
+                ? "the input exceeds " + bytesMax + " bytes (banyan.bulk.spool.limit)"
+                : "the input exceeds " + bytesMax + " bytes, the maximum size of a transfer; split it";
+    }
+
+    private static OverlayException cannot(String name, String why, @Nullable Throwable cause) {
+        return new OverlayException("cannot send " + name + ": " + why, cause);
+    }
+}

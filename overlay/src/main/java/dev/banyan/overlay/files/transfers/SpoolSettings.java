@@ -1,0 +1,20 @@
+package dev.banyan.overlay.files.transfers;
+
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import dev.banyan.tree.config.Section;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/**
+ * Where piped input is buffered while it is sent, {@code banyan.bulk.spool}.
+ *
+ * @param directory empty for the temporary directory of the JVM
+ * @param bytesMax the maximum size of one transfer
+ */
+public record SpoolSettings(Optional<Path> directory, long bytesMax) {
+    /** Reads the section {@code banyan.bulk.spool}. */
+    public static SpoolSettings from(Section section) {
+        return new SpoolSettings(
+                section.optionalPath("directory"), section.bytesBetween(1, TransferHeader.FILE_BYTES_MAX, "limit"));
+    }
+}

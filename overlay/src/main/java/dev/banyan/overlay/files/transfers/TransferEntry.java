@@ -1,0 +1,204 @@
+package dev.banyan.overlay.files.transfers;
+
+import dev.banyan.overlay.Savings;
+import dev.banyan.overlay.TransferStatus;
+import dev.banyan.overlay.TransferStatus.Outcome;
+import dev.banyan.overlay.TransferStatus.State;
+import dev.banyan.overlay.engine.bulk.TransferSnapshot;
+import dev.banyan.overlay.engine.bulk.coordinator.TransferOutcome;
+import dev.banyan.overlay.engine.bulk.transfer.HookRun;
+import dev.banyan.overlay.engine.bulk.transfer.SavedBytes;
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.ToLongFunction;
+
+/**
+ * The status of one transfer; immutable.
+ *
+ * @param directory where the file is stored; empty on the source and on a node that only relays
+ * @param ended the outcome on this node, unless it follows from the recipients' results
+ * @param snapshot the runner's latest; empty before the first
+ * @param results the recipients' results, on the source; empty before the first
+ * @param hook the result of this node's hook; empty if none runs for the file
+ */
+record TransferEntry(
+        TransferHeader header,
+        boolean source,
+        Optional<Path> directory,
+        State state,
+        String detail,
+        Optional<Outcome> ended,
+        Optional<TransferSnapshot> snapshot,
+        Optional<TransferOutcome> results,
+        long limitBitsPerSecond,
+        Optional<HookRun> hook) {
+    static TransferEntry begun(TransferHeader header, boolean source, Optional<Path> directory) {
+        return new TransferEntry(
+                header,
+                source,
+                directory,
+                source ? State.SENDING : State.RECEIVING,
+                "",
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                0,
+                Optional.empty());
+    }
+
+    TransferEntry with(TransferSnapshot newest) {
+        return new TransferEntry(
+                header,
+                source,
+                directory,
+                state,
+                detail,
+                ended,
+                Optional.of(newest),
+                results,
+                limitBitsPerSecond,
+                hook);
+    }
+
+    TransferEntry with(TransferOutcome newest) {
+        return new TransferEntry(
+                header,
+                source,
+                directory,
+                state,
+                detail,
+                ended,
+                snapshot,
+                Optional.of(newest),
+                limitBitsPerSecond,
+                hook);
+    }
+
+    TransferEntry with(HookRun newest) {
+        return new TransferEntry(
+                header,
+                source,
+                directory,
+                state,
+                detail,
+                ended,
+                snapshot,
+                results,
+                limitBitsPerSecond,
+                Optional.of(newest));
+    }
+
+    TransferEntry withLimit(long bitsPerSecond) {
+        return new TransferEntry(
+                header, source, directory, state, detail, ended, snapshot, results, bitsPerSecond, hook);
+    }
+
+    /** This node has the whole file or, as the source, the results of all recipients. */
+    TransferEntry completed() {
+        Optional<Outcome> here = source ? Optional.empty() : Optional.of(Outcome.COMPLETE);
+        return in(State.COMPLETE, "", here);
+    }
+
+    /** This node cannot read or store the file. */
+    TransferEntry failed(String reason) {
+        return in(State.FAILED, reason, Optional.of(Outcome.FAILED));
+    }
+
+    /** The transfer is no longer on offer. */
+    TransferEntry over(String reason) {
+        return switch (state) {
+            case SENDING, RECEIVING -> in(State.ENDED, reason, Optional.of(Outcome.CANCELLED));
+            case COMPLETE, FAILED, ENDED -> in(State.ENDED, detail, ended);
+        };
+    }
+
+    private TransferEntry in(State newState, String newDetail, Optional<Outcome> newEnd) {
+        return new TransferEntry(
+                header, source, directory, newState, newDetail, newEnd, snapshot, results, limitBitsPerSecond, hook);
+    }
+
+    boolean isOver() {
+        return state == State.ENDED;
+    }
+
+    /** The outcome, once it is known. */
+    Optional<Outcome> outcome() {
+        boolean counted = ended.isEmpty() && (state == State.COMPLETE || isOver());
+        return counted ? results.map(this::counted) : ended;
+    }
+
+    /** A member that joined late and is still receiving has not failed. */
+    private Outcome counted(TransferOutcome known) {
+        boolean missing = !known.absent().isEmpty()
+                || known.unverified().stream()
+                        .anyMatch(entry -> isOver() || entry.state().isFinal());
+        if (missing) {
+            return Outcome.PARTIAL;
+        }
+        return known.verifiedCount() == 0 ? Outcome.NOBODY : Outcome.COMPLETE;
+    }
+
+    /** The status of each recipient; empty unless this node is the source. */
+    List<RecipientStatus> recipients() {
+        return results.map(known ->
+                        RecipientResults.stands(fileBytes(), known, isOver(), detail.isEmpty() ? "finished" : detail))
+                .orElse(List.of());
+    }
+
+    /** This node's savings; empty on the source, and if the transfer has no content. */
+    Optional<SavedBytes> saved() {
+        return source || !hasContent(header)
+                ? Optional.empty()
+                : Optional.of(snapshot.map(TransferSnapshot::saved).orElse(SavedBytes.NONE));
+    }
+
+    static boolean hasContent(TransferHeader header) {
+        return header.kind().sendsChunks() && header.fileBytes() > 0;
+    }
+
+    /** Those of all recipients on the source, and otherwise those of this node. */
+    Savings savings() {
+        return results.map(known -> SavingsSum.of(header, known))
+                .orElseGet(() -> SavingsSum.of(saved().stream().toList(), 0));
+    }
+
+    TransferStatus status() {
+        boolean whole = source || ended.equals(Optional.of(Outcome.COMPLETE));
+        long sent = counter(TransferSnapshot::sentBytes);
+        return new TransferStatus(
+                header.id().toString(),
+                header.id().source(),
+                header.fileName(),
+                fileBytes(),
+                whole ? fileBytes() : counter(TransferSnapshot::verifiedBytes),
+                counter(TransferSnapshot::resumedBytes),
+                state,
+                counter(s -> s.stats().receivedBytes()),
+                counter(s -> s.stats().duplicateBytes()),
+                counter(s -> s.stats().rejectedChunks()),
+                sent,
+                limitBitsPerSecond,
+                (int) counter(TransferSnapshot::links),
+                snapshot.map(TransferSnapshot::longestGap).orElse(Duration.ZERO),
+                detail,
+                outcome(),
+                results.map(known -> RecipientResults.progress(fileBytes(), known, sent)),
+                header.kind().isDirectory(),
+                !isOver()
+                        && !header.kind().announcesLength()
+                        && snapshot.map(TransferSnapshot::growing).orElse(true),
+                hook.map(RecipientResults::hookResult));
+    }
+
+    /** The size of the file or, for piped input, its known length so far. */
+    long fileBytes() {
+        return header.kind().announcesLength() ? header.fileBytes() : counter(TransferSnapshot::fileBytes);
+    }
+
+    long counter(ToLongFunction<TransferSnapshot> counter) {
+        return snapshot.map(counter::applyAsLong).orElse(0L);
+    }
+}

@@ -1,0 +1,160 @@
+package dev.banyan.overlay.files.transfers;
+
+import dev.banyan.overlay.base.BufferPools;
+import dev.banyan.overlay.base.storage.DiskBudget;
+import dev.banyan.overlay.engine.bulk.BulkSettings;
+import dev.banyan.overlay.engine.bulk.HotBudget;
+import dev.banyan.overlay.engine.bulk.TransferListener;
+import dev.banyan.overlay.engine.bulk.TransferRunner;
+import dev.banyan.overlay.engine.bulk.disk.ChunkFile;
+import dev.banyan.overlay.engine.bulk.disk.DirectoryStore;
+import dev.banyan.overlay.engine.bulk.disk.DiskPool;
+import dev.banyan.overlay.engine.bulk.disk.FileOpener;
+import dev.banyan.overlay.engine.bulk.disk.PartialCopyCleaner;
+import dev.banyan.overlay.engine.bulk.disk.StoreException;
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.net.link.LinkService;
+import dev.banyan.overlay.net.link.pacing.Pacer;
+import io.netty.channel.EventLoop;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Creates transfer runners from the resources that all groups of a node share, and tracks them until they have closed. Any thread. */
+public final class TransferFactory {
+    private static final Logger LOG = LoggerFactory.getLogger(TransferFactory.class);
+
+    /** A transfer that has not released all its resources. */
+    private record Running(TransferRunner runner, CompletableFuture<Void> closed) {}
+
+    private final LinkService links;
+    private final DiskPool disk;
+    private final HotBudget hot;
+    private final BulkSettings settings;
+    private final Pacer sourceLimit;
+    private final Pacer crossSiteLimit;
+    private final PartialCopyCleaner cleaner;
+    private final DiskBudget budget;
+    private final LongSupplier nanoClock;
+    private final SmallFiles smallFiles;
+    private final Set<Running> running = ConcurrentHashMap.newKeySet();
+
+    /**
+     * @param links assigns an event loop to each transfer
+     * @param sourceLimit limits the total rate of the transfers whose source is this node
+     * @param crossSiteLimit limits the total rate to other sites
+     */
+    public TransferFactory(
+            LinkService links,
+            DiskPool disk,
+            BulkSettings settings,
+            Pacer sourceLimit,
+            Pacer crossSiteLimit,
+            LongSupplier nanoClock,
+            DiskBudget budget) {
+        this.budget = budget;
+        this.links = links;
+        this.disk = disk;
+        this.hot = new HotBudget(settings.hotBytes());
+        this.settings = settings;
+        this.sourceLimit = sourceLimit;
+        this.crossSiteLimit = crossSiteLimit;
+        this.cleaner = new PartialCopyCleaner(settings.resumeKeep(), InstantSource.system());
+        this.nanoClock = nanoClock;
+        this.smallFiles = new SmallFiles(nanoClock);
+    }
+
+    /**
+     * Starts a transfer on an event loop of its own.
+     *
+     * @param closed the listener completes it in {@link TransferListener#ended}
+     */
+    TransferRunner start(
+            TransferListener listener,
+            DirectoryStore directories,
+            CompletableFuture<Void> closed,
+            Function<TransferRunner.Wiring, TransferRunner> create) {
+        EventLoop loop = links.nextLoop();
+        TransferRunner runner = create.apply(new TransferRunner.Wiring(
+                loop,
+                disk,
+                hot,
+                settings,
+                nanoClock,
+                links.pacer(loop, 0),
+                sourceLimit,
+                BufferPools.FILES,
+                FileOpener.SYSTEM,
+                cleaner,
+                budget,
+                directories,
+                listener));
+        Running entry = new Running(runner, closed);
+        running.add(entry);
+        var unused = closed.thenRun(() -> running.remove(entry));
+        return runner;
+    }
+
+    /** The current {@code banyan.bulk.source-limit}; 0 for no limit. */
+    public long sourceLimitBitsPerSecond() {
+        return sourceLimit.rate();
+    }
+
+    /** Whether this node has no limit on its sending, and its uplink is not known to be slow. */
+    boolean sendsFast() {
+        return sourceLimit.rate() == 0 && links.upLimitBitsPerSecond() == 0 && smallFiles.isLanFast();
+    }
+
+    SmallFiles smallFiles() {
+        return smallFiles;
+    }
+
+    DiskBudget budget() {
+        return budget;
+    }
+
+    Pacer crossSiteLimit() {
+        return crossSiteLimit;
+    }
+
+    /** Completes when the transfers of the same file that are ending have closed their partial copies, so that a new one can resume them. */
+    public CompletableFuture<Void> predecessorsClosed(TransferHeader header) {
+        return CompletableFuture.allOf(running.stream()
+                .filter(entry ->
+                        entry.runner().isEnding() && entry.runner().header().isOfSameFile(header))
+                .map(Running::closed)
+                .toArray(CompletableFuture<?>[]::new));
+    }
+
+    /**
+     * Stops all transfers after a simulated crash of the node, once its sockets are closed. Partial copies stay on disk.
+     *
+     * @return completes when all transfers have released their resources
+     */
+    public CompletableFuture<Void> abandonAll() {
+        List<Running> all = List.copyOf(running);
+        all.forEach(entry -> entry.runner().suspend("the node has crashed"));
+        return CompletableFuture.allOf(all.stream().map(Running::closed).toArray(CompletableFuture<?>[]::new));
+    }
+
+    /** Closes, on the disk pool, a file that will not be sent. */
+    public void abandon(ChunkFile file) {
+        boolean accepted = disk.offer(() -> {
+            try {
+                file.close();
+            } catch (StoreException e) {
+                LOG.warn("cannot close a file that was not sent: {}", e.getMessage());
+            }
+        });
+        if (!accepted) {
+            LOG.warn(
+                    "cannot close a file that was not sent: the disk queue is full; it stays open until the node stops");
+        }
+    }
+}

@@ -1,0 +1,355 @@
+package dev.banyan.overlay.files.transfers;
+
+import dev.banyan.overlay.ReceivedFile;
+import dev.banyan.overlay.Savings;
+import dev.banyan.overlay.Subscription;
+import dev.banyan.overlay.TransferStatus;
+import dev.banyan.overlay.TransferTracer;
+import dev.banyan.overlay.engine.bulk.TransferSnapshot;
+import dev.banyan.overlay.engine.bulk.coordinator.TransferOutcome;
+import dev.banyan.overlay.engine.bulk.transfer.MemberState;
+import dev.banyan.overlay.engine.bulk.transfer.SavedBytes;
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.engine.bulk.transfer.TransferId;
+import dev.banyan.overlay.group.GroupSettings;
+import dev.banyan.overlay.group.events.EventHub;
+import dev.banyan.tree.protocol.NodeId;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.stream.javadsl.Source;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The status of a group's running and recent transfers on this node. It outlives the group's sessions. Any thread. */
+public final class TransferHistory {
+    private static final Logger LOG = LoggerFactory.getLogger(TransferHistory.class);
+    private static final String NOT_RESUMED =
+            "an internal error interrupted it on this node, and no member offered it afterwards";
+
+    private final int endedMax;
+    private final Map<TransferId, TransferEntry> entries = new LinkedHashMap<>();
+    /** Incoming transfers that an internal error has interrupted and that have not resumed. */
+    private final Set<TransferId> interrupted = new LinkedHashSet<>();
+
+    /** See {@link RelayOnlyMembers#ahead}; only for listed transfers. */
+    private final Map<TransferId, Set<NodeId>> membersAhead = new LinkedHashMap<>();
+
+    /** Running downloads of unknown length; at most one for each download thread. */
+    private final Map<TransferId, Supplier<TransferStatus>> unannounced = new LinkedHashMap<>();
+
+    /** The transfers of which this node is only an extra relay, oldest first; at most {@link #endedMax}. They are not listed. */
+    private final Map<TransferId, Optional<TransferSnapshot>> relayed = new LinkedHashMap<>();
+
+    private final OutcomeCounter outcomes = new OutcomeCounter();
+    private final TransferActivity activity;
+    private final TransferTraces traces;
+    private final EventHub<ReceivedFile> received;
+    private final List<Consumer<ReceivedFile>> fileListeners = new CopyOnWriteArrayList<>();
+    private final List<Consumer<TransferStatus>> endListeners = new CopyOnWriteArrayList<>();
+
+    /** @param nanoClock monotonic time */
+    public TransferHistory(String self, String group, GroupSettings settings, LongSupplier nanoClock) {
+        this.activity = new TransferActivity(nanoClock);
+        this.traces = new TransferTraces(self, group);
+        this.endedMax = settings.directory().endedMax();
+        this.received = new EventHub<>(
+                settings.eventBuffer(),
+                null,
+                n -> LOG.warn("a consumer of the received files of group {} is too slow and has missed {}", group, n));
+    }
+
+    TransferTraces traces() {
+        return traces;
+    }
+
+    /** Traces the transfers that start from now on. */
+    public void traceWith(TransferTracer tracer) {
+        traces.use(tracer);
+    }
+
+    /** See {@link dev.banyan.overlay.Group#received}. */
+    public Source<ReceivedFile, NotUsed> received() {
+        return received.source();
+    }
+
+    /** See {@link dev.banyan.overlay.Group#onReceived}. */
+    public Subscription listen(String group, Consumer<? super ReceivedFile> listener) {
+        return received.listen("the received files of group " + group, listener);
+    }
+
+    /** Adds a listener for each verified file that differs from the previous one of its name. It is called on any thread and must not block. */
+    public void onReceived(Consumer<ReceivedFile> listener) {
+        fileListeners.add(listener);
+    }
+
+    /** Adds a listener for each transfer whose outcome on this node becomes known. It is called on any thread and must not block. */
+    public void onTransferEnd(Consumer<TransferStatus> listener) {
+        endListeners.add(listener);
+    }
+
+    /** See {@link dev.banyan.overlay.Group#transfers}. */
+    public synchronized List<TransferStatus> transfers() {
+        return Stream.concat(
+                        entries.values().stream().map(TransferEntry::status),
+                        unannounced.values().stream().map(Supplier::get))
+                .toList();
+    }
+
+    /** Returns how many members have received cached content from this node; empty unless it is the source of a listed transfer of that content. */
+    public synchronized OptionalInt deliveriesOf(NodeId self, String cacheKey) {
+        return entries.values().stream()
+                .filter(entry -> entry.header().source().equals(self)
+                        && entry.header().kind().cacheKey().equals(Optional.of(cacheKey)))
+                .mapToInt(entry ->
+                        entry.results().map(TransferOutcome::verifiedCount).orElse(0))
+                .reduce(Integer::sum);
+    }
+
+    /** Lists a download that has no transfer yet, until {@link #unlist}. The supplier must not block. */
+    public synchronized void list(TransferId id, Supplier<TransferStatus> status) {
+        unannounced.put(id, status);
+    }
+
+    /** Removes a download that {@link #list} added. */
+    public synchronized void unlist(TransferId id) {
+        unannounced.remove(id);
+    }
+
+    /** Empty if the transfer is not listed here. */
+    public synchronized Optional<TransferStatus> transfer(TransferId id) {
+        return Optional.ofNullable(entries.get(id))
+                .map(TransferEntry::status)
+                .or(() -> Optional.ofNullable(unannounced.get(id)).map(Supplier::get));
+    }
+
+    /** The status of each recipient; empty unless this node is the source. */
+    public synchronized List<RecipientStatus> recipients(TransferId id) {
+        return Optional.ofNullable(entries.get(id))
+                .map(TransferEntry::recipients)
+                .orElse(List.of());
+    }
+
+    /** The payload that this node has received of a transfer, by the name of the sender; empty unless it lists or has relayed the transfer. */
+    public synchronized SortedMap<String, TransferSnapshot.Received> receivedByPeer(TransferId id) {
+        SortedMap<String, TransferSnapshot.Received> received = new TreeMap<>();
+        snapshotOf(id)
+                .ifPresent(snapshot -> snapshot.receivedPerPeer()
+                        .forEach((peer, bytes) -> received.merge(peer.name(), bytes, TransferSnapshot.Received::plus)));
+        return received;
+    }
+
+    /** The payload of a transfer that this node has sent to members in other sites; empty unless it lists or has relayed the transfer. */
+    public synchronized Map<NodeId, TransferSnapshot.Exported> exportedByPeer(TransferId id) {
+        return snapshotOf(id).map(TransferSnapshot::exportedPerPeer).orElse(Map.of());
+    }
+
+    private Optional<TransferSnapshot> snapshotOf(TransferId id) {
+        return Optional.ofNullable(entries.get(id))
+                .flatMap(TransferEntry::snapshot)
+                .or(() -> relayed.getOrDefault(id, Optional.empty()));
+    }
+
+    /** See {@link dev.banyan.overlay.Group#savings}. */
+    public synchronized Optional<Savings> savings(TransferId id) {
+        return Optional.ofNullable(entries.get(id)).map(TransferEntry::savings);
+    }
+
+    /** This node's savings as a recipient. */
+    synchronized Optional<SavedBytes> saved(TransferId id) {
+        return Optional.ofNullable(entries.get(id)).flatMap(TransferEntry::saved);
+    }
+
+    /** This node's savings in the last transfer of this name; empty if no such transfer is listed. */
+    public synchronized Optional<SavedBytes> lastSaved(String fileName) {
+        return entries.values().stream()
+                .filter(entry -> entry.header().fileName().equals(fileName)
+                        && entry.ended().equals(Optional.of(TransferStatus.Outcome.COMPLETE)))
+                .flatMap(entry -> entry.saved().stream())
+                .reduce((earlier, later) -> later);
+    }
+
+    /** The outcomes of transfers since this node joined the group. */
+    public synchronized OutcomeCounter.Counts outcomeCounts() {
+        return outcomes.counts();
+    }
+
+    /** The progress of the running transfers, and the counters of all. */
+    public synchronized TransferActivity.Metrics activity() {
+        return activity.metrics();
+    }
+
+    /** A transfer has started or restarted on this node. */
+    synchronized void started(TransferHeader header, boolean source, Optional<Path> directory) {
+        interrupted.remove(header.id());
+        TransferEntry known = entries.get(header.id());
+        if (known != null && known.source() && !source) {
+            // This node was its source before an internal error, and now only relays it.
+            return;
+        }
+        entries.put(header.id(), TransferEntry.begun(header, source, directory));
+        activity.begun(header.id());
+        forgetEnded();
+    }
+
+    /** This node has become an extra relay of a transfer. Only its traffic is recorded. */
+    synchronized void relayStarted(TransferId id) {
+        relayed.putIfAbsent(id, Optional.empty());
+        if (relayed.size() > endedMax) {
+            relayed.remove(relayed.keySet().iterator().next());
+        }
+    }
+
+    private void forgetEnded() {
+        long ended = entries.values().stream().filter(TransferEntry::isOver).count();
+        var oldestFirst = entries.values().iterator();
+        while (ended > endedMax && oldestFirst.hasNext()) {
+            if (oldestFirst.next().isOver()) {
+                oldestFirst.remove();
+                ended--;
+            }
+        }
+        membersAhead.keySet().retainAll(entries.keySet());
+    }
+
+    synchronized void snapshot(TransferId id, TransferSnapshot snapshot) {
+        // A periodic snapshot may arrive after a later recount.
+        change(
+                id,
+                entry -> snapshot.sentBytes() < entry.counter(TransferSnapshot::sentBytes)
+                        ? entry
+                        : entry.with(snapshot));
+        relayed.replace(id, Optional.of(snapshot));
+        traces.advanced(id, snapshot);
+    }
+
+    synchronized void limited(TransferId id, long bitsPerSecond) {
+        change(id, entry -> entry.withLimit(bitsPerSecond));
+    }
+
+    /** @param unchanged whether this node had the content under that name before */
+    synchronized void stateChanged(TransferId id, MemberState state, boolean unchanged) {
+        TransferEntry entry = entries.get(id);
+        if (state instanceof MemberState.Verified verified) {
+            // The hook may end after the transfer.
+            verified.hook().ifPresent(run -> change(id, same -> same.with(run)));
+        }
+        if (entry == null || entry.isOver()) {
+            return;
+        }
+        if (state instanceof MemberState.Failed failed) {
+            change(id, same -> same.failed(failed.reason()));
+        } else if (state instanceof MemberState.Verified && !entry.source()) {
+            change(id, TransferEntry::completed);
+            if (entry.state() != TransferStatus.State.COMPLETE) {
+                entry.directory().ifPresent(directory -> arrived(entry, directory, unchanged));
+            }
+        }
+    }
+
+    /** The file was received earlier and has been modified since, so the application is not notified again. */
+    synchronized void receivedEarlier(TransferId id) {
+        change(id, entry -> entry.isOver() ? entry : entry.completed());
+    }
+
+    /** Records new results, and keeps the members that are {@link RelayOnlyMembers#ahead} for later ones. */
+    synchronized void results(TransferId id, Set<NodeId> ahead, TransferOutcome known) {
+        if (!ahead.isEmpty() && entries.containsKey(id)) {
+            membersAhead.put(id, ahead);
+        }
+        results(id, known);
+    }
+
+    /** Records new results of the recipients of a transfer of this node. */
+    synchronized void results(TransferId id, TransferOutcome known) {
+        activity.heard(id);
+        Set<NodeId> ahead = membersAhead.getOrDefault(id, Set.of());
+        change(id, entry -> {
+            TransferEntry next = entry.with(RelayOnlyMembers.omit(entry.header(), ahead, known));
+            return known.complete() && entry.state() == TransferStatus.State.SENDING
+                    ? known.sourceFailure().map(next::failed).orElseGet(next::completed)
+                    : next;
+        });
+    }
+
+    synchronized void ended(TransferId id, String reason) {
+        change(id, entry -> entry.over(reason));
+    }
+
+    /**
+     * An internal error has ended the session, and with it this node's outgoing transfers. Incoming ones may resume in the next session.
+     * Those that an earlier error interrupted and that have not resumed end now, so that they do not accumulate.
+     *
+     * @param reason why the outgoing transfers end
+     */
+    public synchronized void interrupted(String reason) {
+        interruptionOver();
+        for (TransferEntry entry : List.copyOf(entries.values())) {
+            if (entry.source()) {
+                ended(entry.header().id(), reason);
+            } else if (!entry.isOver()) {
+                interrupted.add(entry.header().id());
+            }
+        }
+    }
+
+    /** Ends the interrupted transfers that have not resumed. */
+    public synchronized void interruptionOver() {
+        List.copyOf(interrupted).forEach(id -> ended(id, NOT_RESUMED));
+        interrupted.clear();
+    }
+
+    private void change(TransferId id, UnaryOperator<TransferEntry> how) {
+        TransferEntry before = entries.get(id);
+        if (before == null) {
+            return;
+        }
+        TransferEntry after = how.apply(before);
+        entries.put(id, after);
+        activity.changed(before, after);
+        if (before.outcome().isEmpty() && after.outcome().isPresent()) {
+            outcomes.count(after.source(), after.outcome().get());
+            TransferStatus status = after.status();
+            traces.ended(id, status);
+            endListeners.forEach(listener -> listener.accept(status));
+        }
+        if (after.isOver()) {
+            traces.forget(id);
+        }
+    }
+
+    private void arrived(TransferEntry entry, Path directory, boolean unchanged) {
+        TransferHeader header = entry.header();
+        ReceivedFile file = new ReceivedFile(
+                header.id().toString(),
+                header.id().source(),
+                directory.resolve(header.fileName()),
+                entry.fileBytes(),
+                header.kind().isDirectory());
+        received.publish(file);
+        if (!unchanged) {
+            fileListeners.forEach(listener -> listener.accept(file));
+        }
+    }
+
+    public void close() {
+        synchronized (this) {
+            entries.forEach((id, entry) -> traces.ended(id, entry.status()));
+        }
+        received.close();
+    }
+}

@@ -1,0 +1,78 @@
+package dev.banyan.overlay.files.transfers;
+
+import dev.banyan.overlay.engine.bulk.coordinator.TransferCoordinator;
+import dev.banyan.overlay.engine.bulk.transfer.FileMetadata;
+import dev.banyan.overlay.engine.bulk.transfer.OriginFetch;
+import dev.banyan.overlay.engine.bulk.transfer.RecipientSet;
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.engine.bulk.transfer.TransferId;
+import dev.banyan.overlay.engine.bulk.transfer.TransferKind;
+import dev.banyan.overlay.files.signing.SourcePolicy;
+import dev.banyan.overlay.group.GroupContext;
+import dev.banyan.tree.protocol.NodeId;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+
+/**
+ * The collaborators of the transfers of one session. Any thread.
+ *
+ * @param numbers numbers the node's transfers
+ * @param members returns the members that this node knows
+ */
+public record TransferWiring(
+        GroupContext group,
+        TransferFactory factory,
+        SendSettings settings,
+        AtomicLong numbers,
+        TransferHistory history,
+        SourcePolicy sources,
+        Supplier<List<NodeId>> members) {
+
+    /** This node. */
+    public NodeId self() {
+        return group.host().self();
+    }
+
+    /** Monotonic time. */
+    public long nowNanos() {
+        return group.host().nanoClock().getAsLong();
+    }
+
+    /** The ID for a new transfer of this node. */
+    public TransferId nextId() {
+        return new TransferId(self().name(), self().incarnation(), numbers.incrementAndGet());
+    }
+
+    /**
+     * Returns the header of a new shared download or patch of this node.
+     *
+     * @param concurrentCount the number of such transfers that overlap in time; at least 1
+     */
+    public TransferHeader downloadHeader(
+            String name, long bytes, int concurrentCount, RecipientSet recipients, OriginFetch fetch) {
+        int stripes = settings.stripesForSome(bytes, settings.stripes());
+        int chunkBytes =
+                TransferHeader.chunkBytesFor(bytes, settings.preferredChunkBytes(bytes * concurrentCount, stripes));
+        return new TransferHeader(
+                nextId(),
+                self(),
+                name,
+                bytes,
+                FileMetadata.UNKNOWN,
+                chunkBytes,
+                stripes,
+                recipients,
+                new TransferKind.Fetched(fetch));
+    }
+
+    /** Passes a call to the transfer coordinator. On the group's event loop. */
+    public void tell(TransferCoordinator.Call call) {
+        group.tell((core, now) -> core.transfer(now, call));
+    }
+
+    /** Passes an application's command to the transfer coordinator; see {@link GroupContext#enqueue}. */
+    public void enqueue(TransferCoordinator.Call call) {
+        group.enqueue(() -> tell(call));
+    }
+}

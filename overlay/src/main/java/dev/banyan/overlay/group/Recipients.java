@@ -1,0 +1,92 @@
+package dev.banyan.overlay.group;
+
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.Selector;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+
+/** Resolves names, labels and a selector to member names. Only names travel, so nodes of every version agree on who is meant. */
+public final class Recipients {
+    private Recipients() {}
+
+    /**
+     * The members that have one of the names or labels, and that match the selector if there is one.
+     *
+     * @param receivers names and labels, perhaps {@link Selector#restrict restricted}
+     * @param labels by member, of the live members whose labels are known
+     * @return empty, which means all members, only if {@code receivers} is empty
+     * @throws OverlayException if no member has one of the labels, or none matches the selector
+     */
+    public static List<String> resolve(List<String> receivers, SortedMap<String, Map<String, String>> labels) {
+        List<String> listed = Selector.namesAndLabels(receivers);
+        Set<String> names = new LinkedHashSet<>();
+        for (String entry : listed) {
+            names.addAll(entry.indexOf('=') < 0 ? List.of(entry) : having(entry, labels));
+        }
+        Optional<Selector> selector = Selector.in(receivers);
+        if (selector.isEmpty()) {
+            return List.copyOf(names);
+        }
+        List<String> matching = labels.entrySet().stream()
+                .filter(member -> listed.isEmpty() || names.contains(member.getKey()))
+                .filter(member -> selector.get().matches(member.getValue()))
+                .map(Map.Entry::getKey)
+                .toList();
+        if (matching.isEmpty()) {
+            throw new OverlayException("no member matches " + describe(receivers)
+                    + "; 'banyan member list' lists the labels (banyan.labels)");
+        }
+        return matching;
+    }
+
+    /**
+     * Whether the receivers would select a member that is not in the group.
+     *
+     * @param labels its last labels; if they are unknown, it may match any label and selector
+     */
+    public static boolean maySelect(List<String> receivers, String member, Optional<Map<String, String>> labels) {
+        List<String> listed = Selector.namesAndLabels(receivers);
+        boolean isListed = listed.isEmpty()
+                || listed.contains(member)
+                || listed.stream()
+                        .filter(entry -> entry.contains("="))
+                        .anyMatch(
+                                label -> labels.map(known -> has(known, label)).orElse(true));
+        return isListed
+                && Selector.in(receivers)
+                        .flatMap(selector -> labels.map(selector::matches))
+                        .orElse(true);
+    }
+
+    private static boolean has(Map<String, String> labels, String label) {
+        int end = label.indexOf('=');
+        return label.substring(end + 1).equals(labels.get(label.substring(0, end)));
+    }
+
+    /** For messages, as in {@code stage=test among web-1,role=db}. */
+    public static String describe(List<String> receivers) {
+        String listed = String.join(",", Selector.namesAndLabels(receivers));
+        return Selector.in(receivers)
+                .map(selector -> selector + (listed.isEmpty() ? "" : " among " + listed))
+                .orElse(listed);
+    }
+
+    private static List<String> having(String label, SortedMap<String, Map<String, String>> labels) {
+        String name = label.substring(0, label.indexOf('='));
+        List<String> members = labels.entrySet().stream()
+                .filter(member -> has(member.getValue(), label))
+                .map(Map.Entry::getKey)
+                .toList();
+        if (members.isEmpty()) {
+            throw new OverlayException("no member has the label " + label + " (banyan.labels); "
+                    + (name.endsWith("!")
+                            ? "to exclude members, use --where " + label
+                            : "'banyan member list' lists the labels"));
+        }
+        return members;
+    }
+}

@@ -1,0 +1,161 @@
+package dev.banyan.overlay.group.enrol;
+
+import dev.banyan.overlay.base.digest.FieldReader;
+import dev.banyan.overlay.base.digest.FieldWriter;
+import dev.banyan.overlay.net.security.Certificates;
+import dev.banyan.overlay.net.security.Signer;
+import dev.banyan.tree.config.Names;
+import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
+import java.security.KeyPair;
+import java.security.PrivateKey;
+import java.security.PublicKey;
+import java.security.cert.X509Certificate;
+import java.security.interfaces.ECPublicKey;
+import java.security.spec.X509EncodedKeySpec;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+
+/**
+ * A request to the issuer. It is signed with the node's key, which proves that the sender has that key.
+ *
+ * @param issuerKeyId binds the signature to one issuer
+ * @param tokenId empty unless the purpose is {@link Purpose#JOIN}
+ * @param secret the token's, followed by its {@linkplain JoinToken#proof proof} if it has one
+ * @param chain the node's current certificates; empty for {@link Purpose#JOIN}
+ */
+public record EnrolRequest(
+        Purpose purpose,
+        String issuerKeyId,
+        String name,
+        PublicKey key,
+        String tokenId,
+        String secret,
+        List<X509Certificate> chain,
+        Declaration declaration) {
+    private static final String TAG = "banyan enrolment 1";
+    private static final int CHAIN_MAX = 8;
+
+    /** The names are part of the wire format. */
+    public enum Purpose {
+        /** Obtain a first certificate with a token. */
+        JOIN,
+        /** Obtain a new certificate for the next key if the request has one, and otherwise for the same key. */
+        RENEW,
+        /** Only update the declaration. */
+        DECLARE
+    }
+
+    /**
+     * A decoded request whose signatures have not been verified yet, because that is the expensive step.
+     *
+     * @param nextKey the key that replaces the node's; it has signed the request too
+     */
+    public record Received(EnrolRequest request, Optional<PublicKey> nextKey, BooleanSupplier isSigned) {
+        /** Whether the sender claims to have the key with this ID. */
+        public boolean hasKey(String keyId) {
+            return Stream.concat(Stream.of(request.key()), nextKey.stream())
+                    .map(Certificates::keyId)
+                    .anyMatch(keyId::equals);
+        }
+    }
+
+    public EnrolRequest {
+        chain = List.copyOf(chain);
+        if (!Names.NODE.matcher(name).matches() || chain.isEmpty() != (purpose == Purpose.JOIN)) {
+            throw new IllegalArgumentException(
+                    "a request needs a valid node name, and either a token or a certificate");
+        }
+    }
+
+    /** A request for a first certificate. */
+    public static EnrolRequest join(JoinToken token, String name, PublicKey key, Declaration declaration) {
+        return new EnrolRequest(
+                Purpose.JOIN,
+                token.issuer().keyId(),
+                name,
+                key,
+                token.id(),
+                token.credential(),
+                List.of(),
+                declaration);
+    }
+
+    /** A request of a node that has a certificate. */
+    public static EnrolRequest of(
+            Purpose purpose, String issuerKeyId, String name, Signer node, Declaration declaration) {
+        return new EnrolRequest(
+                purpose, issuerKeyId, name, node.certificate().getPublicKey(), "", "", node.chain(), declaration);
+    }
+
+    /** Signs and encodes the request. */
+    public byte[] encode(PrivateKey signer) {
+        return encode(signer, Optional.empty());
+    }
+
+    /** Signs and encodes the request of a node that may be replacing its key. Earlier releases ignore the fields of the next key. */
+    public byte[] encode(PrivateKey signer, Optional<KeyPair> next) {
+        FieldWriter fields = declaration.write(new FieldWriter()
+                .text(TAG)
+                .text(purpose.name())
+                .text(issuerKeyId)
+                .text(name)
+                .list(chain, (out, one) -> out.bytes(Certificates.encode(one)))
+                .bytes(key.getEncoded())
+                .text(tokenId)
+                .text(secret));
+        next.ifPresent(keys -> fields.bytes(keys.getPublic().getEncoded()));
+        byte[] statement = fields.toBytes();
+        FieldWriter signed = new FieldWriter().bytes(statement).bytes(Signer.sign(signer, statement));
+        next.ifPresent(keys -> signed.bytes(Signer.sign(keys.getPrivate(), statement)));
+        return signed.toBytes();
+    }
+
+    /** Parses untrusted bytes, or throws {@link IllegalArgumentException}. */
+    public static Received decode(byte[] bytes) {
+        FieldReader outer = new FieldReader(bytes);
+        byte[] statement = outer.bytes();
+        byte[] signature = outer.bytes();
+        FieldReader in = new FieldReader(statement);
+        if (!in.text().equals(TAG)) {
+            throw new IllegalArgumentException("unknown request format");
+        }
+        Purpose purpose = Purpose.valueOf(in.text());
+        String issuerKeyId = in.text();
+        String name = in.text();
+        List<X509Certificate> chain = in.list(CHAIN_MAX, one -> Certificates.decode(one.bytes()));
+        byte[] encodedKey = in.bytes();
+        PublicKey key = chain.isEmpty() ? p256(encodedKey) : chain.get(0).getPublicKey();
+        EnrolRequest request =
+                new EnrolRequest(purpose, issuerKeyId, name, key, in.text(), in.text(), chain, Declaration.read(in));
+        if (!in.hasMore()) {
+            return new Received(request, Optional.empty(), () -> Signer.verifies(key, statement, signature));
+        }
+        PublicKey next = p256(in.bytes());
+        byte[] nextSignature = outer.bytes();
+        return new Received(
+                request,
+                Optional.of(next),
+                () -> Signer.verifies(key, statement, signature) && Signer.verifies(next, statement, nextSignature));
+    }
+
+    private static PublicKey p256(byte[] encoded) {
+        try {
+            if (KeyFactory.getInstance("EC").generatePublic(new X509EncodedKeySpec(encoded)) instanceof ECPublicKey key
+                    && key.getParams().getOrder().bitLength() == 256) {
+                return key;
+            }
+        } catch (GeneralSecurityException | RuntimeException e) {
+            throw new IllegalArgumentException("malformed public key", e);
+        }
+        throw new IllegalArgumentException("the key is not on the curve P-256");
+    }
+
+    /** Omits the secret. */
+    @Override
+    public String toString() {
+        return purpose + " of " + name;
+    }
+}

@@ -1,0 +1,310 @@
+package dev.banyan.overlay.group.enrol;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigValue;
+import com.typesafe.config.ConfigValueFactory;
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.net.link.Hosts;
+import dev.banyan.overlay.net.link.ListenSettings;
+import dev.banyan.overlay.net.proxy.ProxySettings;
+import dev.banyan.overlay.net.security.ForeignAuthority;
+import dev.banyan.overlay.net.security.PemFile;
+import dev.banyan.overlay.net.security.SecretFiles;
+import dev.banyan.overlay.net.security.SecuritySettings;
+import dev.banyan.tree.config.Names;
+import dev.banyan.tree.config.Section;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Completes a node's configuration from the identity in its state directory, and obtains that identity with a token at the first start. */
+public final class Enrolment {
+    private static final Logger LOG = LoggerFactory.getLogger(Enrolment.class);
+    private static final String ROOT = "banyan";
+    private static final String ORIGIN = "chosen when the node joined";
+
+    /** A certificate must still be valid when TLS starts, which can take this long on a busy machine. */
+    public static final Duration START_TIME = Duration.ofSeconds(10);
+
+    private Enrolment() {}
+
+    /**
+     * Enrols the node if it has a token and no certificate, and renews an expired certificate. Blocks for up to {@code banyan.join.timeout}.
+     *
+     * @return the result of {@link #complete}
+     * @throws OverlayException if no valid certificate can be obtained
+     */
+    public static Config prepare(Config config, Map<String, String> environment) {
+        Section banyan = Section.at(config, ROOT);
+        JoinSettings join = new JoinSettings(banyan.section("join"), environment);
+        if (isPending(config, environment)) {
+            enrol(config, join);
+        }
+        requireJoined(config);
+        Config completed = complete(config);
+        Section node = Section.at(completed, ROOT);
+        Optional<SecuritySettings.Files> files =
+                SecuritySettings.from(node.section("security")).credentials();
+        Optional<IdentityDirectory> identity = identity(node);
+        if (files.isPresent()
+                && identity.isPresent()
+                && expiresWithin(START_TIME, files.get().certificate())) {
+            renew(node, identity.get(), files.get(), join);
+            // A token may have named a new address of the issuer.
+            return complete(config);
+        }
+        return completed;
+    }
+
+    /**
+     * Returns a warning if the configured token is not from the issuer of the stored identity. A CA rotation keeps the issuer's key. The
+     * node may still start, because the token can be the outdated one, for example after another issuer has adopted the CA.
+     */
+    public static Optional<String> foreignToken(Config config, Map<String, String> environment) {
+        Section banyan = Section.at(config, ROOT);
+        JoinSettings join = new JoinSettings(banyan.section("join"), environment);
+        IdentityDirectory identity =
+                identity(banyan).filter(IdentityDirectory::exists).orElse(null);
+        if (identity == null || !join.hasToken()) {
+            return Optional.empty();
+        }
+        try {
+            JoinToken token = join.token();
+            return identity.issuer()
+                    .filter(known -> !known.keyId().equals(token.issuer().keyId()))
+                    .map(known ->
+                            "its join " + token + " is from another issuer than its stored identity, which it keeps;"
+                                    + " if the cluster was set up again, " + ForeignAuthority.remedy(identity.path())
+                                    + "; otherwise remove the token from the configuration");
+        } catch (IOException | ConfigException e) {
+            // A node that has joined does not depend on its token, and renewal reports an unreadable identity.
+            return Optional.empty();
+        }
+    }
+
+    /** For a node without a token: throws a {@link com.typesafe.config.ConfigException} if it has been reset, or its join has failed. */
+    public static void requireJoined(Config config) {
+        Section banyan = Section.at(config, ROOT);
+        if (banyan.optionalText("name").isEmpty()
+                && identity(banyan)
+                        .filter(identity -> Files.exists(identity.path()) && !identity.exists())
+                        .isPresent()) {
+            throw banyan.bad(
+                    "name",
+                    "is empty, because this machine has no identity; run 'banyan join', or set " + JoinToken.VARIABLE);
+        }
+    }
+
+    /** Whether the node has a token, and has yet to obtain its certificate with it. */
+    public static boolean isPending(Config config, Map<String, String> environment) {
+        Section banyan = Section.at(config, ROOT);
+        return !hasOwnCertificate(banyan)
+                && new JoinSettings(banyan.section("join"), environment).hasToken()
+                && identity(banyan).filter(IdentityDirectory::exists).isEmpty();
+    }
+
+    /** Replaces the defaults with the values of the stored identity, if there is one and no certificate is configured, and updates its addresses. Contacts no other node. */
+    public static Config complete(Config config) {
+        Section banyan = Section.at(config, ROOT);
+        IdentityDirectory identity =
+                identity(banyan).filter(IdentityDirectory::exists).orElse(null);
+        if (identity == null) {
+            return config;
+        }
+        Optional<Path> certificate = banyan.section("security").optionalPath("certificate");
+        if (certificate.isPresent()
+                && !(certificate.get().equals(identity.files().certificate()) && identity.hasEnrolment())) {
+            return config;
+        }
+        try {
+            Config routed = withProxy(config, identity);
+            return CurrentAddresses.apply(
+                    closedByDefault(certificate.isPresent() ? routed : withIdentity(routed, identity)),
+                    identity,
+                    peers -> LocalMachine.routedAddress(peers, route(Section.at(routed, ROOT))));
+        } catch (IOException e) {
+            throw banyan.unavailable("state-directory", String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Anyone with a token can become a member, so an enrolled node without deployers grants nothing to other members. */
+    private static Config closedByDefault(Config config) {
+        Section banyan = Section.at(config, ROOT);
+        return banyan.has("deploy.from") || !banyan.texts("receive.hook-from").isEmpty()
+                ? config
+                : config.withValue(ROOT + ".deploy.from", ConfigValueFactory.fromAnyRef(List.of(), ORIGIN));
+    }
+
+    private static Config withProxy(Config config, IdentityDirectory identity) throws IOException {
+        Section link = Section.at(config, ROOT).section("link");
+        if (ProxySettings.isConfigured(link)) {
+            return config;
+        }
+        ProxySettings recorded = identity.proxy(link.texts("no-proxy", List.of()));
+        return recorded.proxy()
+                .map(proxy -> config.withValue(
+                                ROOT + ".link.proxy", ConfigValueFactory.fromAnyRef(proxy.secretUrl(), ORIGIN))
+                        .withValue(
+                                ROOT + ".link.no-proxy",
+                                ConfigValueFactory.fromAnyRef(recorded.noProxy().patterns(), ORIGIN)))
+                .orElse(config);
+    }
+
+    private static ProxySettings route(Section banyan) {
+        return ProxySettings.from(banyan.section("link"));
+    }
+
+    private static Config withIdentity(Config config, IdentityDirectory identity) throws IOException {
+        Config enrolment = identity.enrolment();
+        Config completed = withDefaults(
+                withHosts(config, enrolment.getStringList("edge-seeds")),
+                enrolment.root().unwrapped());
+        List<String> deployers = identity.deployers(Section.at(config, ROOT));
+        if (!deployers.isEmpty()) {
+            completed = completed.withValue(ROOT + ".deploy.from", ConfigValueFactory.fromAnyRef(deployers, ORIGIN));
+        }
+        SecuritySettings.Files files = identity.files();
+        return withDefaults(
+                completed,
+                Map.of(
+                        "security.certificate", files.certificate().toString(),
+                        "security.key", files.key().toString(),
+                        "security.trusted", files.trusted().toString()));
+    }
+
+    private static boolean hasOwnCertificate(Section banyan) {
+        return banyan.section("security").optionalPath("certificate").isPresent();
+    }
+
+    private static Optional<IdentityDirectory> identity(Section banyan) {
+        return banyan.optionalPath("state-directory").map(IdentityDirectory::in);
+    }
+
+    /** Chosen at each start, because the address of a container changes. */
+    private static Config withHosts(Config config, List<String> peers) {
+        String address = LocalMachine.addressToward(peers, route(Section.at(config, ROOT)));
+        Map<String, Object> hosts = new TreeMap<>();
+        for (String channel : List.of("link", "control")) {
+            Section section = Section.at(config, ROOT).section(channel);
+            String advertised = section.optionalText("advertised-host");
+            hosts.put(channel + ".host", advertised.isEmpty() ? address : LocalMachine.listenHost(advertised));
+            if (Hosts.isWildcard(section.optionalText("host"))) {
+                hosts.put(channel + ".advertised-host", address);
+            }
+        }
+        return withDefaults(config, hosts);
+    }
+
+    private static Config withDefaults(Config config, Map<String, Object> values) {
+        Config changed = config;
+        for (Map.Entry<String, Object> entry : values.entrySet()) {
+            String key = ROOT + "." + entry.getKey();
+            ConfigValue current = config.getValue(key);
+            if ("reference.conf".equals(current.origin().resource())
+                    || current.unwrapped().equals("")
+                    || current.unwrapped().equals(List.of())) {
+                changed = changed.withValue(key, ConfigValueFactory.fromAnyRef(entry.getValue(), ORIGIN));
+            }
+        }
+        return changed;
+    }
+
+    private static void enrol(Config config, JoinSettings join) {
+        JoinToken token = join.token();
+        Section banyan = Section.at(withHosts(config, token.issuer().addresses()), ROOT);
+        IdentityDirectory identity = identity(banyan)
+                .orElseThrow(
+                        () -> banyan.bad(
+                                "state-directory",
+                                "must be set when the node joins with a token, was ''; the node stores its key and certificate there"));
+        String configured = banyan.optionalText("name");
+        String name = configured.isEmpty()
+                ? LocalMachine.name(ListenSettings.from(banyan.section("link")).advertisedHost())
+                : configured;
+        if (!Names.NODE.matcher(name).matches()) {
+            throw banyan.bad("name", "must be a valid node name, or empty for the host name, was '" + name + "'");
+        }
+        try {
+            SecretFiles.createDirectory(Objects.requireNonNull(identity.path().getParent()));
+            identity.join(
+                    token,
+                    route(banyan),
+                    name,
+                    declaration(banyan),
+                    join.timeout(),
+                    note -> LOG.warn("node {}: {}", name, note));
+        } catch (IOException e) {
+            throw new OverlayException("node " + name + " cannot join: " + e.getMessage(), e);
+        }
+        LOG.info("node {} obtained its certificate with {}", name, token);
+    }
+
+    /** The declaration of a node that has not bound its link port yet. */
+    private static Declaration declaration(Section banyan) {
+        ListenSettings link = ListenSettings.from(banyan.section("link"));
+        boolean isKnown = banyan.section("link").flag("inbound") && link.port() + link.advertisedPort() > 0;
+        return Declaration.of(isKnown ? link.advertised(link.port()) : "", banyan);
+    }
+
+    /** An unreadable file is reported when TLS starts. */
+    private static boolean expiresWithin(Duration time, Path certificate) {
+        try {
+            return PemFile.readCertificates(certificate).stream()
+                    .anyMatch(one -> one.getBasicConstraints() < 0
+                            && one.getNotAfter()
+                                    .toInstant()
+                                    .isBefore(Instant.now().plus(time)));
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    private static void renew(
+            Section banyan, IdentityDirectory identity, SecuritySettings.Files files, JoinSettings join) {
+        String name = banyan.text("name");
+        try {
+            Renewal renewal = new Renewal(name, identity, route(banyan), InstantSource.system());
+            if (renewal.issuer().isEmpty()) {
+                return;
+            }
+            try {
+                renewal.renew(files, declaration(banyan));
+            } catch (EnrolException e) {
+                if (!expiresWithin(Duration.ZERO, files.certificate())) {
+                    // The running node tries again, and reports the failure.
+                    return;
+                }
+                if (!join.hasToken() || !files.equals(identity.files())) {
+                    throw e;
+                }
+                LOG.warn(
+                        "node {} cannot renew its expired certificate, and tries its join token: {}",
+                        name,
+                        e.getMessage());
+                identity.join(
+                        join.token(),
+                        route(banyan),
+                        name,
+                        declaration(banyan),
+                        join.timeout(),
+                        note -> LOG.warn("node {}: {}", name, note));
+            }
+        } catch (IOException e) {
+            throw new OverlayException(
+                    "node " + name + " cannot start: its certificate has expired and cannot be renewed: "
+                            + e.getMessage(),
+                    e);
+        }
+    }
+}

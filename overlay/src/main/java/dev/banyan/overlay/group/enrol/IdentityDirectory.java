@@ -1,0 +1,304 @@
+package dev.banyan.overlay.group.enrol;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigParseOptions;
+import com.typesafe.config.ConfigRenderOptions;
+import dev.banyan.overlay.base.platform.AtomicFile;
+import dev.banyan.overlay.net.proxy.HostPatterns;
+import dev.banyan.overlay.net.proxy.ProxySettings;
+import dev.banyan.overlay.net.security.Certificates;
+import dev.banyan.overlay.net.security.PemFile;
+import dev.banyan.overlay.net.security.SecretFiles;
+import dev.banyan.overlay.net.security.SecretFiles.Content;
+import dev.banyan.overlay.net.security.SecuritySettings;
+import dev.banyan.overlay.net.security.Signer;
+import dev.banyan.tree.config.Durations;
+import dev.banyan.tree.config.Section;
+import java.io.IOException;
+import java.nio.charset.CharacterCodingException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.KeyPair;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The directory {@code identity} in a node's state directory. The certificate is written last, so a node has joined exactly if it exists. A node with
+ * certificates from {@code banyan ca} stores only the issuer's location here. All methods block.
+ */
+public record IdentityDirectory(Path path) {
+    private static final Logger LOG = LoggerFactory.getLogger(IdentityDirectory.class);
+    private static final int FORMAT = 1;
+    private static final String DEPLOYERS = "deployers.conf";
+    private static final String ADDRESS = "address.conf";
+    private static final String PROXY = "proxy.conf";
+
+    /**
+     * The host that {@code init} or {@code join} has written to the configuration.
+     *
+     * @param detected false if the operator has chosen it
+     */
+    public record Address(String host, boolean detected) {}
+
+    /** The identity in that state directory. */
+    public static IdentityDirectory in(Path stateDirectory) {
+        return new IdentityDirectory(stateDirectory.toAbsolutePath().normalize().resolve("identity"));
+    }
+
+    /** The values for {@code banyan.security}. */
+    public SecuritySettings.Files files() {
+        return new SecuritySettings.Files(
+                path.resolve("certificate.pem"), path.resolve("key.pem"), path.resolve("trusted.pem"));
+    }
+
+    /** Whether the node has joined. */
+    public boolean exists() {
+        return Files.exists(files().certificate());
+    }
+
+    /** Returns the node's key, which is generated only if there is none, so that a repeated request costs no further use of a token. */
+    public KeyPair keys() throws IOException {
+        Path file = files().key();
+        if (!Files.exists(file)) {
+            SecretFiles.write(Content.of(file, Certificates.newKeys()));
+        }
+        try {
+            return PemFile.read(file).keysFrom(chain()).get(0).keyPair();
+        } catch (IOException e) {
+            throw new IOException("cannot read " + file + ": " + SecretFiles.reason(e), e);
+        }
+    }
+
+    /** The issuer knows the node only by this key if its response to a renewal was lost. */
+    private Optional<KeyPair> nextKeys() throws IOException {
+        return KeyReplacement.pending(files().key(), chain());
+    }
+
+    private List<X509Certificate> chain() throws IOException {
+        return exists() ? PemFile.readCertificates(files().certificate()) : List.of();
+    }
+
+    /** The node's certificate. */
+    public X509Certificate certificate() throws IOException {
+        return PemFile.readCertificates(files().certificate()).get(0);
+    }
+
+    /**
+     * Obtains a certificate with a token, and stores it.
+     *
+     * @param patience how long to retry while the issuer is unreachable or busy
+     * @param notes receives progress and warnings for the operator
+     * @throws EnrolException if the issuer has refused or was not reached
+     */
+    public void join(
+            JoinToken token,
+            ProxySettings route,
+            String name,
+            Declaration declaration,
+            Duration patience,
+            Consumer<String> notes)
+            throws IOException {
+        KeyPair keys = keys();
+        byte[] request =
+                EnrolRequest.join(token, name, keys.getPublic(), declaration).encode(keys.getPrivate(), nextKeys());
+        EnrolResponse.Granted granted = new IssuerClient(token.issuer(), route)
+                .request(request, patience, why -> notes.accept(why + "; retrying for " + Durations.text(patience)));
+        store(name, granted, token.issuer(), declaration);
+        Renewal.clockAdvice(granted.issuerTime(), Instant.now()).ifPresent(notes);
+    }
+
+    /** Returns false if the issuer refuses the node's certificate, for example because it has been revoked or its CA removed; true if the issuer is unreachable. */
+    public boolean isAccepted(IssuerLocation issuer, ProxySettings route, Declaration declaration) throws IOException {
+        Signer own = Signer.read(files().key(), files().certificate());
+        try {
+            new IssuerClient(issuer, route)
+                    .request(EnrolRequest.of(
+                                    EnrolRequest.Purpose.DECLARE,
+                                    issuer.keyId(),
+                                    enrolment().getString("name"),
+                                    own,
+                                    declaration)
+                            .encode(own.key(), nextKeys()));
+            remember(issuer, declaration);
+            // The issuer may have moved while this node was off.
+            remember(issuer);
+            return true;
+        } catch (EnrolException e) {
+            return e.kind() == EnrolResponse.Cause.RETRY;
+        }
+    }
+
+    /** Stores a certificate for {@link #keys}, with the settings that came with it. */
+    public void store(String name, EnrolResponse.Granted granted, IssuerLocation issuer, Declaration declaration)
+            throws IOException {
+        granted.requireAnchored();
+        // The configuration has a copy of the first seeds, which counts as edited if it differs from these.
+        boolean isRepeated = exists()
+                && hasEnrolment()
+                && issuer().filter(known -> known.keyId().equals(issuer.keyId()))
+                        .isPresent();
+        Map<String, Object> settings = Map.of(
+                "name",
+                name,
+                "cluster",
+                granted.cluster(),
+                "role",
+                Certificates.isEdge(granted.chain().get(0)) ? "edge" : "core",
+                "seed-nodes",
+                granted.seedNodes(),
+                "edge-seeds",
+                isRepeated ? enrolment().getStringList("edge-seeds") : granted.edgeSeeds());
+        remember(issuer);
+        remember(issuer, declaration);
+        SecretFiles.write(
+                path,
+                List.of(
+                        content("enrolment.conf", settings),
+                        content(DEPLOYERS, Map.of("from", granted.deployers())),
+                        Content.of(files().trusted(), granted.trusted()),
+                        Content.of(files().certificate(), granted.chain())));
+    }
+
+    /** False if the operator has put certificates from another source here. */
+    boolean hasEnrolment() {
+        return Files.exists(path.resolve("enrolment.conf"));
+    }
+
+    /** The settings that the node received when it joined, by their keys below {@code banyan}. */
+    public Config enrolment() throws IOException {
+        return read("enrolment.conf", IdentityDirectory::requireEnrolment)
+                .orElseThrow(() -> new IOException(path + " is incomplete; restore it, or remove it and join again"));
+    }
+
+    private static Config requireEnrolment(Config config) {
+        List.of("name", "cluster", "role").forEach(config::getString);
+        List.of("seed-nodes", "edge-seeds").forEach(config::getStringList);
+        return config;
+    }
+
+    /** Empty if the node has joined at its first start, or with an earlier release. */
+    public Optional<Address> address() throws IOException {
+        return read(ADDRESS, config -> new Address(config.getString("host"), config.getBoolean("detected")));
+    }
+
+    /** Stores the result of {@link #address}. */
+    public void storeAddress(Address address) throws IOException {
+        SecretFiles.write(content(ADDRESS, Map.of("host", address.host(), "detected", address.detected())));
+    }
+
+    /**
+     * The route that {@code join} has recorded; direct if there is none.
+     *
+     * @param noProxy the configured patterns, which apply in addition to the recorded ones
+     */
+    public ProxySettings proxy(List<String> noProxy) throws IOException {
+        return read(
+                        PROXY,
+                        config -> ProxySettings.of(
+                                config.getString("url"),
+                                Stream.concat(noProxy.stream(), config.getStringList("no-proxy").stream())
+                                        .toList()))
+                .orElse(ProxySettings.DIRECT);
+    }
+
+    /**
+     * Stores the result of {@link #proxy}. It is not in {@code node.conf}, because all users can read that file.
+     *
+     * @param noProxy the configured patterns, which are not recorded
+     */
+    public void storeProxy(ProxySettings route, List<String> noProxy) throws IOException {
+        if (route.proxy().isEmpty()) {
+            AtomicFile.at(path.resolve(PROXY)).delete();
+            return;
+        }
+        List<String> patterns = new ArrayList<>(route.noProxy().patterns());
+        patterns.removeAll(new HostPatterns(noProxy).patterns());
+        Content open = content(PROXY, Map.of("url", route.proxy().get().secretUrl(), "no-proxy", patterns));
+        SecretFiles.write(Content.secret(open.file(), open.text()));
+    }
+
+    /** The issuer, if this node knows one. */
+    public Optional<IssuerLocation> issuer() throws IOException {
+        return read(
+                "issuer.conf",
+                config -> new IssuerLocation(config.getStringList("addresses"), config.getString("key")));
+    }
+
+    void remember(IssuerLocation issuer) throws IOException {
+        SecretFiles.write(content("issuer.conf", Map.of("addresses", issuer.addresses(), "key", issuer.keyId())));
+    }
+
+    /** Records that this issuer has the declaration. */
+    void remember(IssuerLocation issuer, Declaration declared) throws IOException {
+        SecretFiles.write(content("declared.conf", Map.of("digest", issuer.keyId() + declared.digest())));
+    }
+
+    /** False if the file is unreadable, so that the next declaration replaces it. */
+    boolean hasDeclared(IssuerLocation issuer, Declaration declaration) {
+        try {
+            return read("declared.conf", config -> config.getString("digest"))
+                    .equals(Optional.of(issuer.keyId() + declaration.digest()));
+        } catch (IOException e) {
+            LOG.warn("ignoring {}: {}", path.resolve("declared.conf"), String.valueOf(e.getCause()));
+            return false;
+        }
+    }
+
+    private Content content(String name, Map<String, Object> values) {
+        String text = ConfigFactory.parseMap(values)
+                .root()
+                .render(ConfigRenderOptions.defaults().setOriginComments(false).setJson(false));
+        return Content.open(path.resolve(name), "format=" + FORMAT + "\n" + text);
+    }
+
+    private <T> Optional<T> read(String name, Function<Config, T> reader) throws IOException {
+        Path file = path.resolve(name);
+        if (!Files.exists(file)) {
+            return Optional.empty();
+        }
+        try {
+            Config config = ConfigFactory.parseString(
+                    Files.readString(file), ConfigParseOptions.defaults().setOriginDescription(file.toString()));
+            if (config.getInt("format") != FORMAT) {
+                throw new IOException("it has the newer format " + config.getInt("format") + "; upgrade Banyan");
+            }
+            return Optional.of(reader.apply(config.withoutPath("format")));
+        } catch (CharacterCodingException | ConfigException | IllegalArgumentException e) {
+            if (name.equals(PROXY)) {
+                // A syntax error may quote the password.
+                throw new IOException(file + " is damaged; delete it, and repeat 'banyan join' with --proxy");
+            }
+            throw new IOException(
+                    file + " is damaged (" + e.getMessage()
+                            + "); restore it, or run 'banyan node reset' and join again",
+                    e);
+        } catch (IOException e) {
+            throw new IOException("cannot read " + file + ": " + SecretFiles.reason(e), e);
+        }
+    }
+
+    /**
+     * The nodes that the join token named for {@code banyan.deploy.from}.
+     *
+     * @return empty if the configuration sets that key or {@code hook-from}, because the machine's own policy comes first
+     */
+    public List<String> deployers(Section banyan) throws IOException {
+        boolean hasOwnPolicy =
+                banyan.has("deploy.from") || !banyan.texts("receive.hook-from").isEmpty();
+        return hasOwnPolicy
+                ? List.of()
+                : read(DEPLOYERS, config -> config.getStringList("from")).orElse(List.of());
+    }
+}

@@ -1,0 +1,141 @@
+package dev.banyan.overlay.group.enrol;
+
+import dev.banyan.overlay.base.digest.Sha256;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.zip.CRC32C;
+
+/**
+ * Entitles a machine to a certificate. Only {@link #text} reveals the secret.
+ *
+ * @param id identifies the token in lists and logs; 12 hexadecimal digits
+ * @param secret 32 hexadecimal digits
+ * @param proof shows which machine presents the token, if the token demands that; otherwise empty
+ */
+public record JoinToken(String id, String secret, IssuerLocation issuer, String proof) {
+    /** Precedes the proof, in the text of a token and in the secret of an {@link EnrolRequest}. */
+    public static final String PROOF_SEPARATOR = "~";
+
+    /** The environment variable that enrols a node at its first start. */
+    public static final String VARIABLE = "BANYAN_JOIN_TOKEN";
+
+    private static final String PREFIX = "banyan1.";
+    private static final int ID_BYTES = 6;
+    private static final int SECRET_BYTES = 16;
+    private static final int KEY_BYTES = 32;
+    private static final int FIXED_BYTES = ID_BYTES + SECRET_BYTES + KEY_BYTES;
+    private static final int FILE_BYTES_MAX = 16_384;
+    private static final HexFormat HEX = HexFormat.of();
+
+    /** A token without a proof. */
+    public JoinToken(String id, String secret, IssuerLocation issuer) {
+        this(id, secret, issuer, "");
+    }
+
+    /** Creates a token with a random ID and secret. */
+    public static JoinToken random(IssuerLocation issuer) {
+        byte[] bytes = new byte[ID_BYTES + SECRET_BYTES];
+        new SecureRandom().nextBytes(bytes);
+        return new JoinToken(HEX.formatHex(bytes, 0, ID_BYTES), HEX.formatHex(bytes, ID_BYTES, bytes.length), issuer);
+    }
+
+    /** Derives an ID from a name. */
+    public static String idOf(String name) {
+        return Sha256.hex(name.getBytes(StandardCharsets.UTF_8)).substring(0, 2 * ID_BYTES);
+    }
+
+    /** Whether the text looks like a token, and must therefore not be shown. */
+    public static boolean resembles(String text) {
+        return text.contains(PREFIX);
+    }
+
+    /**
+     * Parses a token. White space and quotes are ignored, as is the rest of a join command.
+     *
+     * @throws IllegalArgumentException with a message for the user, which does not contain the text
+     */
+    public static JoinToken parse(String text) {
+        // The printed command continues with a pipe or with options.
+        String bare = text.replaceFirst("(?s)(\\||\\s--(name|address|label|directory)[ =]).*", "")
+                .replaceAll("[\\s\\p{Z}\\p{Cf}\"']", "");
+        if (!bare.contains(PREFIX)) {
+            throw new IllegalArgumentException("this is not a join token, which starts with '" + PREFIX
+                    + "'; create one with 'banyan token create' on the issuer");
+        }
+        try {
+            String[] parts =
+                    bare.substring(bare.indexOf(PREFIX) + PREFIX.length()).split(PROOF_SEPARATOR, 2);
+            byte[] bytes = Base64.getUrlDecoder().decode(parts[0]);
+            int end = bytes.length - Integer.BYTES;
+            if (end > FIXED_BYTES && ByteBuffer.wrap(bytes).getInt(end) == checksum(bytes, end)) {
+                String addresses = new String(bytes, FIXED_BYTES, end - FIXED_BYTES, StandardCharsets.US_ASCII);
+                return new JoinToken(
+                        HEX.formatHex(bytes, 0, ID_BYTES),
+                        HEX.formatHex(bytes, ID_BYTES, ID_BYTES + SECRET_BYTES),
+                        new IssuerLocation(
+                                List.of(addresses.split(",", -1)),
+                                HEX.formatHex(bytes, ID_BYTES + SECRET_BYTES, FIXED_BYTES)),
+                        parts.length > 1 ? parts[1] : "");
+            }
+        } catch (IllegalArgumentException e) {
+            // Reported below, without the cause, which may quote the token.
+        }
+        throw new IllegalArgumentException("the join token is truncated or altered; copy all of it again");
+    }
+
+    /** Reads a token from a text file, or throws {@link IllegalArgumentException} as {@link #parse} does. */
+    public static JoinToken read(Path file) throws IOException {
+        try (InputStream in = Files.newInputStream(file)) {
+            return read(in);
+        }
+    }
+
+    /** Reads a token in ASCII, UTF-8 or UTF-16, or throws {@link IllegalArgumentException} as {@link #parse} does. */
+    public static JoinToken read(InputStream in) throws IOException {
+        return parse(new String(in.readNBytes(FILE_BYTES_MAX), StandardCharsets.ISO_8859_1).replaceAll("[^ -~]", ""));
+    }
+
+    /** The token as users copy it. It needs no quoting in a shell or in YAML. */
+    public String text() {
+        byte[] addresses = String.join(",", issuer.addresses()).getBytes(StandardCharsets.US_ASCII);
+        ByteBuffer bytes = ByteBuffer.allocate(FIXED_BYTES + addresses.length + Integer.BYTES)
+                .put(HEX.parseHex(id + secret + issuer.keyId()))
+                .put(addresses);
+        bytes.putInt(checksum(bytes.array(), bytes.position()));
+        return withProofAppended(
+                PREFIX + Base64.getUrlEncoder().withoutPadding().encodeToString(bytes.array()));
+    }
+
+    /** Returns this token with a proof. */
+    public JoinToken withProof(String given) {
+        return new JoinToken(id, secret, issuer, given);
+    }
+
+    /** The secret and the proof, as the issuer receives them. */
+    String credential() {
+        return withProofAppended(secret);
+    }
+
+    private String withProofAppended(String text) {
+        return proof.isEmpty() ? text : text + PROOF_SEPARATOR + proof;
+    }
+
+    private static int checksum(byte[] bytes, int length) {
+        CRC32C checksum = new CRC32C();
+        checksum.update(bytes, 0, length);
+        return (int) checksum.getValue();
+    }
+
+    @Override
+    public String toString() {
+        return "token " + id;
+    }
+}

@@ -1,0 +1,143 @@
+package dev.banyan.overlay.group.enrol;
+
+import dev.banyan.overlay.base.platform.ProcFiles;
+import dev.banyan.overlay.group.DataAddress;
+import dev.banyan.overlay.net.proxy.HttpProxy;
+import dev.banyan.overlay.net.proxy.ProxySettings;
+import dev.banyan.tree.config.Names;
+import io.netty.util.NetUtil;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.DatagramSocket;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.net.ServerSocket;
+import java.net.SocketException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Chooses a name and an address for a node on this machine. */
+public final class LocalMachine {
+    private static final String LOOPBACK = "127.0.0.1";
+
+    /** Reserved for documentation (RFC 5737 and 3849), so they are reached by the default route. No packet is sent to them. */
+    private static final List<String> ANYWHERE = List.of("192.0.2.1:9", "[2001:db8::1]:9");
+
+    private static final int LABEL_CHARS_MAX = 64;
+
+    private LocalMachine() {}
+
+    /** The host name in lower case, adjusted to be a valid node name. If the machine has none of its own, the name is derived from the address. */
+    public static String name(String address) {
+        String host = hostName().strip().toLowerCase(Locale.ROOT);
+        if (host.isEmpty() || host.startsWith("localhost") || host.equals("(none)")) {
+            return label("node-" + address);
+        }
+        return Names.NODE.matcher(host).matches() ? host : label(host);
+    }
+
+    /** Replaces what a node name cannot contain. Of a long text, it keeps the end. */
+    public static String label(String text) {
+        String label = text.replaceAll("[^A-Za-z0-9_]+", "-");
+        label = label.substring(Math.max(0, label.length() - LABEL_CHARS_MAX)).replaceAll("^[-_]+|-+$", "");
+        return label.isEmpty() ? "node" : label;
+    }
+
+    private static String hostName() {
+        try {
+            Optional<String> kernel = ProcFiles.read("sys/kernel/hostname");
+            // The JDK fails, after a delay, if the name does not resolve.
+            return kernel.isPresent()
+                    ? kernel.get()
+                    : InetAddress.getLocalHost().getHostName();
+        } catch (IOException e) {
+            return "";
+        }
+    }
+
+    /** The local address from which the first routable peer is reached, else that of the default route, of any interface, or loopback. */
+    public static String addressToward(List<String> peers) {
+        return addressToward(peers, ProxySettings.DIRECT);
+    }
+
+    /** As {@link #addressToward(List)}, where the proxy stands for the peers behind it. */
+    public static String addressToward(List<String> peers, ProxySettings route) {
+        return routedAddress(peers, route)
+                .or(() -> anyAddress().map(NetUtil::toAddressString))
+                .orElse(LOOPBACK);
+    }
+
+    /** As {@link #addressToward}, but empty without a route, as before the network is up. */
+    static Optional<String> routedAddress(List<String> peers, ProxySettings route) {
+        return Stream.concat(
+                        peers.stream().map(peer -> sourceAddress(DataAddress.parse(peer), route)),
+                        ANYWHERE.stream().map(peer -> sourceAddress(DataAddress.parse(peer))))
+                .flatMap(Optional::stream)
+                .findFirst()
+                .map(NetUtil::toAddressString);
+    }
+
+    /** A proxy on this machine says nothing about its network, and only the proxy can resolve the peer's name. */
+    private static Optional<InetAddress> sourceAddress(InetSocketAddress peer, ProxySettings route) {
+        Optional<HttpProxy> proxy = route.proxyFor(peer);
+        return proxy.flatMap(via -> sourceAddress(via.address()))
+                .filter(own -> !own.isLoopbackAddress())
+                .or(() -> proxy.isPresent() && peer.isUnresolved() ? Optional.empty() : sourceAddress(peer));
+    }
+
+    private static Optional<InetAddress> sourceAddress(InetSocketAddress peer) {
+        try (DatagramSocket socket = new DatagramSocket()) {
+            socket.connect(new InetSocketAddress(InetAddress.getByName(peer.getHostString()), peer.getPort()));
+            return Optional.of(socket.getLocalAddress())
+                    .filter(own -> !own.isAnyLocalAddress() && !own.isLinkLocalAddress());
+        } catch (IOException | UncheckedIOException e) {
+            return Optional.empty();
+        }
+    }
+
+    private static Optional<InetAddress> anyAddress() {
+        try {
+            return NetworkInterface.networkInterfaces()
+                    .flatMap(NetworkInterface::inetAddresses)
+                    .filter(address -> !address.isLoopbackAddress() && !address.isLinkLocalAddress())
+                    .min(Comparator.comparingInt(address -> address.getAddress().length));
+        } catch (SocketException e) {
+            return Optional.empty();
+        }
+    }
+
+    /**
+     * The host to listen on so that peers reach this machine at an address: that address if it is a local one, so that several nodes can use the same
+     * port, and otherwise the wildcard, as behind NAT or for a host name.
+     */
+    public static String listenHost(String advertised) {
+        InetAddress literal = NetUtil.createInetAddressFromIpAddressString(advertised);
+        if (literal == null) {
+            return advertised.equalsIgnoreCase("localhost") ? advertised : "0.0.0.0";
+        }
+        if (literal.isLoopbackAddress() || canBind(literal)) {
+            return advertised;
+        }
+        return literal instanceof Inet4Address ? "0.0.0.0" : "::";
+    }
+
+    /** Whether this is a loopback address that the system lacks. Linux has all of 127.0.0.0/8, but macOS only 127.0.0.1. */
+    public static boolean lacksLoopbackAddress(String host) {
+        InetAddress literal = NetUtil.createInetAddressFromIpAddressString(host);
+        return literal != null && literal.isLoopbackAddress() && !canBind(literal);
+    }
+
+    private static boolean canBind(InetAddress address) {
+        try (ServerSocket probe = new ServerSocket()) {
+            probe.bind(new InetSocketAddress(address, 0));
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,241 @@
+package dev.banyan.overlay.group.enrol;
+
+import dev.banyan.overlay.group.enrol.EnrolRequest.Purpose;
+import dev.banyan.overlay.net.proxy.ProxySettings;
+import dev.banyan.overlay.net.security.Certificates;
+import dev.banyan.overlay.net.security.PemFile;
+import dev.banyan.overlay.net.security.SecretFiles;
+import dev.banyan.overlay.net.security.SecretFiles.Content;
+import dev.banyan.overlay.net.security.SecuritySettings;
+import dev.banyan.overlay.net.security.Signer;
+import dev.banyan.tree.config.Durations;
+import java.io.IOException;
+import java.security.KeyPair;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Renews a node's certificate at the issuer when half its lifetime has passed, and replaces its key. Thread-safe. */
+public final class Renewal {
+    private static final Logger LOG = LoggerFactory.getLogger(Renewal.class);
+    private static final Duration RETRY_MAX = Duration.ofMinutes(5);
+    private static final Duration WARN_EVERY = Duration.ofHours(1);
+    private static final Duration CLOCK_SKEW_MAX = Duration.ofMinutes(1);
+
+    /** Retries happen at this fraction of the lifetime, unless that exceeds {@link #RETRY_MAX}. */
+    private static final int RETRY_PARTS = 40;
+
+    /** Renewal is due after 50 to 60 % of the lifetime, so that nodes that joined together do not renew together. */
+    private static final int DUE_PERMILLE_MIN = 500;
+
+    private static final int DUE_PERMILLE_SPREAD = 100;
+
+    /**
+     * The state of renewal.
+     *
+     * @param issuer its addresses
+     * @param problem why the last attempt failed, if the certificate is due
+     */
+    public record Status(List<String> issuer, Instant due, Optional<String> problem) {}
+
+    private final String node;
+    private final IdentityDirectory identity;
+    private final ProxySettings route;
+    private final InstantSource clock;
+    private volatile Optional<IssuerLocation> issuer;
+    private volatile Optional<String> problem = Optional.empty();
+    private volatile @Nullable Function<byte[], EnrolResponse> local;
+    private volatile boolean stopped;
+
+    // Guarded by this object.
+    private Optional<Declaration> declared = Optional.empty();
+    private volatile long notBeforeNanos = System.nanoTime();
+    private long warnNanos = System.nanoTime();
+
+    /** Reads the issuer's location, if the node has stored one. Blocks. */
+    public Renewal(String node, IdentityDirectory identity, ProxySettings route, InstantSource clock)
+            throws IOException {
+        this.node = node;
+        this.identity = identity;
+        this.route = route;
+        this.clock = clock;
+        this.issuer = identity.issuer();
+    }
+
+    /** When a certificate is due for renewal. */
+    public static Instant dueAt(X509Certificate certificate) {
+        int permille =
+                DUE_PERMILLE_MIN + Math.floorMod(certificate.getSerialNumber().intValue(), DUE_PERMILLE_SPREAD);
+        return certificate
+                .getNotBefore()
+                .toInstant()
+                .plus(lifetime(certificate).multipliedBy(permille).dividedBy(1000));
+    }
+
+    private static Duration lifetime(X509Certificate certificate) {
+        return Duration.between(
+                certificate.getNotBefore().toInstant(),
+                certificate.getNotAfter().toInstant());
+    }
+
+    /** Returns a warning if the two clocks differ enough to matter. */
+    static Optional<String> clockAdvice(Instant issuerTime, Instant now) {
+        Duration skew = Duration.between(issuerTime, now);
+        return skew.abs().compareTo(CLOCK_SKEW_MAX) <= 0
+                ? Optional.empty()
+                : Optional.of("this machine's clock is " + Durations.rounded(skew.abs())
+                        + (skew.isNegative() ? " behind" : " ahead of")
+                        + " the issuer's, so certificates may appear invalid; synchronise the clocks");
+    }
+
+    /** The issuer, if one is known. */
+    public Optional<IssuerLocation> issuer() {
+        return issuer;
+    }
+
+    /** This node is the issuer, and handles its own requests without a connection. */
+    public void useLocal(Function<byte[], EnrolResponse> handler) {
+        local = handler;
+    }
+
+    /**
+     * The issuer has announced its location. It is ignored if the node's certificate is managed by another CA. Blocks briefly.
+     *
+     * @param authority the CA that signed the announcement
+     */
+    public void announced(IssuerLocation location, X509Certificate authority, X509Certificate own) {
+        if (issuer.equals(Optional.of(location))
+                || !(identity.exists() || Certificates.isAnchored(List.of(own), List.of(authority)))) {
+            return;
+        }
+        issuer = Optional.of(location);
+        notBeforeNanos = System.nanoTime();
+        try {
+            identity.remember(location);
+        } catch (IOException e) {
+            LOG.warn("node {} cannot save the address of the issuer: {}", node, e.getMessage());
+        }
+    }
+
+    /** Discards all later responses of the issuer, because another node may own the state directory by then. Does not block. */
+    public void stop() {
+        stopped = true;
+    }
+
+    /** Empty if no issuer is known. */
+    public Optional<Status> status(X509Certificate own) {
+        Instant due = dueAt(own);
+        return issuer.map(known -> new Status(
+                known.addresses(), due, problem.filter(text -> clock.instant().isAfter(due))));
+    }
+
+    /**
+     * Contacts the issuer if the certificate is due or the declaration has changed, and no retry delay is running. Blocks while it does.
+     *
+     * @return whether the certificate file has been replaced
+     */
+    public synchronized boolean poll(Signer own, SecuritySettings.Files files, Declaration declaration) {
+        IssuerLocation location = issuer.orElse(null);
+        boolean isDue = clock.instant().isAfter(dueAt(own.certificate()));
+        if (location == null
+                || System.nanoTime() - notBeforeNanos < 0
+                || (!isDue && declared.equals(Optional.of(declaration)))) {
+            return false;
+        }
+        try {
+            if (isDue) {
+                X509Certificate renewed = renew(files, declaration);
+                // Bounds the rate if this clock is so far ahead that every new certificate appears due.
+                notBeforeNanos =
+                        System.nanoTime() + lifetime(renewed).dividedBy(4).toNanos();
+            } else if (!identity.hasDeclared(location, declaration)) {
+                send(location, Purpose.DECLARE, own, KeyReplacement.pending(files.key(), own.chain()), declaration);
+            }
+            declared = Optional.of(declaration);
+            problem = Optional.empty();
+            return isDue;
+        } catch (IOException e) {
+            failed(String.valueOf(e.getMessage()), own.certificate(), isDue);
+            return false;
+        }
+    }
+
+    private void failed(String reason, X509Certificate own, boolean isDue) {
+        long now = System.nanoTime();
+        long retryNanos = Math.max(
+                2,
+                Collections.min(List.of(RETRY_MAX, lifetime(own).dividedBy(RETRY_PARTS)))
+                        .toNanos());
+        notBeforeNanos = now + ThreadLocalRandom.current().nextLong(retryNanos / 2, retryNanos);
+        problem = Optional.of(reason);
+        if (isDue && !stopped && now - warnNanos >= 0) {
+            warnNanos = now + WARN_EVERY.toNanos();
+            LOG.warn(
+                    "node {} cannot renew its certificate, which expires at {}, and keeps trying: {}",
+                    node,
+                    own.getNotAfter().toInstant(),
+                    reason);
+        }
+    }
+
+    /** Renews the certificate now, and replaces the files. An issuer must be known. Blocks. */
+    public X509Certificate renew(SecuritySettings.Files files, Declaration declaration) throws IOException {
+        KeyReplacement replacement = KeyReplacement.begin(files);
+        Signer own = replacement.current();
+        EnrolResponse.Granted granted = send(issuer.orElseThrow(), Purpose.RENEW, own, replacement.next(), declaration);
+        X509Certificate renewed = granted.chain().get(0);
+        Instant now = clock.instant();
+        if (now.isBefore(renewed.getNotBefore().toInstant())
+                || now.isAfter(renewed.getNotAfter().toInstant())) {
+            throw new IOException(clockAdvice(granted.issuerTime(), now)
+                    .orElse("the new certificate is not valid at " + now + "; synchronise the clocks"));
+        }
+        if (renewed.getNotAfter()
+                .toInstant()
+                .equals(own.certificate().getNotAfter().toInstant())) {
+            throw new IOException(
+                    "the issuer's CA expires at " + renewed.getNotAfter().toInstant() + "; rotate the CA");
+        }
+        // The issuer's own file is the original, and the operator may just have edited it.
+        if (files.equals(identity.files()) && local == null) {
+            granted.requireAnchored();
+            SecretFiles.write(Content.of(files.trusted(), granted.trusted()));
+        } else if (!Certificates.isAnchored(granted.chain(), PemFile.readCertificates(files.trusted()))) {
+            throw new IOException(
+                    "the issuer's CA is not in " + files.trusted() + " (banyan.security.trusted); add it");
+        }
+        replacement.finish(granted.chain());
+        LOG.info(
+                "node {} renewed its certificate: serial {}, valid until {}",
+                node,
+                renewed.getSerialNumber().toString(16),
+                renewed.getNotAfter().toInstant());
+        return renewed;
+    }
+
+    private EnrolResponse.Granted send(
+            IssuerLocation location, Purpose purpose, Signer own, Optional<KeyPair> next, Declaration declaration)
+            throws IOException {
+        byte[] request = EnrolRequest.of(purpose, location.keyId(), node, own, declaration)
+                .encode(own.key(), next);
+        Function<byte[], EnrolResponse> handler = local;
+        EnrolResponse.Granted granted = handler == null
+                ? new IssuerClient(location, route).request(request)
+                : IssuerClient.granted(handler.apply(request));
+        if (stopped) {
+            // As after a lost response, the next start repeats the request with the stored key.
+            throw new IOException("the node has stopped");
+        }
+        identity.remember(location, declaration);
+        return granted;
+    }
+}

@@ -1,0 +1,109 @@
+package dev.banyan.overlay.group.enrol;
+
+import dev.banyan.overlay.base.threads.LibraryThreads;
+import dev.banyan.overlay.group.enrol.EnrolResponse.Cause;
+import dev.banyan.overlay.net.proxy.ProxySettings;
+import dev.banyan.tree.config.Durations;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/** Finds the first route, direct or through a proxy, on which the issuer completes a handshake. Sends no token. Not thread-safe. */
+public final class RouteSearch {
+    /** A first TLS handshake can take this long in a new JVM. */
+    private static final long TURN_NANOS_MIN = TimeUnit.SECONDS.toNanos(2);
+
+    private static final long TURN_NANOS_MAX = TimeUnit.SECONDS.toNanos(15);
+
+    private final IssuerLocation issuer;
+    private final List<ProxySettings> routes;
+
+    /** The latest probe of each route that has had a turn, in order of preference. Its result is empty if it has reached the issuer. */
+    private final Map<ProxySettings, CompletableFuture<Optional<EnrolException>>> probes = new LinkedHashMap<>();
+
+    /** @param routes in order of preference; at least one */
+    public RouteSearch(IssuerLocation issuer, List<ProxySettings> routes) {
+        this.issuer = issuer;
+        this.routes = List.copyOf(routes);
+    }
+
+    /**
+     * Tries the routes in turn until one works, all have failed permanently, or the time is over. Each turn has a share of the time, and at
+     * least 2 s, so that a route that drops packets leaves time for the others. Blocks.
+     *
+     * @param waiting receives the reason for the first retry
+     * @throws EnrolException with the failure of each route
+     */
+    public ProxySettings run(Duration patience, Consumer<String> waiting) throws EnrolException {
+        // One share remains for the request.
+        long turnNanos = Math.max(TURN_NANOS_MIN, Math.min(TURN_NANOS_MAX, patience.toNanos() / (routes.size() + 1)));
+        long endNanos = System.nanoTime() + Math.max(patience.toNanos(), routes.size() * TURN_NANOS_MIN);
+        return IssuerClient.retrying(() -> round(turnNanos, endNanos), patience, waiting);
+    }
+
+    private ProxySettings round(long turnNanos, long endNanos) throws EnrolException {
+        for (ProxySettings route : routes) {
+            long waitNanos = Math.min(turnNanos, endNanos - System.nanoTime());
+            CompletableFuture<Optional<EnrolException>> probe = probes.get(route);
+            // Repeating a wrong password could lock the account.
+            if (probe == null || (waitNanos > 0 && mayRetry(probe))) {
+                probe = start(route);
+                probes.put(route, probe);
+            }
+            probe.copy()
+                    .completeOnTimeout(Optional.empty(), waitNanos, TimeUnit.NANOSECONDS)
+                    .join();
+            // A preferred route may have succeeded after its turn.
+            for (var tried : probes.entrySet()) {
+                if (tried.getValue().isDone() && tried.getValue().join().isEmpty()) {
+                    return tried.getKey();
+                }
+            }
+        }
+        throw failure(Duration.ofNanos(turnNanos));
+    }
+
+    private static boolean mayRetry(CompletableFuture<Optional<EnrolException>> probe) {
+        return probe.getNow(Optional.empty()).filter(EnrolException::mayRetry).isPresent();
+    }
+
+    /** On its own thread, because a name lookup has no timeout. */
+    private CompletableFuture<Optional<EnrolException>> start(ProxySettings route) {
+        return CompletableFuture.supplyAsync(
+                () -> probe(route),
+                task -> LibraryThreads.daemon("banyan-issuer-probe", task).start());
+    }
+
+    private Optional<EnrolException> probe(ProxySettings route) {
+        try {
+            new IssuerClient(issuer, route).probe();
+            return Optional.empty();
+        } catch (EnrolException e) {
+            return Optional.of(e);
+        }
+    }
+
+    private EnrolException failure(Duration turn) {
+        List<EnrolException> failures = new ArrayList<>();
+        probes.forEach((route, probe) -> failures.add(probe.getNow(Optional.empty())
+                .orElseGet(() -> new EnrolException(
+                        Cause.RETRY,
+                        "cannot reach the issuer: " + String.join(", ", issuer.addresses())
+                                + route.proxy()
+                                        .map(proxy -> " through the proxy " + proxy)
+                                        .orElse("")
+                                + ": no response within " + Durations.rounded(turn)
+                                + "; check that its node is running and that firewalls allow this port"))));
+        return new EnrolException(
+                failures.stream().allMatch(one -> one.kind() == Cause.DENIED) ? Cause.DENIED : Cause.RETRY,
+                failures.stream().map(one -> String.valueOf(one.getMessage())).collect(Collectors.joining("; then: ")),
+                failures.stream().anyMatch(EnrolException::mayRetry));
+    }
+}

@@ -1,0 +1,89 @@
+package dev.banyan.overlay.group.mail;
+
+import dev.banyan.overlay.group.seed.core.SeedMessage;
+import dev.banyan.overlay.net.link.frame.FrameTypes;
+import dev.banyan.tree.actor.CborCodec;
+import dev.banyan.tree.actor.MessageSchema;
+import dev.banyan.tree.actor.TreeMail;
+import dev.banyan.tree.protocol.TreeMessage;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+
+/**
+ * The frames of mail links. No frame contains the name or address of its sender: these are the link's, which the handshake has verified.
+ * Thread-safe.
+ */
+final class MailCodec {
+    /** The length of the group's name (1 byte), that name, the incarnations of sender and recipient (8 bytes each), and a tree message in CBOR. */
+    static final int TREE = FrameTypes.TREE_FIRST;
+
+    /** A {@link SeedMessage} in CBOR. */
+    static final int SEED = FrameTypes.TREE_FIRST + 1;
+
+    /** The highest allowed {@code banyan.link.control-frame-limit}; links enforce the configured one. */
+    private static final int BYTES_MAX = 4 << 20;
+
+    private static final CborCodec<TreeMessage> TREE_MESSAGES = CborCodec.ofTreeMessages(BYTES_MAX);
+
+    private static final CborCodec<SeedMessage> SEED_MESSAGES = new CborCodec<>(
+            SeedMessage.class,
+            new MessageSchema(
+                    List.of(
+                            new MessageSchema.Kind(SeedMessage.Introduce.class, "E.Introduce"),
+                            new MessageSchema.Kind(SeedMessage.Check.class, "E.Check"),
+                            new MessageSchema.Kind(SeedMessage.DialBack.class, "E.DialBack"),
+                            new MessageSchema.Kind(SeedMessage.Introduction.class, "E.Introduction"),
+                            new MessageSchema.Kind(SeedMessage.RetryLater.class, "E.RetryLater")),
+                    List.of()),
+            BYTES_MAX);
+
+    /** An encoded frame. */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record Encoded(int type, byte[] payload) {}
+
+    /** A decoded frame of type {@link #TREE}. */
+    record Envelope(String group, long fromIncarnation, long toIncarnation, TreeMessage message) {}
+
+    private MailCodec() {}
+
+    static Encoded encode(String group, TreeMail mail) {
+        byte[] name = group.getBytes(StandardCharsets.US_ASCII);
+        byte[] message = TREE_MESSAGES.encode(mail.message());
+        ByteBuffer payload = ByteBuffer.allocate(1 + name.length + 2 * Long.BYTES + message.length)
+                .put((byte) name.length)
+                .put(name)
+                .putLong(mail.from().incarnation())
+                .putLong(mail.to().incarnation())
+                .put(message);
+        return new Encoded(TREE, payload.array());
+    }
+
+    static Encoded encode(SeedMessage message) {
+        return new Encoded(SEED, SEED_MESSAGES.encode(message));
+    }
+
+    /** @throws IOException if the payload is malformed, or of an unknown kind */
+    static Envelope envelope(byte[] payload) throws IOException {
+        int nameBytes = payload.length == 0 ? 0 : Byte.toUnsignedInt(payload[0]);
+        if (payload.length <= 1 + nameBytes + 2 * Long.BYTES) {
+            throw new IOException("truncated tree message of " + payload.length + " bytes");
+        }
+        String group = new String(payload, 1, nameBytes, StandardCharsets.US_ASCII);
+        ByteBuffer rest = ByteBuffer.wrap(payload).position(1 + nameBytes);
+        long from = rest.getLong();
+        long to = rest.getLong();
+        if (from < 0 || to < 0) {
+            throw new IOException("negative incarnation in a tree message");
+        }
+        byte[] message = new byte[rest.remaining()];
+        rest.get(message);
+        return new Envelope(group, from, to, TREE_MESSAGES.decode(message));
+    }
+
+    /** @throws IOException if the payload is malformed, or of an unknown kind */
+    static SeedMessage seedMessage(byte[] payload) throws IOException {
+        return SEED_MESSAGES.decode(payload);
+    }
+}

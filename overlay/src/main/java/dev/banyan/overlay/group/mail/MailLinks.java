@@ -1,0 +1,268 @@
+package dev.banyan.overlay.group.mail;
+
+import dev.banyan.overlay.group.DataAddress;
+import dev.banyan.overlay.group.mail.core.MailPool;
+import dev.banyan.overlay.group.seed.core.SeedMessage;
+import dev.banyan.overlay.net.baseline.MailScreen;
+import dev.banyan.overlay.net.link.Link;
+import dev.banyan.overlay.net.link.LinkEnd;
+import dev.banyan.overlay.net.link.LinkListener;
+import dev.banyan.overlay.net.link.LinkService;
+import dev.banyan.overlay.net.link.OfferedLink;
+import dev.banyan.overlay.net.link.frame.Frame;
+import dev.banyan.overlay.net.link.frame.LinkKind;
+import dev.banyan.overlay.net.link.frame.LinkReason;
+import dev.banyan.overlay.net.link.pacing.Alarm;
+import dev.banyan.tree.actor.UnknownKindException;
+import dev.banyan.tree.protocol.NodeId;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.EventLoop;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.SplittableRandom;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs a {@link MailPool} on real links. They share one event loop for files, so that control traffic and its TLS handshakes never delay
+ * tree links. Methods run on that loop unless noted.
+ */
+final class MailLinks {
+    /** Receives what arrives, on the loop. */
+    interface Receiver {
+        /**
+         * Processes a frame.
+         *
+         * @return whether this version knows its type
+         * @throws IOException if it is malformed
+         */
+        boolean received(Link link, int type, byte[] payload) throws IOException;
+
+        /** A dial has succeeded, and the messages that waited for it have been written. */
+        void connected(NodeId peer);
+
+        /** A dial to an address, rather than to a known node, has failed. */
+        void unreachable(String address, LinkEnd end);
+    }
+
+    private static final Logger LOG = LoggerFactory.getLogger(MailLinks.class);
+
+    private final LinkService service;
+    private final EventLoop loop;
+    private final LongSupplier clock;
+    private final Receiver receiver;
+    private final MailPool<MailCodec.Encoded> pool;
+    private final Alarm wake;
+    private final MailScreen screen;
+    private final Map<Integer, Link> open = new HashMap<>();
+    private boolean oversizeLogged;
+    private boolean stopped;
+
+    /** @param limit maximum number of links */
+    MailLinks(LinkService service, int limit, LongSupplier clock, Receiver receiver) {
+        this.service = service;
+        this.loop = service.anyLoop();
+        this.clock = clock;
+        this.receiver = receiver;
+        this.pool = new MailPool<>(limit, new SplittableRandom(), new Effects());
+        this.wake = new Alarm(loop, clock, this::tick);
+        this.screen = new MailScreen(loop, new SeedQuestion());
+    }
+
+    /** Any thread. */
+    EventLoop loop() {
+        return loop;
+    }
+
+    /** Runs a task on the loop, after the current one; not at all if the node has stopped. Any thread. */
+    void later(Runnable task) {
+        try {
+            loop.execute(task);
+        } catch (RejectedExecutionException e) {
+            LOG.debug("the event loop of the mail links has stopped");
+        }
+    }
+
+    /** See {@link MailPool#send(long, NodeId, Supplier, Object)}. */
+    void send(NodeId to, Supplier<Optional<String>> address, MailCodec.Encoded frame) {
+        pool.send(clock.getAsLong(), to, address, frame);
+        wake.at(pool.nextWakeNanos());
+    }
+
+    /** See {@link MailPool#send(long, String, Object)}. */
+    void send(String address, MailCodec.Encoded frame) {
+        pool.send(clock.getAsLong(), address, frame);
+        wake.at(pool.nextWakeNanos());
+    }
+
+    /** Accepts or refuses a mail link that a peer has dialled. */
+    void offered(OfferedLink offered) {
+        OptionalInt number = pool.offered(clock.getAsLong(), offered.hello().from());
+        if (number.isPresent()) {
+            offered.accept(screen.before(new Port(number.getAsInt(), Optional.empty())));
+        } else {
+            offered.refuse(LinkReason.BUSY, "all mail links are in use; retry later", List.of());
+        }
+    }
+
+    /** Cancels the timer. The link service closes the links. */
+    void stop() {
+        stopped = true;
+        wake.cancel();
+    }
+
+    private void tick() {
+        pool.tick(clock.getAsLong());
+        wake.at(pool.nextWakeNanos());
+    }
+
+    private static void send(Link link, MailCodec.Encoded frame) {
+        ByteBuf payload = Unpooled.wrappedBuffer(frame.payload());
+        link.send(frame.type(), payload);
+        payload.release();
+    }
+
+    /** Every node responds to a check as a seed does, and only 0.3.0 and later say from which address it came. */
+    private static final class SeedQuestion implements MailScreen.Question {
+        @Override
+        public void ask(Link link) {
+            // No search uses the sequence 0, so the response has no other effect.
+            send(link, MailCodec.encode(new SeedMessage.Check(0)));
+        }
+
+        @Override
+        public MailScreen.Sign read(Frame frame) {
+            if (frame.type() != MailCodec.SEED) {
+                return MailScreen.Sign.NONE;
+            }
+            try {
+                SeedMessage message = MailCodec.seedMessage(ByteBufUtil.getBytes(frame.payload()));
+                if (message instanceof SeedMessage.Introduction response) {
+                    return response.observedHost().isEmpty() ? MailScreen.Sign.OLDER : MailScreen.Sign.SUPPORTED;
+                }
+                return message instanceof SeedMessage.RetryLater ? MailScreen.Sign.UNCLEAR : MailScreen.Sign.NONE;
+            } catch (IOException e) {
+                // The link's listener reports it.
+                return MailScreen.Sign.NONE;
+            }
+        }
+    }
+
+    private final class Effects implements MailPool.Actions<MailCodec.Encoded> {
+        @Override
+        public void dial(int link, String address, Optional<NodeId> peer) {
+            Port port = new Port(link, peer.isEmpty() ? Optional.of(address) : Optional.empty());
+            InetSocketAddress parsed;
+            try {
+                parsed = DataAddress.parse(address);
+            } catch (IllegalArgumentException e) {
+                port.closed(LinkEnd.of(LinkReason.CONNECT_FAILED, "invalid address", false));
+                return;
+            }
+            service.dial(
+                    parsed,
+                    peer.orElse(LinkKind.Mail.ANY_NODE),
+                    LinkKind.Mail.NO_GROUP,
+                    new LinkKind.Mail(),
+                    screen.before(port));
+        }
+
+        @Override
+        public void write(int link, MailCodec.Encoded frame) {
+            Link to = open.get(link);
+            if (frame.payload().length > service.controlFrameLimit()) {
+                logOversize(frame);
+            } else if (to != null && to.writable()) {
+                send(to, frame);
+            }
+        }
+
+        private void logOversize(MailCodec.Encoded frame) {
+            if (!oversizeLogged) {
+                oversizeLogged = true;
+                LOG.error(
+                        "cannot send a control message: its {} bytes exceed the limit of {}; raise"
+                                + " banyan.link.control-frame-limit on all nodes",
+                        frame.payload().length,
+                        service.controlFrameLimit());
+            }
+        }
+
+        @Override
+        public void close(int link, String reason) {
+            Link closing = open.remove(link);
+            if (closing != null) {
+                closing.close(reason);
+            }
+        }
+    }
+
+    /** The listener of one link. */
+    private final class Port implements LinkListener {
+        private final int number;
+
+        /** Present while a dial to an address is under way. */
+        private Optional<String> address;
+
+        Port(int number, Optional<String> address) {
+            this.number = number;
+            this.address = address;
+        }
+
+        @Override
+        public Optional<EventLoop> loop() {
+            return Optional.of(loop);
+        }
+
+        @Override
+        public void opened(Link link) {
+            address = Optional.empty();
+            open.put(number, link);
+            pool.opened(clock.getAsLong(), number, link.peer());
+            wake.at(pool.nextWakeNanos());
+            if (link.dialled()) {
+                receiver.connected(link.peer());
+            }
+        }
+
+        @Override
+        public void received(Link link, Frame frame) {
+            byte[] payload = ByteBufUtil.getBytes(frame.payload());
+            frame.release();
+            pool.received(clock.getAsLong(), number);
+            try {
+                if (!receiver.received(link, frame.type(), payload)) {
+                    link.ignored();
+                }
+            } catch (UnknownKindException e) {
+                link.ignored();
+            } catch (IOException e) {
+                link.fail(LinkReason.MALFORMED_FRAME, "mail link of " + link.peer() + ": " + e.getMessage());
+            }
+        }
+
+        /** Deferred, because it can be called from within the pool, or on another thread. */
+        @Override
+        public void closed(LinkEnd end) {
+            later(() -> {
+                open.remove(number);
+                if (stopped) {
+                    return;
+                }
+                pool.closed(clock.getAsLong(), number);
+                wake.at(pool.nextWakeNanos());
+                address.ifPresent(asked -> receiver.unreachable(asked, end));
+            });
+        }
+    }
+}

@@ -1,0 +1,326 @@
+package dev.banyan.overlay.group.mail;
+
+import dev.banyan.overlay.group.membership.EdgeChannel;
+import dev.banyan.overlay.group.membership.core.CoreCluster;
+import dev.banyan.overlay.group.seed.core.RememberedNetwork;
+import dev.banyan.overlay.group.seed.core.SeedAddress;
+import dev.banyan.overlay.group.seed.core.SeedCore;
+import dev.banyan.overlay.group.seed.core.SeedFailure;
+import dev.banyan.overlay.group.seed.core.SeedMessage;
+import dev.banyan.overlay.net.link.Link;
+import dev.banyan.overlay.net.link.LinkEnd;
+import dev.banyan.overlay.net.link.LinkService;
+import dev.banyan.overlay.net.link.OfferedLink;
+import dev.banyan.overlay.net.link.frame.LinkKind;
+import dev.banyan.overlay.net.link.frame.LinkReason;
+import dev.banyan.overlay.net.link.pacing.Alarm;
+import dev.banyan.tree.actor.TreeMail;
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.TreeEvent;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A node's mail links, and the {@link SeedCore} that uses them. Its state is confined to their event loop. Any thread. */
+public final class MailService {
+    /**
+     * The service's collaborators.
+     *
+     * @param node the node's name
+     * @param linksMax maximum number of mail links
+     * @param remember saves link addresses for the next start; must not block
+     */
+    public record Wiring(
+            String node,
+            LinkService links,
+            int linksMax,
+            SeedCore.Start start,
+            Consumer<RememberedNetwork> remember,
+            LongSupplier nanoClock) {}
+
+    /**
+     * The progress of an edge node in finding its groups.
+     *
+     * @param waitsFor see {@link SeedCore#waitsFor}
+     * @param refusal see {@link SeedCore#refusal}
+     */
+    public record Status(String waitsFor, Optional<String> refusal) {}
+
+    private record Session(NodeId self, EdgeChannel.Inbox inbox) {}
+
+    private static final Logger LOG = LoggerFactory.getLogger(MailService.class);
+
+    /** Shorter than the idle timeout of a mail link, but long enough for a full pool to evict the link in between. */
+    private static final long KEEP_ALIVE_NANOS = TimeUnit.SECONDS.toNanos(18);
+
+    private final Wiring wiring;
+    private final MailLinks links;
+    private final SeedCore seeds;
+    private final DialBacks dialBacks;
+    private final Alarm wake;
+    private final Map<String, Session> sessions = new HashMap<>();
+
+    /** By address in the last call of {@link #keepOpen}: when a message was last sent. */
+    private final Map<String, Long> keptNanos = new HashMap<>();
+
+    private volatile boolean stopped;
+
+    /** Creates a service that has no links yet. */
+    public MailService(Wiring wiring) {
+        this.wiring = wiring;
+        this.links = new MailLinks(wiring.links(), wiring.linksMax(), wiring.nanoClock(), new Incoming());
+        this.dialBacks = new DialBacks(wiring.links(), links);
+        this.seeds = new SeedCore(wiring.start(), new SplittableRandom(), new SeedEffects());
+        wiring.links().behindNat(!seeds.publicAddress().isEmpty());
+        this.wake = new Alarm(links.loop(), wiring.nanoClock(), () -> tell(seeds::tick));
+    }
+
+    /**
+     * Returns the channel of a group.
+     *
+     * @param linkAddresses looks up a core node's link address in the group's member table; must not block
+     */
+    public EdgeChannel channel(String group, Function<NodeId, Optional<String>> linkAddresses) {
+        return new Channel(group, linkAddresses);
+    }
+
+    /** Accepts or refuses a mail link that a peer has dialled. */
+    public void offered(OfferedLink offered) {
+        if (offered.hello().group().equals(LinkKind.Mail.DIAL_BACK)) {
+            offered.refuse(LinkReason.OTHER, "the test is complete", List.of());
+            links.later(() -> tell(now -> seeds.dialledBack(now, offered.hello().from())));
+        } else {
+            links.later(() -> links.offered(offered));
+        }
+    }
+
+    /** Keeps mail links to these link addresses open, so that records arrive over them. Call it every few seconds. */
+    public void keepOpen(Set<String> addresses) {
+        links.later(() -> tell(now -> {
+            keptNanos.keySet().retainAll(addresses);
+            keptNanos.values().removeIf(sentNanos -> now - sentNanos >= KEEP_ALIVE_NANOS);
+            for (String address : addresses) {
+                if (keptNanos.putIfAbsent(address, now) == null) {
+                    // No search uses the sequence 0, so the response is ignored.
+                    links.send(address, MailCodec.encode(new SeedMessage.Check(0)));
+                }
+            }
+        }));
+    }
+
+    /** Returns the status; never completes if the node's event loops have stopped. */
+    public CompletableFuture<Status> status() {
+        CompletableFuture<Status> status = new CompletableFuture<>();
+        links.later(() ->
+                status.complete(new Status(seeds.waitsFor(wiring.nanoClock().getAsLong()), seeds.refusal())));
+        return status;
+    }
+
+    /** See {@link SeedCore#started}. */
+    public void edgeStarted() {
+        links.later(() -> tell(seeds::started));
+    }
+
+    /** See {@link SeedCore#hasSeed}; never completes if the node's event loops have stopped. */
+    public CompletableFuture<Boolean> hasSeed() {
+        CompletableFuture<Boolean> result = new CompletableFuture<>();
+        links.later(() -> result.complete(seeds.hasSeed()));
+        return result;
+    }
+
+    /** Stops sending, and cancels the timers, which would otherwise outlive the node on a shared event loop. */
+    public void stop() {
+        stopped = true;
+        links.later(() -> {
+            wake.cancel();
+            links.stop();
+        });
+    }
+
+    /** On the loop. */
+    private void tell(LongConsumer input) {
+        if (!stopped) {
+            input.accept(wiring.nanoClock().getAsLong());
+            wake.at(seeds.nextWakeNanos());
+        }
+    }
+
+    private final class Channel implements EdgeChannel {
+        private final String group;
+        private final Function<NodeId, Optional<String>> linkAddresses;
+
+        Channel(String group, Function<NodeId, Optional<String>> linkAddresses) {
+            this.group = group;
+            this.linkAddresses = linkAddresses;
+        }
+
+        @Override
+        public void open(NodeId self, Inbox inbox) {
+            links.later(() -> {
+                sessions.put(group, new Session(self, inbox));
+                if (!seeds.publicAddress().isEmpty()) {
+                    inbox.natTested(seeds.publicAddress());
+                }
+                tell(now -> seeds.joined(now, group, self));
+            });
+        }
+
+        @Override
+        public void send(TreeMail mail) {
+            MailCodec.Encoded frame = MailCodec.encode(group, mail);
+            links.later(() -> {
+                if (!stopped) {
+                    links.send(mail.to(), () -> addressOf(mail.to()), frame);
+                }
+            });
+        }
+
+        private Optional<String> addressOf(NodeId node) {
+            if (node.isEdge()) {
+                return node.isDialable() ? Optional.of(node.displayAddress()) : Optional.empty();
+            }
+            return linkAddresses.apply(node).or(() -> seeds.linkAddressOf(node));
+        }
+
+        @Override
+        public void treeChanged(TreeEvent event) {
+            boolean left = event instanceof TreeEvent.Left;
+            // A root sees an event for every member, and none of those is relevant here.
+            if (left
+                    || event instanceof TreeEvent.ParentChanged
+                    || event instanceof TreeEvent.RootChanged
+                    || event instanceof TreeEvent.Orphaned) {
+                links.later(() -> {
+                    if (left) {
+                        sessions.remove(group);
+                    }
+                    tell(now -> seeds.treeChanged(now, group, event));
+                });
+            }
+        }
+
+        @Override
+        public void contactsChanged(List<NodeId> contacts) {
+            links.later(() -> tell(now -> seeds.contactsChanged(now, group, contacts)));
+        }
+    }
+
+    private final class Incoming implements MailLinks.Receiver {
+        @Override
+        public boolean received(Link link, int type, byte[] payload) throws IOException {
+            NodeId from = link.peer();
+            if (type == MailCodec.SEED) {
+                SeedMessage message = MailCodec.seedMessage(payload);
+                SeedCore.Endpoints endpoints = new SeedCore.Endpoints(link.localHost(), link.remoteHost());
+                tell(now -> seeds.received(now, from, endpoints, message));
+            } else if (type == MailCodec.TREE) {
+                deliver(from, MailCodec.envelope(payload));
+            }
+            return type == MailCodec.SEED || type == MailCodec.TREE;
+        }
+
+        private void deliver(NodeId peer, MailCodec.Envelope envelope) {
+            Session session = sessions.get(envelope.group());
+            if (session != null && session.self().incarnation() == envelope.toIncarnation() && isAdmitted(peer)) {
+                NodeId from = new NodeId(peer.name(), envelope.fromIncarnation(), peer.address());
+                session.inbox().mail(new TreeMail(from, session.self(), envelope.message()));
+            }
+        }
+
+        /** An edge node that has learnt of this core node from another member is subject to the same admission as at a seed. */
+        private boolean isAdmitted(NodeId peer) {
+            return !peer.isEdge()
+                    || wiring.start()
+                            .cluster()
+                            .filter(cluster -> !cluster.hasEdges())
+                            .flatMap(CoreCluster::admitEdge)
+                            .isEmpty();
+        }
+
+        @Override
+        public void connected(NodeId peer) {
+            sessions.values().forEach(session -> session.inbox().connected(peer));
+        }
+
+        @Override
+        public void unreachable(String address, LinkEnd end) {
+            if (end.reason() == LinkReason.CONNECTION_REFUSED) {
+                tell(now -> seeds.unreachable(now, address, "connection refused", SeedFailure.DOWN));
+            } else {
+                SeedFailure failure = isRefusal(end.reason()) ? SeedFailure.REJECTED : SeedFailure.SLOW;
+                tell(now -> seeds.unreachable(now, address, end.cause(), failure));
+            }
+        }
+    }
+
+    /** Whether a dial failed because of the configuration or version of either node. */
+    static boolean isRefusal(LinkReason reason) {
+        return switch (reason) {
+            case VERSION_MISMATCH, BAD_HANDSHAKE, OTHER_CLUSTER, SELF -> true;
+            default -> reason.isDistrust();
+        };
+    }
+
+    private final class SeedEffects implements SeedCore.Actions {
+        @Override
+        public void ask(SeedAddress seed, SeedMessage message) {
+            MailCodec.Encoded frame = MailCodec.encode(message);
+            String address = seed.address();
+            seed.name()
+                    .ifPresentOrElse(
+                            name -> links.send(seeds.nodeAt(name, address), () -> Optional.of(address), frame),
+                            () -> links.send(address, frame));
+        }
+
+        @Override
+        public void respond(NodeId to, SeedMessage message) {
+            links.send(to, Optional::empty, MailCodec.encode(message));
+        }
+
+        @Override
+        public void introduced(String group, List<NodeId> members) {
+            Session session = sessions.get(group);
+            if (session != null) {
+                session.inbox().introduced(members);
+            }
+        }
+
+        @Override
+        public void dialBack(NodeId node) {
+            dialBacks.dial(node);
+        }
+
+        @Override
+        public void natTested(String publicAddress) {
+            wiring.links().behindNat(!publicAddress.isEmpty());
+            sessions.values().forEach(session -> session.inbox().natTested(publicAddress));
+        }
+
+        @Override
+        public void remember(RememberedNetwork network) {
+            wiring.remember().accept(network);
+        }
+
+        @Override
+        public void inform(String message) {
+            LOG.info("node {} {}", wiring.node(), message);
+        }
+
+        @Override
+        public void warn(String message) {
+            LOG.warn("node {} {}", wiring.node(), message);
+        }
+    }
+}

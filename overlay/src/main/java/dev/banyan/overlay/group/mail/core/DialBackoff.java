@@ -1,0 +1,46 @@
+package dev.banyan.overlay.group.mail.core;
+
+import dev.banyan.tree.backoff.Backoff;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.random.RandomGenerator;
+
+/** Randomised exponential back-off for peers whose last dial failed. */
+final class DialBackoff {
+    /** Up to 8 s, so that a healed partition is noticed soon. */
+    private static final Backoff BACKOFF = Backoff.of(Duration.ofMillis(250), Duration.ofSeconds(8));
+
+    private static final int PEERS_MAX = 256;
+
+    private record Failure(long incarnation, long waitNanos, long untilNanos) {}
+
+    private final RandomGenerator random;
+
+    /** The oldest first. */
+    private final Map<Route, Failure> failures = new LinkedHashMap<>();
+
+    DialBackoff(RandomGenerator random) {
+        this.random = random;
+    }
+
+    /** Whether the peer may be dialled now. One that has restarted since the failure may. */
+    boolean allows(long nowNanos, Route route, long incarnation) {
+        Failure failure = failures.get(route);
+        return failure == null || nowNanos >= failure.untilNanos() || incarnation > failure.incarnation();
+    }
+
+    void failed(long nowNanos, Route route, long incarnation) {
+        Failure before = failures.remove(route);
+        long wait = BACKOFF.nextNanos(before == null ? 0 : before.waitNanos());
+        long newest = before == null ? incarnation : Math.max(incarnation, before.incarnation());
+        failures.put(route, new Failure(newest, wait, nowNanos + wait / 2 + random.nextLong(wait / 2)));
+        if (failures.size() > PEERS_MAX) {
+            failures.remove(failures.keySet().iterator().next());
+        }
+    }
+
+    void reached(Route route) {
+        failures.remove(route);
+    }
+}

@@ -1,0 +1,338 @@
+package dev.banyan.overlay.group.mail.core;
+
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.TreeProtocol;
+import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A bounded pool of mail links. A link is dialled for the first message to a peer, is used in both directions, and is closed when nothing has
+ * arrived on it for {@link #IDLE_NANOS}; that also removes links that a partition has broken. Messages are delivered at most once: under overload
+ * the pool drops messages and refuses links, and the protocols above it retry.
+ *
+ * <p>A pure state machine: one thread, time and input in, calls of {@link Actions} out. Links are identified by numbers that the pool assigns.
+ *
+ * @param <M> a message
+ */
+public final class MailPool<M> {
+    /** Executes the pool's effects. Must not call the pool. */
+    public interface Actions<M> {
+        /**
+         * Dials a link; {@link MailPool#opened} or {@link MailPool#closed} follows.
+         *
+         * @param peer empty to accept any node at that address
+         */
+        void dial(int link, String address, Optional<NodeId> peer);
+
+        void write(int link, M message);
+
+        /** Closes an open link. */
+        void close(int link, String reason);
+    }
+
+    /** A link on which nothing has arrived for this long is closed. */
+    public static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    /** Dials that may be under way, not counting slow ones. Twice the probes that a search for a parent sends at once. */
+    static final int DIALS_MAX = 16;
+
+    /** A dial that takes this long is probably to a machine that is down, and must not delay others. It still occupies its slot. */
+    private static final long SLOW_DIAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** Slots that inbound links cannot take, so that a node that many others dial can still send. */
+    static final int OUTBOUND_RESERVE = 8;
+
+    static final int QUEUED_PER_PEER_MAX = 16;
+    static final int WAITING_PEERS_MAX = 128;
+
+    /** A message that has waited this long for a dial to start is obsolete. */
+    private static final long WAIT_MAX_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    /** A link that has received this many messages is in regular use, and is evicted after those that served a single exchange. */
+    private static final int REGULAR_MESSAGES = 8;
+
+    /** A link that was used within this time is not evicted, because a response may be on its way. */
+    private static final long IN_USE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    /** The same for a link in regular use, if the slot is for an inbound link. */
+    private static final long IN_REGULAR_USE_NANOS = TimeUnit.SECONDS.toNanos(15);
+
+    /** A link in any state, including one that waits for its dial to start. */
+    private final class Slot {
+        final int number = ++lastNumber;
+        final Route route;
+        final ArrayDeque<M> queued = new ArrayDeque<>(2);
+
+        /** Empty for an inbound link. */
+        final String address;
+
+        /** Null until a dial to an address has been answered. */
+        @Nullable
+        NodeId peer;
+
+        boolean open;
+        int received;
+        long usedNanos;
+        long receivedNanos;
+
+        Slot(long nowNanos, Route route, String address, @Nullable NodeId peer) {
+            this.route = route;
+            this.address = address;
+            this.peer = peer;
+            this.usedNanos = nowNanos;
+        }
+    }
+
+    private final int limit;
+    private final Actions<M> actions;
+    private final DialBackoff backoff;
+
+    /** Links that have a socket. */
+    private final Map<Integer, Slot> slots = new LinkedHashMap<>();
+
+    private final ArrayDeque<Slot> waiting = new ArrayDeque<>();
+
+    /** The one link on which each peer is sent to, which keeps the order of its messages. */
+    private final Map<Route, Slot> routes = new LinkedHashMap<>();
+
+    private int lastNumber;
+    private long sweepNanos = TreeProtocol.NEVER;
+    private long retryNanos = TreeProtocol.NEVER;
+
+    /** @param limit maximum number of links, including those being dialled; at least 1 */
+    public MailPool(int limit, RandomGenerator random, Actions<M> actions) {
+        this.limit = limit;
+        this.actions = actions;
+        this.backoff = new DialBackoff(random);
+    }
+
+    /**
+     * Sends a message to a node, or drops it.
+     *
+     * @param address the node's link address, queried only if there is no link; empty if it is unknown or the node only dials out
+     */
+    public void send(long nowNanos, NodeId to, Supplier<Optional<String>> address, M message) {
+        Route route = Route.to(to);
+        if (!routes.containsKey(route) && backoff.allows(nowNanos, route, to.incarnation())) {
+            address.get().ifPresent(known -> request(new Slot(nowNanos, route, known, to)));
+        }
+        deliver(nowNanos, route, message);
+    }
+
+    /** Sends a message to whichever node listens at a link address, or drops it. The caller is responsible for back-off. */
+    public void send(long nowNanos, String address, M message) {
+        Route route = Route.to(address);
+        if (!routes.containsKey(route)) {
+            request(new Slot(nowNanos, route, address, null));
+        }
+        deliver(nowNanos, route, message);
+    }
+
+    private void request(Slot slot) {
+        if (waiting.size() < WAITING_PEERS_MAX) {
+            waiting.add(slot);
+            routes.put(slot.route, slot);
+        }
+    }
+
+    private void deliver(long nowNanos, Route route, M message) {
+        Slot slot = routes.get(route);
+        if (slot == null) {
+            return;
+        }
+        if (slot.open) {
+            slot.usedNanos = nowNanos;
+            actions.write(slot.number, message);
+            return;
+        }
+        if (slot.queued.size() == QUEUED_PER_PEER_MAX) {
+            slot.queued.remove();
+        }
+        slot.queued.add(message);
+        startDials(nowNanos);
+    }
+
+    private void startDials(long nowNanos) {
+        while (!waiting.isEmpty()) {
+            Slot next = waiting.element();
+            if (nowNanos - next.usedNanos > WAIT_MAX_NANOS) {
+                forget(waiting.remove());
+            } else if (recentDials(nowNanos) < DIALS_MAX && makeRoom(nowNanos, limit, IN_USE_NANOS)) {
+                waiting.remove();
+                next.usedNanos = nowNanos;
+                slots.put(next.number, next);
+                actions.dial(next.number, next.address, Optional.ofNullable(next.peer));
+            } else {
+                break;
+            }
+        }
+        retryNanos = waiting.isEmpty() ? TreeProtocol.NEVER : nowNanos + RETRY_NANOS;
+    }
+
+    private long recentDials(long nowNanos) {
+        return slots.values().stream()
+                .filter(slot -> !slot.open && !slot.address.isEmpty() && nowNanos - slot.usedNanos < SLOW_DIAL_NANOS)
+                .count();
+    }
+
+    /** Evicts unused links until the pool has fewer than {@code size}, and returns whether it has. */
+    private boolean makeRoom(long nowNanos, int size, long regularInUseNanos) {
+        while (slots.size() >= size) {
+            Slot victim = null;
+            for (Slot slot : slots.values()) {
+                boolean unused = nowNanos - slot.usedNanos >= (isRegular(slot) ? regularInUseNanos : IN_USE_NANOS);
+                if (slot.open && unused && (victim == null || isLessUseful(slot, victim))) {
+                    victim = slot;
+                }
+            }
+            if (victim == null) {
+                return false;
+            }
+            close(victim, "the pool of mail links is full");
+        }
+        return true;
+    }
+
+    private boolean isRegular(Slot slot) {
+        return slot.received >= REGULAR_MESSAGES;
+    }
+
+    private boolean isLessUseful(Slot one, Slot other) {
+        return isRegular(one) == isRegular(other) ? one.usedNanos < other.usedNanos : isRegular(other);
+    }
+
+    /**
+     * A peer has dialled. If it is accepted, {@link #opened} or {@link #closed} follows.
+     *
+     * @return the number of the link; empty to refuse it as busy
+     */
+    public OptionalInt offered(long nowNanos, NodeId peer) {
+        Slot former = routes.get(Route.to(peer));
+        if (former != null && former.open && isEarlier(former.peer, peer)) {
+            close(former, "the peer has restarted");
+        }
+        if (!makeRoom(nowNanos, Math.max(limit - OUTBOUND_RESERVE, (limit + 1) / 2), IN_REGULAR_USE_NANOS)) {
+            return OptionalInt.empty();
+        }
+        Slot slot = new Slot(nowNanos, Route.to(peer), "", peer);
+        slots.put(slot.number, slot);
+        return OptionalInt.of(slot.number);
+    }
+
+    private static boolean isEarlier(@Nullable NodeId known, NodeId peer) {
+        return known != null && known.incarnation() < peer.incarnation();
+    }
+
+    /** A link that was dialled or accepted is open. */
+    public void opened(long nowNanos, int link, NodeId peer) {
+        Slot slot = slots.get(link);
+        if (slot == null) {
+            return;
+        }
+        slot.open = true;
+        slot.peer = peer;
+        slot.usedNanos = nowNanos;
+        slot.receivedNanos = nowNanos;
+        sweepNanos = Math.min(sweepNanos, nowNanos + IDLE_NANOS);
+        backoff.reached(Route.to(peer));
+        drain(slot, slot);
+        adopt(slot, Route.to(peer));
+        startDials(nowNanos);
+    }
+
+    /** Makes an open link the route to its peer, unless another open one is. Messages that wait for a dial to the peer use it. */
+    private void adopt(Slot slot, Route route) {
+        Slot current = routes.get(route);
+        if (current == null || !current.open) {
+            routes.put(route, slot);
+            if (current != null) {
+                waiting.remove(current);
+                drain(current, slot);
+            }
+        }
+    }
+
+    private void drain(Slot from, Slot to) {
+        from.queued.forEach(message -> actions.write(to.number, message));
+        from.queued.clear();
+    }
+
+    /** A message has arrived on a link. */
+    public void received(long nowNanos, int link) {
+        Slot slot = slots.get(link);
+        if (slot != null && slot.peer != null) {
+            slot.received = Math.min(REGULAR_MESSAGES, slot.received + 1);
+            slot.usedNanos = nowNanos;
+            slot.receivedNanos = nowNanos;
+            // Of two links to a peer, the other one may have been closed since, or abandoned by the peer that dialled
+            // both.
+            Route route = Route.to(slot.peer);
+            Slot current = routes.get(route);
+            if (current != null && current.open && current.address.isEmpty() && slot.address.isEmpty()) {
+                routes.remove(route);
+            }
+            adopt(slot, route);
+        }
+    }
+
+    /** A link has ended, or its dial has failed. */
+    public void closed(long nowNanos, int link) {
+        Slot slot = slots.get(link);
+        if (slot == null) {
+            return;
+        }
+        if (!slot.open && !slot.address.isEmpty() && slot.peer != null) {
+            backoff.failed(nowNanos, slot.route, slot.peer.incarnation());
+        }
+        forget(slot);
+        startDials(nowNanos);
+    }
+
+    private void close(Slot slot, String reason) {
+        forget(slot);
+        actions.close(slot.number, reason);
+    }
+
+    private void forget(Slot slot) {
+        slots.remove(slot.number);
+        routes.remove(slot.route, slot);
+        if (slot.peer != null) {
+            routes.remove(Route.to(slot.peer), slot);
+        }
+    }
+
+    /** When the pool needs a {@link #tick} at the latest, or {@link TreeProtocol#NEVER}. */
+    public long nextWakeNanos() {
+        return Math.min(sweepNanos, retryNanos);
+    }
+
+    /** Closes idle links, and starts the dials that can start now. */
+    public void tick(long nowNanos) {
+        if (nowNanos >= sweepNanos) {
+            sweepNanos = TreeProtocol.NEVER;
+            for (Slot slot : List.copyOf(slots.values())) {
+                if (slot.open && nowNanos - slot.receivedNanos >= IDLE_NANOS) {
+                    close(slot, "idle");
+                } else if (slot.open) {
+                    sweepNanos = Math.min(sweepNanos, slot.receivedNanos + IDLE_NANOS);
+                }
+            }
+        }
+        startDials(nowNanos);
+    }
+
+    /** The number of links, including those being dialled. */
+    public int size() {
+        return slots.size();
+    }
+}

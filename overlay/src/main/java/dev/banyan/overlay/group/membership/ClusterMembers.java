@@ -1,0 +1,111 @@
+package dev.banyan.overlay.group.membership;
+
+import dev.banyan.overlay.group.membership.core.ClusterPicture;
+import dev.banyan.overlay.group.membership.core.ClusterPicture.Observation;
+import dev.banyan.overlay.group.membership.core.ClusterPicture.Standing;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.apache.pekko.actor.Address;
+import org.apache.pekko.cluster.ClusterEvent;
+import org.apache.pekko.cluster.Member;
+import org.apache.pekko.cluster.MemberStatus;
+import org.apache.pekko.cluster.Reachability;
+import org.apache.pekko.cluster.UniqueAddress;
+import scala.jdk.javaapi.CollectionConverters;
+
+/**
+ * The members of a cluster as its events tell of them, one after the other. Pekko's own picture of them follows the events by a moment: who
+ * looks at that when told of a change may find what was before it, and nobody says when it is right.
+ */
+final class ClusterMembers {
+    private final TreeMap<UniqueAddress, Member> members = new TreeMap<>();
+    private final TreeSet<UniqueAddress> unreachable = new TreeSet<>();
+    private List<Observation> observations = List.of();
+    private Set<String> seenBy = Set.of();
+    private Optional<Address> leader = Optional.empty();
+
+    /** Takes what a subscription tells, from its beginning. */
+    void happened(ClusterEvent.ClusterDomainEvent event) {
+        if (event instanceof ClusterEvent.MemberRemoved removed) {
+            members.remove(removed.member().uniqueAddress());
+            unreachable.remove(removed.member().uniqueAddress());
+        } else if (event instanceof ClusterEvent.MemberEvent changed) {
+            members.put(changed.member().uniqueAddress(), changed.member());
+        } else if (event instanceof ClusterEvent.UnreachableMember lost) {
+            unreachable.add(lost.member().uniqueAddress());
+        } else if (event instanceof ClusterEvent.ReachableMember found) {
+            unreachable.remove(found.member().uniqueAddress());
+        } else if (event instanceof ClusterEvent.LeaderChanged changed) {
+            leader = Optional.ofNullable(changed.getLeader());
+        } else if (event instanceof ClusterEvent.ReachabilityChanged changed) {
+            observations = CollectionConverters.asJava(changed.reachability().records()).stream()
+                    .filter(record -> !record.status().equals(Reachability.Reachable$.MODULE$))
+                    .map(record -> new Observation(
+                            hostPort(record.observer().address()),
+                            hostPort(record.subject().address())))
+                    .toList();
+        } else if (event instanceof ClusterEvent.SeenChanged changed) {
+            seenBy = CollectionConverters.asJava(changed.seenBy()).stream()
+                    .map(ClusterMembers::hostPort)
+                    .collect(Collectors.toUnmodifiableSet());
+        }
+    }
+
+    /** Who reaches whom; empty while everybody reaches everybody. */
+    Optional<ClusterPicture> trouble(Address self) {
+        if (observations.isEmpty()) {
+            return Optional.empty();
+        }
+        Map<String, Standing> standings = new TreeMap<>();
+        members.values().forEach(member -> standings.put(hostPort(member.address()), standingOf(member)));
+        return Optional.of(new ClusterPicture(
+                hostPort(self), leader.filter(self::equals).isPresent(), standings, observations, seenBy));
+    }
+
+    private static Standing standingOf(Member member) {
+        MemberStatus status = member.status();
+        if (status.equals(MemberStatus.joining())) {
+            return Standing.JOINING;
+        }
+        if (isLeaving(member)) {
+            return Standing.LEAVING;
+        }
+        return status.equals(MemberStatus.down()) || status.equals(MemberStatus.removed())
+                ? Standing.DOWN
+                : Standing.ACTIVE;
+    }
+
+    /** Whether the member is in one of the two stages of a graceful leave. */
+    static boolean isLeaving(Member member) {
+        return member.status().equals(MemberStatus.leaving()) || member.status().equals(MemberStatus.exiting());
+    }
+
+    /** As members of a cluster are named outside Pekko. */
+    static String hostPort(Address address) {
+        return address.getHost().get() + ":" + address.getPort().get();
+    }
+
+    Optional<Address> leader() {
+        return leader;
+    }
+
+    /** By address. */
+    Collection<Member> all() {
+        return Collections.unmodifiableCollection(members.values());
+    }
+
+    Optional<Member> at(UniqueAddress address) {
+        return Optional.ofNullable(members.get(address));
+    }
+
+    boolean isReachable(Member member) {
+        return !unreachable.contains(member.uniqueAddress());
+    }
+}

@@ -1,0 +1,111 @@
+package dev.banyan.overlay.group.membership;
+
+import dev.banyan.tree.actor.TreeBuilder;
+import dev.banyan.tree.actor.TreeMail;
+import dev.banyan.tree.actor.TreePost;
+import dev.banyan.tree.protocol.NodeId;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
+
+/** Sends the tree messages of one group: over Artery between core nodes, after any emulated delay, and otherwise over mail links. */
+public final class ControlChannel implements TreePost {
+    /** Time that mail takes from this node to another, in nanoseconds; for tests. */
+    @FunctionalInterface
+    public interface Delay {
+        /** 0 for none. */
+        long oneWayNanos(NodeId to);
+    }
+
+    /** An ActorSystem and the references it resolved. */
+    private record Carrier(ControlSystem control, ConcurrentHashMap<NodeId, ActorRef<TreeBuilder.Command>> known) {}
+
+    private final String group;
+    private final Delay delay;
+    private final ScheduledExecutorService delayed;
+    private final int knownMax;
+    private final EdgeChannel edges;
+    private final Predicate<NodeId> refused;
+    private volatile @Nullable Carrier carrier;
+    private volatile boolean cut;
+
+    /**
+     * @param delayed one thread, so that equal delays keep the order
+     * @param knownMax most resolved references that are remembered
+     * @param refused selects the nodes whose mail is dropped; must not block
+     */
+    public ControlChannel(
+            String group,
+            Delay delay,
+            ScheduledExecutorService delayed,
+            int knownMax,
+            EdgeChannel edges,
+            Predicate<NodeId> refused) {
+        this.group = group;
+        this.delay = delay;
+        this.delayed = delayed;
+        this.knownMax = knownMax;
+        this.edges = edges;
+        this.refused = refused;
+    }
+
+    /** The group's access to mail links and seeds. */
+    public EdgeChannel edges() {
+        return edges;
+    }
+
+    /** Sends by this ActorSystem from now on. */
+    public void sendBy(ControlSystem control) {
+        carrier = new Carrier(control, new ConcurrentHashMap<>());
+    }
+
+    @Override
+    // Control mail is delivered at most once, so a failure needs no handling.
+    @SuppressWarnings("FutureReturnValueIgnored")
+    public void send(TreeMail mail) {
+        if (mail.from().isEdge() || mail.to().isEdge()) {
+            if (!cut) {
+                edges.send(mail);
+            }
+            return;
+        }
+        long nanos = delay.oneWayNanos(mail.to());
+        if (nanos == 0) {
+            deliver(mail);
+        } else if (!delayed.isShutdown()) {
+            delayed.schedule(() -> deliver(mail), nanos, TimeUnit.NANOSECONDS);
+        }
+    }
+
+    @Override
+    public boolean accepts(NodeId sender) {
+        return !refused.test(sender);
+    }
+
+    /** Drops all mail from now on, as the network does for a node that has died. */
+    public void cut() {
+        cut = true;
+    }
+
+    private void deliver(TreeMail mail) {
+        Carrier by = carrier;
+        if (!cut && by != null) {
+            refOf(by, mail.to()).tell(mail);
+        }
+    }
+
+    private ActorRef<TreeBuilder.Command> refOf(Carrier by, NodeId node) {
+        if (by.known().size() >= knownMax) {
+            by.known().clear();
+        }
+        ControlSystem control = by.control();
+        return by.known()
+                .computeIfAbsent(
+                        node,
+                        n -> control.resolve(
+                                GroupAddress.actorPath(control.system().name(), group, n)));
+    }
+}

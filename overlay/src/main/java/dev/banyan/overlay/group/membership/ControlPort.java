@@ -1,0 +1,141 @@
+package dev.banyan.overlay.group.membership;
+
+import dev.banyan.overlay.group.membership.core.PortState;
+import io.netty.util.NetUtil;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.nio.ByteBuffer;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Function;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+
+/**
+ * Looks at the port of another node's control channel, past Pekko, which keeps trying and says nothing where it is not understood. Each method
+ * blocks for some seconds at most.
+ */
+final class ControlPort {
+    private static final Duration PATIENCE = Duration.ofSeconds(2);
+    private static final int PROXY_CLOSE_MILLIS = 100;
+
+    /** First bytes of what TLS answers: a handshake, or an alert. */
+    private static final int HANDSHAKE = 22;
+
+    private static final int ALERT = 21;
+
+    private ControlPort() {}
+
+    /** Whether anybody listens at {@code host:port}. */
+    static PortState state(String address) {
+        try (Socket socket = connect(address)) {
+            return staysOpen(socket) ? PortState.OPEN : PortState.UNCERTAIN;
+        } catch (IOException | IllegalArgumentException e) {
+            String host = address.substring(0, address.lastIndexOf(':'));
+            boolean literal = NetUtil.isValidIpV4Address(host) || NetUtil.isValidIpV6Address(host);
+            return literal || e instanceof ConnectException ? PortState.CLOSED : PortState.UNCERTAIN;
+        }
+    }
+
+    /** A node waits for the client's first bytes, whereas a proxy without a backend closes the connection. */
+    private static boolean staysOpen(Socket socket) {
+        try {
+            socket.setSoTimeout(PROXY_CLOSE_MILLIS);
+            var unused = socket.getInputStream().read();
+            return false;
+        } catch (IOException e) {
+            return e instanceof SocketTimeoutException;
+        }
+    }
+
+    /**
+     * Why this node and the one at that address reject each other's certificates, according to {@code handshake}. A node that stops or rebuilds
+     * its control plane closes the connection like one that rejects a certificate, so a second handshake must confirm the result.
+     */
+    static Optional<String> distrust(String address, Function<Socket, Optional<String>> handshake) {
+        return distrustOnce(address, handshake).flatMap(first -> distrustOnce(address, handshake));
+    }
+
+    private static Optional<String> distrustOnce(String address, Function<Socket, Optional<String>> handshake) {
+        try {
+            return handshake.apply(connect(address));
+        } catch (IOException | IllegalArgumentException e) {
+            return Optional.empty();
+        }
+    }
+
+    /**
+     * Why a node that listens there can never take this one in, in words; empty if that is not certain.
+     *
+     * @param encrypted whether this node speaks TLS
+     */
+    static Optional<String> obstacle(String address, boolean encrypted) {
+        try {
+            // A node that was just ended closes the connection like one that does not know TLS; a second look finds it
+            // gone.
+            boolean answered = answersTls(address) || (encrypted && answersTls(address));
+            if (answered == encrypted) {
+                return Optional.empty();
+            }
+            return Optional.of(
+                    answered
+                            ? address + " uses TLS and this node does not: set banyan.security.certificate,"
+                                    + " key and trusted on this node, with a certificate from a CA that the"
+                                    + " cluster trusts"
+                            : address + " does not use TLS and this node does: set"
+                                    + " banyan.security.certificate, key and trusted on all nodes of the"
+                                    + " cluster or on none");
+        } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** @throws IOException if nobody is there, or nobody answers in time, which says nothing */
+    private static boolean answersTls(String address) throws IOException, GeneralSecurityException {
+        try (Socket socket = connect(address)) {
+            int first;
+            try {
+                socket.getOutputStream().write(greeting());
+                first = socket.getInputStream().read();
+            } catch (SocketTimeoutException e) {
+                throw e;
+            } catch (IOException reset) {
+                return false;
+            }
+            return first == HANDSHAKE || first == ALERT;
+        }
+    }
+
+    /** How a client of TLS begins. */
+    private static byte[] greeting() throws IOException, GeneralSecurityException {
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(null, null, null);
+        SSLEngine engine = context.createSSLEngine();
+        engine.setUseClientMode(true);
+        ByteBuffer hello = ByteBuffer.allocate(engine.getSession().getPacketBufferSize());
+        engine.wrap(ByteBuffer.allocate(0), hello);
+        byte[] bytes = new byte[hello.position()];
+        hello.flip().get(bytes);
+        return bytes;
+    }
+
+    /** @throws IOException if nobody takes the connection in time */
+    static Socket connect(String address) throws IOException {
+        int colon = address.lastIndexOf(':');
+        String host = address.substring(0, colon);
+        int port = Integer.parseInt(address.substring(colon + 1));
+        Socket socket = new Socket();
+        try {
+            socket.setSoTimeout((int) PATIENCE.toMillis());
+            socket.connect(new InetSocketAddress(host, port), (int) PATIENCE.toMillis());
+            return socket;
+        } catch (IOException | IllegalArgumentException e) {
+            socket.close();
+            throw e;
+        }
+    }
+}

@@ -1,0 +1,66 @@
+package dev.banyan.overlay.group.membership;
+
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.ActorPathExtractor;
+import org.apache.pekko.actor.ActorPaths;
+import org.apache.pekko.actor.ActorRefProvider;
+import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.Scheduler;
+import org.apache.pekko.actor.typed.SpawnProtocol;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
+
+/**
+ * An ActorSystem that carries a node's control plane: the first one of the node, or one that replaces another after the cluster
+ * downed the node. Any thread.
+ */
+public record ControlSystem(ActorSystem<SpawnProtocol.Command> system) {
+    /** Longest wait for an actor of this node. */
+    public static final Duration ASK_TIMEOUT = Duration.ofSeconds(5);
+
+    /** Longest wait for a local step of a start. It must outlast overload and pauses, because the node exits when it expires. */
+    public static final Duration START_TIMEOUT = Duration.ofMinutes(10);
+
+    /** Starts an actor below the guardian. Blocks until it has its reference. */
+    public <T> ActorRef<T> spawn(Behavior<T> behavior, String name) {
+        return spawn(behavior, name, Props.empty());
+    }
+
+    /** As {@link #spawn(Behavior, String)}, where the properties say. */
+    public <T> ActorRef<T> spawn(Behavior<T> behavior, String name, Props props) {
+        CompletionStage<ActorRef<T>> spawned = AskPattern.ask(
+                system,
+                replyTo -> new SpawnProtocol.Spawn<>(behavior, name, props, replyTo),
+                START_TIMEOUT,
+                scheduler());
+        return spawned.toCompletableFuture().join();
+    }
+
+    /** Starts an actor that nobody needs to know; returns at once. */
+    public void launch(Behavior<?> behavior) {
+        system.tell(new SpawnProtocol.Spawn<>(behavior, "", Props.empty(), system.ignoreRef()));
+    }
+
+    /**
+     * Returns a reference to the actor at a path, or to the dead letters if the path is malformed.
+     *
+     * <p>Threads that outlive the ActorSystem must use this instead of Pekko's {@code ActorRefResolver}, whose thread-local cache would keep
+     * the whole system from being garbage collected.
+     */
+    public <T> ActorRef<T> resolve(String path) {
+        ActorRefProvider provider = ((ExtendedActorSystem) system.classicSystem()).provider();
+        return ActorPathExtractor.unapply(path).isDefined()
+                ? Adapter.toTyped(provider.resolveActorRef(ActorPaths.fromString(path)))
+                : system.deadLetters();
+    }
+
+    /** For questions with a time-out. */
+    public Scheduler scheduler() {
+        return system.scheduler();
+    }
+}

@@ -1,0 +1,37 @@
+package dev.banyan.overlay.group.membership;
+
+import java.time.Duration;
+import java.util.concurrent.Executor;
+
+/**
+ * Detects a backlog of the dispatcher that handles the cluster's connections and heartbeats. On an overloaded machine it can be far behind
+ * while timers are punctual, because the kernel favours threads that mostly sleep. One thread at a time.
+ */
+final class DispatcherBacklog {
+    /** A task that waits this long is evidence of a backlog. */
+    private static final long WAIT_NANOS_MAX = Duration.ofSeconds(2).toNanos();
+
+    /** How long a backlog outlasts its last evidence. Peers on the same machine may still be behind. */
+    private static final long HOLD_NANOS = Duration.ofSeconds(20).toNanos();
+
+    private final Executor dispatcher;
+    private volatile boolean waiting;
+    private long submittedNanos;
+    private long calmFromNanos = Long.MIN_VALUE;
+
+    DispatcherBacklog(Executor dispatcher) {
+        this.dispatcher = dispatcher;
+    }
+
+    /** Returns whether the dispatcher is or recently was behind. Call it about once a second. */
+    boolean check(long nowNanos) {
+        if (!waiting) {
+            waiting = true;
+            submittedNanos = nowNanos;
+            dispatcher.execute(() -> waiting = false);
+        } else if (nowNanos - submittedNanos >= WAIT_NANOS_MAX) {
+            calmFromNanos = nowNanos + HOLD_NANOS;
+        }
+        return nowNanos < calmFromNanos;
+    }
+}

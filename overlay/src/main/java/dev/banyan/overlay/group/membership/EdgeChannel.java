@@ -1,0 +1,35 @@
+package dev.banyan.overlay.group.membership;
+
+import dev.banyan.tree.actor.TreeMail;
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.TreeEvent;
+import java.util.List;
+
+/** One group's access to the node's mail links and seeds. Any thread; no method blocks. */
+public interface EdgeChannel {
+    /** Receives the input of one session of the group. Called on the event loop of the mail links; must not block. */
+    interface Inbox {
+        void mail(TreeMail mail);
+
+        /** A seed has named members of the group. */
+        void introduced(List<NodeId> members);
+
+        /** The node is behind NAT with this public address or, if that is empty, no longer is. */
+        void natTested(String publicAddress);
+
+        /** The messages to a node that waited for a connection have just been sent. */
+        void connected(NodeId peer);
+    }
+
+    /** A session starts, and replaces the previous one. */
+    void open(NodeId self, Inbox inbox);
+
+    /** Sends a message at most once, in order for each pair of nodes. */
+    void send(TreeMail mail);
+
+    /** Reports a change of this node's position in the tree. {@link TreeEvent.Left} ends the session. */
+    void treeChanged(TreeEvent event);
+
+    /** Reports the group's contacts, oldest first. */
+    void contactsChanged(List<NodeId> contacts);
+}

@@ -1,0 +1,261 @@
+package dev.banyan.overlay.group.membership;
+
+import dev.banyan.overlay.group.membership.core.MemberSearch;
+import dev.banyan.tree.actor.TreeBuilder;
+import dev.banyan.tree.protocol.NodeId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorRefResolver;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.Terminated;
+import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.apache.pekko.actor.typed.receptionist.Receptionist;
+import org.apache.pekko.actor.typed.receptionist.ServiceKey;
+import org.apache.pekko.cluster.ClusterEvent;
+import org.apache.pekko.cluster.Member;
+import org.apache.pekko.cluster.MemberStatus;
+import org.apache.pekko.cluster.typed.Cluster;
+import org.apache.pekko.cluster.typed.Subscribe;
+
+/** Reports the core nodes of one group, oldest cluster member first, whenever that changes. */
+public final class GroupContacts extends AbstractBehavior<GroupContacts.Command> {
+    /** What the actor is told. */
+    public sealed interface Command {}
+
+    private record Listed(Receptionist.Listing listing) implements Command {}
+
+    private record MemberChanged(ClusterEvent.MemberEvent event) implements Command {}
+
+    private record Unreachable(Member member) implements Command {}
+
+    private record AgesChanged() implements Command {}
+
+    private record Settled() implements Command {}
+
+    private record AskAgain() implements Command {}
+
+    /** Asks a cluster member which members of this group it knows. */
+    public record MembersAsked(ActorRef<Command> replyTo) implements Command {}
+
+    /**
+     * The answer to {@link MembersAsked}.
+     *
+     * @param members the oldest ones, at least the one that answers
+     */
+    public record MembersTold(List<NodeId> members) implements Command {
+        public MembersTold {
+            members = List.copyOf(members);
+            if (members.size() > TOLD_MAX) {
+                throw new IllegalArgumentException(members.size() + " members; at most " + TOLD_MAX + " are allowed");
+            }
+        }
+    }
+
+    /**
+     * What the actor works with.
+     *
+     * @param group name of the group
+     * @param self this node
+     * @param tree the tree builder to list
+     * @param settle how long a node that knows nobody else waits before it takes itself for alone, zero for a founder; empty for one
+     *     that knew others before: it goes by those until it knows others again
+     * @param told receives the members whenever they change
+     */
+    public record Wiring(
+            String group,
+            NodeId self,
+            ActorRef<TreeBuilder.Command> tree,
+            Optional<Duration> settle,
+            Consumer<List<NodeId>> told) {}
+
+    /** Members come by the dozen: what their ages mean for the contacts is looked at once for all of so long a time. */
+    private static final Duration AGES_TOGETHER = Duration.ofMillis(200);
+
+    /** Enough to find the tree. */
+    private static final int TOLD_MAX = 32;
+
+    private static final Duration ASK_EVERY = Duration.ofMillis(300);
+
+    private final Wiring wiring;
+    private final TimerScheduler<Command> timers;
+    private final ClusterMembers members = new ClusterMembers();
+    private final ServiceKey<TreeBuilder.Command> key;
+    private final MemberSearch search;
+    private List<NodeId> told = List.of();
+    private boolean settled;
+    private boolean agesChanged;
+    /** False while a node that has settled outside its cluster has yet to ask the members. */
+    private boolean wasAdmitted;
+
+    private GroupContacts(ActorContext<Command> context, TimerScheduler<Command> timers, Wiring wiring) {
+        super(context);
+        this.wiring = wiring;
+        this.timers = timers;
+        this.key = ServiceKey.create(TreeBuilder.Command.class, "banyan-tree-" + wiring.group());
+        this.search = new MemberSearch(wiring.self());
+        this.settled = wiring.settle().filter(Duration::isZero).isPresent();
+        this.wasAdmitted = settled;
+        context.watch(wiring.tree());
+        ActorRef<Receptionist.Listing> listings = context.messageAdapter(Receptionist.Listing.class, Listed::new);
+        var receptionist = context.getSystem().receptionist();
+        receptionist.tell(Receptionist.register(key, wiring.tree()));
+        receptionist.tell(Receptionist.subscribe(key, listings));
+        ActorRef<ClusterEvent.MemberEvent> changes =
+                context.messageAdapter(ClusterEvent.MemberEvent.class, MemberChanged::new);
+        Cluster.get(context.getSystem())
+                .subscriptions()
+                .tell(Subscribe.create(changes, ClusterEvent.MemberEvent.class));
+        ActorRef<ClusterEvent.UnreachableMember> losses =
+                context.messageAdapter(ClusterEvent.UnreachableMember.class, event -> new Unreachable(event.member()));
+        Cluster.get(context.getSystem())
+                .subscriptions()
+                .tell(Subscribe.create(losses, ClusterEvent.UnreachableMember.class));
+        if (!settled) {
+            wiring.settle().ifPresent(settle -> timers.startSingleTimer(new Settled(), settle));
+            timers.startTimerWithFixedDelay(new AskAgain(), ASK_EVERY);
+        }
+    }
+
+    /** The only way to start it. */
+    public static Behavior<Command> create(Wiring wiring) {
+        return Behaviors.setup(context -> Behaviors.withTimers(timers -> new GroupContacts(context, timers, wiring)));
+    }
+
+    @Override
+    public Receive<Command> createReceive() {
+        return newReceiveBuilder()
+                .onMessage(Listed.class, this::onListed)
+                .onMessage(MemberChanged.class, this::onMemberChanged)
+                .onMessage(Unreachable.class, this::onUnreachable)
+                .onMessage(AgesChanged.class, m -> onAgesChanged())
+                .onMessage(Settled.class, m -> onSettled())
+                .onMessage(AskAgain.class, m -> onAskAgain())
+                .onMessage(MembersAsked.class, this::onMembersAsked)
+                .onMessage(MembersTold.class, this::onMembersTold)
+                .onSignal(Terminated.class, s -> Behaviors.stopped())
+                .build();
+    }
+
+    private Behavior<Command> onListed(Listed listed) {
+        search.listed(listed.listing().getServiceInstances(key).stream()
+                .flatMap(ref -> GroupAddress.nodeOf(ref, wiring.self().address()).stream())
+                .toList());
+        return tell();
+    }
+
+    /** The listing may have named somebody before the cluster did, or said how old it is. */
+    private Behavior<Command> onMemberChanged(MemberChanged changed) {
+        members.happened(changed.event());
+        String address = addressOf(changed.event().member());
+        if (changed.event() instanceof ClusterEvent.MemberRemoved) {
+            search.lost(address);
+        } else if ((!settled || !wasAdmitted) && search.tryAsk(address)) {
+            ask(address);
+        }
+        if (!agesChanged) {
+            agesChanged = true;
+            timers.startSingleTimer(new AgesChanged(), AGES_TOGETHER);
+        }
+        return this;
+    }
+
+    private Behavior<Command> onUnreachable(Unreachable lost) {
+        search.lost(addressOf(lost.member()));
+        return tell();
+    }
+
+    private Behavior<Command> onAgesChanged() {
+        agesChanged = false;
+        wasAdmitted = true;
+        settled |= wiring.settle().isPresent() && isAloneInCluster();
+        return tell();
+    }
+
+    private boolean isAloneInCluster() {
+        return members.all().size() == 1
+                && members.all().iterator().next().status().equals(MemberStatus.up());
+    }
+
+    private Behavior<Command> onSettled() {
+        settled = true;
+        return tell();
+    }
+
+    private Behavior<Command> onAskAgain() {
+        List<String> cluster = members.all().stream()
+                .sorted(Member.ageOrdering())
+                .map(GroupContacts::addressOf)
+                .toList();
+        search.nextRound(cluster).forEach(this::ask);
+        if (search.isFinished()) {
+            timers.cancel(new AskAgain());
+        }
+        return this;
+    }
+
+    /** A node outside the group has no such actor, and does not answer. */
+    private void ask(String address) {
+        String path = GroupAddress.contactsPath(getContext().getSystem().name(), wiring.group(), address);
+        ActorRefResolver.get(getContext().getSystem())
+                .<Command>resolveActorRef(path)
+                .tell(new MembersAsked(getContext().getSelf()));
+    }
+
+    private Behavior<Command> onMembersAsked(MembersAsked question) {
+        List<NodeId> known = oldestFirst(search.members());
+        question.replyTo().tell(new MembersTold(known.subList(0, Math.min(known.size(), TOLD_MAX))));
+        return this;
+    }
+
+    private Behavior<Command> onMembersTold(MembersTold answer) {
+        search.answered(answer.members());
+        return tell();
+    }
+
+    private Behavior<Command> tell() {
+        List<NodeId> known = search.members();
+        boolean knowsOthers = known.stream().anyMatch(c -> !c.equals(wiring.self()));
+        if (knowsOthers && members.all().isEmpty()) {
+            // The cluster is about to say who is the oldest.
+            return this;
+        }
+        List<NodeId> contacts = oldestFirst(known);
+        if ((settled || knowsOthers) && !contacts.equals(told)) {
+            told = contacts;
+            wiring.told().accept(contacts);
+        }
+        return this;
+    }
+
+    /** By age in the cluster; who is not known to be in it yet comes last, by id. */
+    private List<NodeId> oldestFirst(List<NodeId> known) {
+        TreeMap<String, Member> byAddress = new TreeMap<>();
+        members.all().forEach(m -> byAddress.put(addressOf(m), m));
+        List<NodeId> nodes = new ArrayList<>(known);
+        nodes.sort(Comparator.<NodeId, Optional<Member>>comparing(
+                        n -> Optional.ofNullable(byAddress.get(n.address())), GroupContacts::byAge)
+                .thenComparing(Comparator.naturalOrder()));
+        return nodes;
+    }
+
+    private static int byAge(Optional<Member> a, Optional<Member> b) {
+        if (a.isEmpty() || b.isEmpty()) {
+            return Boolean.compare(a.isEmpty(), b.isEmpty());
+        }
+        return Member.ageOrdering().compare(a.get(), b.get());
+    }
+
+    private static String addressOf(Member member) {
+        return ClusterMembers.hostPort(member.address());
+    }
+}

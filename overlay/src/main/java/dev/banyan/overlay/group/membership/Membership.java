@@ -1,0 +1,669 @@
+package dev.banyan.overlay.group.membership;
+
+import com.fasterxml.jackson.annotation.JsonProperty;
+import dev.banyan.overlay.group.membership.core.ClusterPeer;
+import dev.banyan.overlay.group.membership.core.ClusterPicture;
+import dev.banyan.overlay.group.membership.core.ClusterSize;
+import dev.banyan.overlay.group.membership.core.CoreGreeting;
+import dev.banyan.overlay.group.membership.core.MembershipCore;
+import dev.banyan.overlay.group.membership.core.MembershipEffect;
+import dev.banyan.overlay.group.membership.core.PortState;
+import dev.banyan.overlay.net.baseline.Baseline;
+import dev.banyan.overlay.net.baseline.ProbeScreen;
+import dev.banyan.tree.protocol.TreeEvent;
+import dev.banyan.tree.protocol.WireVersions;
+import java.net.Socket;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.StreamSupport;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.Address;
+import org.apache.pekko.actor.AddressFromURIString;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorRefResolver;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.actor.typed.eventstream.EventStream;
+import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.apache.pekko.cluster.ClusterEvent;
+import org.apache.pekko.cluster.Member;
+import org.apache.pekko.cluster.MemberStatus;
+import org.apache.pekko.cluster.UniqueAddress;
+import org.apache.pekko.cluster.typed.Cluster;
+import org.apache.pekko.cluster.typed.Down;
+import org.apache.pekko.cluster.typed.Join;
+import org.apache.pekko.cluster.typed.SelfRemoved;
+import org.apache.pekko.cluster.typed.Subscribe;
+import org.apache.pekko.remote.artery.GracefulShutdownQuarantinedEvent;
+import org.apache.pekko.remote.artery.QuarantinedEvent;
+import org.apache.pekko.remote.artery.ThisActorSystemQuarantinedEvent;
+
+/** Runs the membership core of a node in one ActorSystem: cluster events become inputs, effects become orders to the cluster. */
+public final class Membership extends AbstractBehavior<Membership.Command> {
+    /** What the actor is told. */
+    public sealed interface Command {}
+
+    /** The tree of a group changed at this node. */
+    public record TreeChanged(String group, TreeEvent event) implements Command {}
+
+    /** Asks how things stand; a question of this JVM, so the answer needs no address. */
+    public record Look(CompletableFuture<MembershipView> answer) implements Command {}
+
+    /**
+     * The node is being stopped, and no longer tries to join.
+     *
+     * @param joinRequested completed with whether this ActorSystem has ever asked to join a cluster
+     */
+    public record Leaving(CompletableFuture<Boolean> joinRequested) implements Command {}
+
+    /** {@link CoreNodes} has something to tell other members, which should not wait for the next tick. */
+    public record Synchronise() implements Command {}
+
+    /** The node's ActorSystem is about to be replaced: the actor stops, the core stays for the next one. */
+    public record HandOver(ActorRef<Done> replyTo) implements Command {}
+
+    /**
+     * A node that is not in this node's cluster asks in which one this node is. These are the first words between any two nodes, so this and
+     * {@link HailAnswered} keep their names and fields for ever: nodes of all versions read them.
+     *
+     * @param address where it is
+     * @param nobody always empty; a required field that only the first 0.1.0 build interprets
+     * @param greeting absent from that build
+     */
+    public record Hailed(
+            ActorRef<Command> replyTo,
+            String address,
+            @JsonProperty("cluster") ClusterSize nobody,
+            Optional<Greeting> greeting)
+            implements Command, MembershipMail {
+        /** @throws IllegalArgumentException if the address is none */
+        public Hailed {
+            requireAddress(address);
+        }
+    }
+
+    /**
+     * The answer to {@link Hailed}, with the same fields.
+     *
+     * @param clockMillis time of day there, since 1970; absent from nodes of earlier versions
+     */
+    public record HailAnswered(
+            String address,
+            @JsonProperty("cluster") ClusterSize nobody,
+            Optional<Greeting> greeting,
+            Optional<Long> clockMillis)
+            implements Command, MembershipMail {
+        /** @throws IllegalArgumentException if the address is none */
+        public HailAnswered {
+            requireAddress(address);
+        }
+    }
+
+    /** The node will write to that address and name it in its log, so a peer must not say anything else. */
+    private static void requireAddress(String address) {
+        if (!isAddress(address)) {
+            String shown = address.substring(0, Math.min(address.length(), ADDRESS_CHARS_MAX));
+            throw new IllegalArgumentException(
+                    "the address of a node must be host:port, was '" + shown.replaceAll("\\p{Cntrl}", "?") + "'");
+        }
+    }
+
+    private static boolean isAddress(String address) {
+        if (address.length() > ADDRESS_CHARS_MAX) {
+            return false;
+        }
+        try {
+            URI uri = new URI("pekko://node@" + address);
+            return uri.getPort() > 0
+                    && uri.getPort() <= PORT_MAX
+                    && address.equals(uri.getHost() + ":" + uri.getPort());
+        } catch (URISyntaxException e) {
+            return false;
+        }
+    }
+
+    /**
+     * What nodes say of themselves before they have to do with each other.
+     *
+     * @param cluster its own, so that the other one finds the way there even if it knows nobody
+     * @param core absent from older nodes, and from a probe of {@code banyan doctor}
+     */
+    public record Greeting(WireVersions versions, ClusterSize cluster, Optional<CoreGreeting> core) {}
+
+    /** Another member asks which groups this node is in. */
+    public record GroupsAsked(ActorRef<Command> replyTo) implements Command {}
+
+    /** The answer to {@link GroupsAsked}. */
+    public record GroupsTold(List<String> groups) implements Command {
+        public GroupsTold {
+            groups = List.copyOf(groups);
+        }
+    }
+
+    private record Looked(String address, Optional<String> obstacle) implements Command {}
+
+    private record Changed(ClusterEvent.ClusterDomainEvent event) implements Command {}
+
+    /** Queued behind the cluster events that have arrived, so that a burst of them is processed once. */
+    private record Gathered() implements Command {}
+
+    private record PortChecked(String address, PortState state) implements Command {}
+
+    private record Tested(String address, boolean older) implements Command {}
+
+    private record Removed() implements Command {}
+
+    private record Quarantined(Address address) implements Command {}
+
+    /** The ActorSystem at this address has shut down. */
+    private record Stopped(Address address) implements Command {}
+
+    private record Tick() implements Command {}
+
+    /**
+     * What the actor works with.
+     *
+     * @param core one actor at a time
+     * @param host carries out what concerns the whole node: rebuild, give up, restored, remember; on the actor's thread, must not block
+     * @param nanoClock monotonic time
+     * @param starved whether the node is short of CPU time
+     * @param tls as for {@link SeedCheck#look}
+     * @param isOlder tests the core node with a control address and a link address; see {@link Baseline#isOlderCoreNode}
+     */
+    public record Wiring(
+            MembershipCore core,
+            CoreNodes coreNodes,
+            Consumer<MembershipEffect> host,
+            LongSupplier nanoClock,
+            BooleanSupplier starved,
+            Optional<Function<Socket, Optional<String>>> tls,
+            BiFunction<String, String, CompletionStage<Boolean>> isOlder) {}
+
+    /** Name of the actor below the guardian, by which others probe it. */
+    public static final String ACTOR_NAME = "membership";
+
+    /** The longest name of a host, a colon and a port. */
+    private static final int ADDRESS_CHARS_MAX = 253 + 1 + 5;
+
+    private static final int PORT_MAX = 65_535;
+
+    private static final String NAME_ROLE = "name:";
+    private static final String PROTOCOL_ROLE = "protocol:";
+
+    private static final Duration TICK = Duration.ofSeconds(1);
+
+    /** Nodes that start at the same time meet sooner: for so long a node that looks for its cluster asks more often. */
+    private static final int EARLY_TICKS = 40;
+
+    private static final Duration EARLY_TICK = Duration.ofMillis(250);
+
+    private final Wiring wiring;
+    private final Cluster cluster;
+    private final Effects effects = new Effects();
+    private final ClusterMembers members = new ClusterMembers();
+    private final LeaveAccelerator leaves;
+    private final TimerScheduler<Command> timers;
+    /** Members whose changes the core has not been told yet. */
+    private final Set<UniqueAddress> gathered = new HashSet<>();
+
+    /** Holds the handling of each message, which takes whether its sender is an older node. */
+    private final ProbeScreen<Consumer<Boolean>> screen = new ProbeScreen<>();
+
+    private final StoppedPeers stoppedPeers;
+    private final DispatcherBacklog backlog;
+
+    private int earlyTicks = EARLY_TICKS;
+    private boolean joinRequested;
+
+    private Membership(ActorContext<Command> context, TimerScheduler<Command> timers, Wiring wiring) {
+        super(context);
+        this.wiring = wiring;
+        this.stoppedPeers = new StoppedPeers(wiring.core()::isMember);
+        this.backlog = new DispatcherBacklog(context.getSystem()
+                .dispatchers()
+                .lookup(DispatcherSelector.fromConfig("pekko.actor.internal-dispatcher")));
+        this.cluster = Cluster.get(context.getSystem());
+        this.leaves = new LeaveAccelerator(org.apache.pekko.cluster.Cluster.get(context.getSystem()), members);
+        context.setLoggerName(Membership.class);
+        ActorRef<ClusterEvent.ClusterDomainEvent> changes =
+                context.messageAdapter(ClusterEvent.ClusterDomainEvent.class, Changed::new);
+        cluster.subscriptions().tell(Subscribe.create(changes, ClusterEvent.ClusterDomainEvent.class));
+        ActorRef<SelfRemoved> removed = context.messageAdapter(SelfRemoved.class, event -> new Removed());
+        cluster.subscriptions().tell(Subscribe.create(removed, SelfRemoved.class));
+        subscribe(
+                QuarantinedEvent.class,
+                event -> new Quarantined(event.uniqueAddress().address()));
+        subscribe(
+                ThisActorSystemQuarantinedEvent.class,
+                event -> new Quarantined(event.remoteAddress().address()));
+        subscribe(
+                GracefulShutdownQuarantinedEvent.class,
+                event -> new Stopped(event.uniqueAddress().address()));
+        this.timers = timers;
+        timers.startTimerWithFixedDelay(new Tick(), EARLY_TICK);
+        wiring.coreNodes().started();
+        run(wiring.core().started(now()));
+    }
+
+    private <E> void subscribe(Class<E> type, org.apache.pekko.japi.function.Function<E, Command> adapt) {
+        ActorRef<E> adapter = getContext().messageAdapter(type, adapt);
+        getContext().getSystem().eventStream().tell(new EventStream.Subscribe<>(type, adapter));
+    }
+
+    /** The only way to start it. */
+    public static Behavior<Command> create(Wiring wiring) {
+        return Behaviors.setup(context -> Behaviors.withTimers(timers -> new Membership(context, timers, wiring)));
+    }
+
+    /** The roles by which members of the cluster know each other's node names and protocol versions. */
+    public static List<String> rolesOf(String nodeName) {
+        return List.of(NAME_ROLE + nodeName, PROTOCOL_ROLE + WireVersions.OWN.newest());
+    }
+
+    @Override
+    public Receive<Command> createReceive() {
+        return newReceiveBuilder()
+                .onMessage(Changed.class, this::onChanged)
+                .onMessage(Gathered.class, m -> tellGathered())
+                .onMessage(Removed.class, m -> onRemoved())
+                .onMessage(Quarantined.class, this::onQuarantined)
+                .onMessage(Stopped.class, this::onStopped)
+                .onMessage(PortChecked.class, m -> run(wiring.core().portChecked(now(), m.address(), m.state())))
+                .onMessage(Synchronise.class, m -> synchronise())
+                .onMessage(Tick.class, m -> onTick())
+                .onMessage(TreeChanged.class, this::onTreeChanged)
+                .onMessage(Look.class, this::onLook)
+                .onMessage(Leaving.class, this::onLeaving)
+                .onMessage(Hailed.class, m -> screened(m.address(), m.greeting(), older -> onHailed(m, older)))
+                .onMessage(HailAnswered.class, this::onHailAnswered)
+                .onMessage(Tested.class, m -> tested(m.address(), m.older()))
+                .onMessage(GroupsAsked.class, this::onGroupsAsked)
+                .onMessage(GroupsTold.class, this::onGroupsTold)
+                .onMessage(Looked.class, m -> run(wiring.core().looked(m.address(), m.obstacle())))
+                .onMessage(HandOver.class, this::onHandOver)
+                .build();
+    }
+
+    private long now() {
+        return wiring.nanoClock().getAsLong();
+    }
+
+    private Behavior<Command> run(List<MembershipEffect> whatToDo) {
+        whatToDo.forEach(effect -> effect.accept(effects));
+        return this;
+    }
+
+    private Behavior<Command> onTick() {
+        MembershipCore core = wiring.core();
+        if (earlyTicks > 0 && (core.isMember() || --earlyTicks == 0)) {
+            earlyTicks = 0;
+            timers.startTimerWithFixedDelay(new Tick(), TICK);
+        }
+        long nowNanos = now();
+        core.elapsed(nowNanos, backlog.check(nowNanos) || wiring.starved().getAsBoolean());
+        Optional<ClusterPicture> trouble = members.trouble(cluster.selfMember().address());
+        if (trouble.isPresent()) {
+            run(core.troubled(nowNanos, trouble.get()));
+        } else {
+            core.calm();
+        }
+        synchronise();
+        return run(core.tick(nowNanos));
+    }
+
+    private Behavior<Command> synchronise() {
+        List<String> behind = wiring.coreNodes().toProbe();
+        if (!behind.isEmpty()) {
+            effects.probe(new MembershipEffect.Probe(behind));
+        }
+        return this;
+    }
+
+    private Behavior<Command> onQuarantined(Quarantined quarantined) {
+        wiring.core().quarantined(now(), ClusterMembers.hostPort(quarantined.address()));
+        return this;
+    }
+
+    private Behavior<Command> onStopped(Stopped event) {
+        leaves.peerStopped();
+        stoppedPeers.stopped(ClusterMembers.hostPort(event.address()));
+        return this;
+    }
+
+    private Behavior<Command> onTreeChanged(TreeChanged changed) {
+        wiring.core().treeChanged(changed.group(), changed.event());
+        return this;
+    }
+
+    /** Runs {@code handler} as soon as it is known whether the sender of a probe or response is an older node. */
+    private Behavior<Command> screened(String address, Optional<Greeting> greeting, Consumer<Boolean> handler) {
+        int version = versionsOf(greeting).newest();
+        Optional<CoreGreeting> core = greeting.flatMap(Greeting::core);
+        if (core.isPresent() && !Baseline.needsTest(version)) {
+            tested(address, false);
+        }
+        if (core.isEmpty() || screen.hasPassed(now(), address)) {
+            handler.accept(false);
+        } else if (screen.hold(address, handler)) {
+            getContext()
+                    .pipeToSelf(
+                            wiring.isOlder().apply(address, core.get().linkAddress()),
+                            (older, failure) -> new Tested(address, failure == null && older));
+        }
+        return this;
+    }
+
+    private Behavior<Command> tested(String address, boolean older) {
+        screen.tested(now(), address, older).forEach(handler -> handler.accept(older));
+        return this;
+    }
+
+    private static WireVersions versionsOf(Optional<Greeting> greeting) {
+        return greeting.map(Greeting::versions).orElse(WireVersions.UNTOLD);
+    }
+
+    private void onHailed(Hailed probed, boolean older) {
+        Greeting own = older
+                ? greeting(Baseline.FOR_OLDER_NODES, nobody())
+                : greeting(WireVersions.OWN, wiring.core().size());
+        probed.replyTo()
+                .tell(new HailAnswered(address(), nobody(), Optional.of(own), Optional.of(System.currentTimeMillis())));
+        met(probed.address(), probed.greeting(), older, false);
+    }
+
+    private Behavior<Command> onHailAnswered(HailAnswered answer) {
+        String address = answer.address();
+        boolean hadPassed = screen.hasPassed(now(), address);
+        return screened(address, answer.greeting(), older -> {
+            met(address, answer.greeting(), older, true);
+            if (!hadPassed && screen.hasPassed(now(), address) && isStranger(address)) {
+                // The first probe did not state this node's cluster.
+                effects.probe(new MembershipEffect.Probe(List.of(address)));
+            }
+        });
+    }
+
+    /** Whether this node is in a cluster that has no member at this address. */
+    private boolean isStranger(String address) {
+        MembershipCore core = wiring.core();
+        return core.isMember()
+                && core.peers().stream().noneMatch(peer -> peer.address().equals(address));
+    }
+
+    private void met(String address, Optional<Greeting> greeting, boolean older, boolean isResponse) {
+        stoppedPeers.responded(address);
+        String peer = "the node at " + address;
+        Optional<String> obstacle = older
+                ? Optional.of(Baseline.refusal(peer))
+                : WireVersions.OWN.obstacle("this node at " + address(), versionsOf(greeting), peer);
+        MembershipCore core = wiring.core();
+        if (obstacle.isPresent()) {
+            run(core.unfit(address, obstacle.get()));
+            return;
+        }
+        greeting.flatMap(Greeting::core).ifPresent(said -> wiring.coreNodes().greeted(address, said));
+        ClusterSize other = greeting.orElseThrow().cluster();
+        run(isResponse ? core.met(now(), address, other) : core.probedBy(now(), address, other));
+    }
+
+    private Greeting greeting(WireVersions versions, ClusterSize size) {
+        return new Greeting(versions, size, Optional.of(wiring.coreNodes().greeting()));
+    }
+
+    private ClusterSize nobody() {
+        return new ClusterSize(0, address());
+    }
+
+    private Behavior<Command> onGroupsAsked(GroupsAsked asked) {
+        asked.replyTo().tell(new GroupsTold(List.copyOf(wiring.core().groups())));
+        return this;
+    }
+
+    private Behavior<Command> onGroupsTold(GroupsTold told) {
+        wiring.core().groupsTold(told.groups());
+        return this;
+    }
+
+    private String address() {
+        return ClusterMembers.hostPort(cluster.selfMember().address());
+    }
+
+    private Behavior<Command> onLeaving(Leaving leaving) {
+        wiring.core().leaving();
+        leaving.joinRequested().complete(joinRequested);
+        return this;
+    }
+
+    private Behavior<Command> onHandOver(HandOver handOver) {
+        handOver.replyTo().tell(Done.getInstance());
+        return Behaviors.stopped();
+    }
+
+    private Behavior<Command> onLook(Look look) {
+        MembershipCore core = wiring.core();
+        look.answer()
+                .complete(new MembershipView(
+                        core.isMember(),
+                        core.waitsFor(now()),
+                        core.obstacle(),
+                        core.peers(),
+                        List.copyOf(core.othersGroups())));
+        return this;
+    }
+
+    private Behavior<Command> onChanged(Changed changed) {
+        ClusterEvent.ClusterDomainEvent event = changed.event();
+        if (event instanceof ClusterEvent.MemberRemoved removed) {
+            if (gathered.contains(removed.member().uniqueAddress())) {
+                // The core must see whether the member left or was downed.
+                tellGathered();
+            }
+            wiring.coreNodes().removed(ClusterMembers.hostPort(removed.member().address()));
+        }
+        members.happened(event);
+        leaves.happened(event);
+        if (event instanceof ClusterEvent.MemberEvent about) {
+            gather(about.member());
+        } else if (event instanceof ClusterEvent.ReachabilityEvent about) {
+            gather(about.member());
+        }
+        return this;
+    }
+
+    private void gather(Member member) {
+        if (gathered.isEmpty()) {
+            getContext().getSelf().tell(new Gathered());
+        }
+        gathered.add(member.uniqueAddress());
+    }
+
+    private Behavior<Command> onRemoved() {
+        tellGathered();
+        return run(wiring.core().removed(now()));
+    }
+
+    private Behavior<Command> tellGathered() {
+        if (gathered.isEmpty()) {
+            return this;
+        }
+        gathered.clear();
+        UniqueAddress own = cluster.selfMember().uniqueAddress();
+        Optional<Member> self = members.at(own).filter(Membership::isActive);
+        List<ClusterPeer> peers = new ArrayList<>();
+        for (Member member : members.all()) {
+            if (!member.uniqueAddress().equals(own)) {
+                peers.add(peerOf(member, members.isReachable(member), self));
+            }
+        }
+        wiring.coreNodes().changed(self.isPresent(), peers);
+        wiring.coreNodes().takeAdvice(peers.size() + 1).ifPresent(getContext().getLog()::warn);
+        return run(wiring.core().changed(now(), self.isPresent(), peers));
+    }
+
+    /** @param self this node, if it is active */
+    private static ClusterPeer peerOf(Member member, boolean reachable, Optional<Member> self) {
+        return new ClusterPeer(
+                role(member, NAME_ROLE).orElse("?"),
+                ClusterMembers.hostPort(member.address()),
+                member.status().toString(),
+                isActive(member),
+                ClusterMembers.isLeaving(member),
+                reachable,
+                isActive(member) && self.filter(member::isOlderThan).isPresent(),
+                member.appVersion().version(),
+                Baseline.isOlderMember(
+                        role(member, PROTOCOL_ROLE)
+                                .filter(number -> number.matches("[0-9]{1,9}"))
+                                .map(Integer::valueOf)
+                                .orElse(0),
+                        member.appVersion().version()));
+    }
+
+    private static boolean isActive(Member member) {
+        return member.status().equals(MemberStatus.up()) || member.status().equals(MemberStatus.weaklyUp());
+    }
+
+    private static Optional<String> role(Member member, String prefix) {
+        return StreamSupport.stream(member.getRoles().spliterator(), false)
+                .filter(role -> role.startsWith(prefix))
+                .findFirst()
+                .map(role -> role.substring(prefix.length()));
+    }
+
+    private final class Effects implements MembershipEffect.Visitor {
+        @Override
+        public void join(MembershipEffect.Join effect) {
+            // Not by JoinSeedNodes, which compares configurations at each attempt and drops a late welcome:
+            // a seed that a hundred nodes ask never gets done. The probe has compared versions already.
+            cluster.manager().tell(new Join(addressOf(effect.address())));
+            joinRequested = true;
+        }
+
+        private Address addressOf(String hostPort) {
+            return AddressFromURIString.parse(uriOf(hostPort));
+        }
+
+        private String uriOf(String hostPort) {
+            return "pekko://" + getContext().getSystem().name() + "@" + hostPort;
+        }
+
+        @Override
+        public void found(MembershipEffect.Found effect) {
+            cluster.manager().tell(new Join(cluster.selfMember().address()));
+        }
+
+        @Override
+        public void down(MembershipEffect.Down effect) {
+            getContext().getLog().info("downing {}", effect.addresses());
+            effect.addresses().forEach(address -> cluster.manager().tell(new Down(addressOf(address))));
+        }
+
+        @Override
+        public void downSelf(MembershipEffect.DownSelf effect) {
+            cluster.manager().tell(new Down(cluster.selfMember().address()));
+        }
+
+        @Override
+        public void rebuild(MembershipEffect.Rebuild effect) {
+            wiring.host().accept(effect);
+        }
+
+        @Override
+        public void giveUp(MembershipEffect.GiveUp effect) {
+            wiring.host().accept(effect);
+        }
+
+        @Override
+        public void restored(MembershipEffect.Restored effect) {
+            wiring.host().accept(effect);
+        }
+
+        @Override
+        public void remember(MembershipEffect.Remember effect) {
+            wiring.host().accept(effect);
+        }
+
+        @Override
+        public void probe(MembershipEffect.Probe effect) {
+            ClusterSize size = wiring.core().size();
+            for (String address : effect.addresses()) {
+                if (!screen.hasFailed(now(), address)) {
+                    // An older node would leave its own cluster for a larger one.
+                    Greeting own = greeting(WireVersions.OWN, screen.hasPassed(now(), address) ? size : nobody());
+                    say(List.of(address), new Hailed(getContext().getSelf(), address(), nobody(), Optional.of(own)));
+                }
+            }
+        }
+
+        private void say(List<String> addresses, Command what) {
+            ActorRefResolver resolver = ActorRefResolver.get(getContext().getSystem());
+            for (String address : addresses) {
+                String path = uriOf(address) + "/user/" + ACTOR_NAME;
+                if (stoppedPeers.needsActorSelection(address)) {
+                    getContext()
+                            .getSystem()
+                            .classicSystem()
+                            .actorSelection(path)
+                            .tell(what, null);
+                } else {
+                    resolver.<Command>resolveActorRef(path).tell(what);
+                }
+            }
+        }
+
+        @Override
+        public void askGroups(MembershipEffect.AskGroups effect) {
+            say(effect.addresses(), new GroupsAsked(getContext().getSelf()));
+        }
+
+        @Override
+        public void checkPorts(MembershipEffect.CheckPorts effect) {
+            for (String address : effect.addresses()) {
+                later(() -> new PortChecked(address, ControlPort.state(address)));
+            }
+        }
+
+        @Override
+        public void look(MembershipEffect.Look effect) {
+            String transport = getContext().getSystem().settings().config().getString("pekko.remote.artery.transport");
+            for (String address : effect.addresses()) {
+                later(() -> new Looked(
+                        address,
+                        ControlPort.obstacle(address, transport.equals("tls-tcp"))
+                                .or(() ->
+                                        wiring.tls().flatMap(handshake -> ControlPort.distrust(address, handshake)))));
+            }
+        }
+
+        /** @param question blocks for some seconds and does not fail */
+        private void later(Supplier<Command> question) {
+            Executor blocking = getContext().getSystem().dispatchers().lookup(DispatcherSelector.blocking());
+            ActorRef<Command> self = getContext().getSelf();
+            blocking.execute(() -> self.tell(question.get()));
+        }
+
+        @Override
+        public void warn(MembershipEffect.Warn effect) {
+            getContext().getLog().warn(effect.message());
+        }
+    }
+}

@@ -1,0 +1,42 @@
+package dev.banyan.overlay.group.membership.core;
+
+import dev.banyan.tree.protocol.NodeId;
+import java.util.List;
+import java.util.Optional;
+
+/** What a core node knows of its cluster for serving edge nodes. Any thread; no method blocks. */
+public interface CoreCluster {
+    /**
+     * A core node.
+     *
+     * @param controlAddress {@code host:port} of its control channel, as in its {@link NodeId}
+     * @param linkAddress {@code host:port} of its link port
+     */
+    record Core(String name, String controlAddress, String linkAddress) {}
+
+    /** Returns the core nodes whose link addresses are known, including this one, in a stable order. */
+    List<Core> cores();
+
+    /** Whether edge nodes have been admitted to the cluster. */
+    boolean hasEdges();
+
+    /** Whether a member that this node probes has not responded yet, for example because it still resolves this node's former IP address. */
+    default boolean awaitsResponses() {
+        return false;
+    }
+
+    /** Whether the node at this control address is a member that runs a release which this node refuses. */
+    default boolean refuses(String controlAddress) {
+        return false;
+    }
+
+    /** Returns why edge nodes must wait, as a message for their operator. */
+    Optional<String> edgeObstacle();
+
+    /**
+     * Admits an edge node if there is no obstacle; {@link #hasEdges} is true from then on.
+     *
+     * @return the {@link #edgeObstacle}, if any
+     */
+    Optional<String> admitEdge();
+}

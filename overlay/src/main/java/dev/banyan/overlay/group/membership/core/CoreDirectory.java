@@ -1,0 +1,183 @@
+package dev.banyan.overlay.group.membership.core;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * What a core node knows of the other core nodes on behalf of edge nodes: their link addresses, and whether edge nodes have been admitted.
+ *
+ * <p>The facts travel in the {@link CoreGreeting} of probes. Each member exchanges them with a few hubs, the members with the lowest
+ * addresses, and the hubs pass a new epoch on to all. Nothing is sent while all agree.
+ *
+ * <p>A pure state machine, not thread-safe.
+ */
+public final class CoreDirectory {
+    /** Beyond so many core nodes, operators are advised to run the others as edge nodes. */
+    public static final int ADVISED_MAX = 20;
+
+    /** Also the most members that are probed at once. */
+    private static final int HUBS = 8;
+
+    private final CoreCluster.Core self;
+    private final boolean foundsAlone;
+    private final TreeMap<String, CoreGreeting> greetings = new TreeMap<>();
+
+    private long epoch;
+    private boolean member;
+    /** By address. */
+    private List<ClusterPeer> peers = List.of();
+
+    /** The addresses of the members that this node refuses. */
+    private List<String> outdated = List.of();
+
+    private int turn;
+
+    /**
+     * @param epoch as the node has saved it; see {@link CoreGreeting#edgeEpoch}
+     * @param formerPeers the number of other members that the node's previous incarnation knew
+     * @param hasSeeds whether it has seeds other than itself
+     */
+    public CoreDirectory(CoreCluster.Core self, long epoch, int formerPeers, boolean hasSeeds) {
+        this.foundsAlone = formerPeers == 0 && !hasSeeds;
+        this.self = self;
+        this.epoch = epoch;
+    }
+
+    /** The advice for a cluster of so many core nodes; empty if it is small enough. */
+    public static Optional<String> advice(int coreNodes) {
+        return coreNodes <= ADVISED_MAX
+                ? Optional.empty()
+                : Optional.of(
+                        "the cluster has " + coreNodes + " core nodes, which all connect to each other; beyond about "
+                                + ADVISED_MAX + ", keep 3 to 7 and run the others as edge nodes (banyan.role = edge)");
+    }
+
+    /** See {@link CoreGreeting#edgeEpoch}. */
+    public long epoch() {
+        return epoch;
+    }
+
+    /** Whether edge nodes have been admitted. */
+    public boolean hasEdges() {
+        return epoch % 2 == 1;
+    }
+
+    /** See {@link CoreCluster#refuses}. */
+    public boolean refuses(String controlAddress) {
+        return outdated.contains(controlAddress);
+    }
+
+    /** This node and the other members whose link addresses are known, by control address. */
+    public List<CoreCluster.Core> cores() {
+        List<CoreCluster.Core> cores = new ArrayList<>();
+        cores.add(self);
+        for (ClusterPeer peer : peers) {
+            CoreGreeting greeting = greetings.get(peer.address());
+            if (greeting != null) {
+                cores.add(new CoreCluster.Core(peer.name(), peer.address(), greeting.linkAddress()));
+            }
+        }
+        cores.sort(Comparator.comparing(CoreCluster.Core::controlAddress));
+        return List.copyOf(cores);
+    }
+
+    /** Returns this node's greeting. */
+    public CoreGreeting greeting() {
+        return new CoreGreeting(epoch, self.linkAddress(), hasEdges());
+    }
+
+    // ---- the cluster
+
+    /** A new ActorSystem runs, which is in no cluster. */
+    public void started() {
+        member = false;
+        peers = List.of();
+        outdated = List.of();
+        greetings.clear();
+    }
+
+    /** The cluster has changed; see {@link MembershipCore#changed}. */
+    public void changed(boolean isMember, List<ClusterPeer> others) {
+        member = isMember;
+        peers = others.stream()
+                .sorted(Comparator.comparing(ClusterPeer::address))
+                .toList();
+        greetings.keySet().removeIf(address -> !isPeer(address));
+        // A downed or unreachable member may already have a successor of another version at its address.
+        outdated = peers.stream()
+                .filter(peer -> peer.outdated() && peer.reachable() && !peer.down())
+                .map(ClusterPeer::address)
+                .toList();
+    }
+
+    /** A member was removed. Its successor at that address may have another link port. */
+    public void removed(String address) {
+        greetings.remove(address);
+    }
+
+    /** A node has sent or answered a probe. */
+    public void greeted(String address, CoreGreeting greeting) {
+        epoch = Math.max(epoch, greeting.edgeEpoch());
+        if (isPeer(address)) {
+            greetings.put(address, greeting);
+        }
+    }
+
+    private boolean isPeer(String address) {
+        return peers.stream().anyMatch(peer -> peer.address().equals(address));
+    }
+
+    /** Returns a few members to probe, because their link address or their epoch is not known to be current. */
+    public List<String> toProbe() {
+        List<String> behind = behind();
+        List<String> probed = new ArrayList<>();
+        for (int i = 0; i < Math.min(HUBS, behind.size()); i++) {
+            probed.add(behind.get(Math.floorMod(turn++, behind.size())));
+        }
+        return probed;
+    }
+
+    /** See {@link CoreCluster#awaitsResponses}. */
+    public boolean awaitsResponses() {
+        return !greetings.keySet().containsAll(behind());
+    }
+
+    private List<String> behind() {
+        List<String> reachable = peers.stream()
+                .filter(peer -> member && peer.active() && peer.reachable() && !peer.outdated())
+                .map(ClusterPeer::address)
+                .toList();
+        boolean isHub = reachable.size() < HUBS || self.controlAddress().compareTo(reachable.get(HUBS - 1)) < 0;
+        return reachable.stream()
+                .limit(isHub && epoch > 0 ? reachable.size() : HUBS)
+                .filter(address -> !agrees(address))
+                .toList();
+    }
+
+    /** Whether the member is known to have this node's epoch. */
+    private boolean agrees(String address) {
+        CoreGreeting greeting = greetings.get(address);
+        return greeting != null && greeting.edgeEpoch() == epoch;
+    }
+
+    // ---- edge nodes
+
+    /** See {@link CoreCluster#edgeObstacle}. */
+    public Optional<String> edgeObstacle() {
+        return hasEdges() || member || foundsAlone
+                ? Optional.empty()
+                : Optional.of("the core node has not joined its cluster yet");
+    }
+
+    /** See {@link CoreCluster#admitEdge}. */
+    public Optional<String> admitEdge() {
+        Optional<String> obstacle = edgeObstacle();
+        if (obstacle.isEmpty() && !hasEdges()) {
+            epoch++;
+        }
+        return obstacle;
+    }
+}

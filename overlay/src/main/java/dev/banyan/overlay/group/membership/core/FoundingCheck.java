@@ -1,0 +1,89 @@
+package dev.banyan.overlay.group.membership.core;
+
+import dev.banyan.tree.protocol.Effects;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps a starting node from founding a cluster while a silent seed may be in one.
+ *
+ * <p>Artery responds over a connection of its own, to the advertised host name. After a restart with a new IP address, responses go to the
+ * old one until DNS caches expire. Silence therefore does not show that a seed is down, but a connection attempt from this side does.
+ */
+final class FoundingCheck {
+    enum Verdict {
+        /** No seed is running that could be in a cluster. */
+        CLEAR,
+        /** Connection attempts are in flight. */
+        PENDING,
+        /** A seed may be in a cluster. */
+        HOLD
+    }
+
+    /** In units of {@code found-after}. Bounded, because the listener may be a frozen process or another program. */
+    private static final int OPEN_PATIENCE = 10;
+
+    private static final long RESULT_VALID_NANOS = Duration.ofSeconds(3).toNanos();
+
+    private final long foundAfterNanos;
+    private final boolean expectsCluster;
+    private final Effects<MembershipEffect> effects;
+    private final Set<String> checking = new TreeSet<>();
+    private final TreeMap<String, PortState> states = new TreeMap<>();
+
+    private @Nullable Long sinceNanos;
+    private long checkedNanos;
+
+    /** @param expectsCluster false for a first seed that remembers no members, which does not wait for names to resolve */
+    FoundingCheck(Duration foundAfter, boolean expectsCluster, Effects<MembershipEffect> effects) {
+        this.foundAfterNanos = foundAfter.toNanos();
+        this.expectsCluster = expectsCluster;
+        this.effects = effects;
+    }
+
+    /** Starts a search. */
+    void begin() {
+        checking.clear();
+        states.clear();
+        sinceNanos = null;
+    }
+
+    /** Decides whether the node may found a cluster although these seeds are silent, and emits the connection attempts that are due. */
+    Verdict judge(long nowNanos, List<String> silent) {
+        long since = sinceNanos == null ? nowNanos : sinceNanos;
+        sinceNanos = since;
+        if (silent.isEmpty() || (nowNanos - since) / OPEN_PATIENCE >= foundAfterNanos) {
+            return Verdict.CLEAR;
+        }
+        boolean current = states.keySet().containsAll(silent) && nowNanos - checkedNanos < RESULT_VALID_NANOS;
+        if (checking.isEmpty() && !current) {
+            checking.addAll(silent);
+            effects.add(new MembershipEffect.CheckPorts(silent));
+        }
+        if (!checking.isEmpty()) {
+            return Verdict.PENDING;
+        }
+        boolean awaitsDns = expectsCluster && nowNanos - since < foundAfterNanos;
+        boolean hold = silent.stream()
+                .anyMatch(seed -> isOpen(seed) || (awaitsDns && states.get(seed) == PortState.UNCERTAIN));
+        return hold ? Verdict.HOLD : Verdict.CLEAR;
+    }
+
+    /** A connection attempt has ended. Returns whether it was the last one in flight. */
+    boolean checked(long nowNanos, String address, PortState state) {
+        if (!checking.remove(address)) {
+            return false;
+        }
+        states.put(address, state);
+        checkedNanos = nowNanos;
+        return checking.isEmpty();
+    }
+
+    boolean isOpen(String address) {
+        return states.get(address) == PortState.OPEN;
+    }
+}

@@ -1,0 +1,117 @@
+package dev.banyan.overlay.group.membership.core;
+
+import dev.banyan.tree.backoff.Backoff;
+import dev.banyan.tree.protocol.Effects;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+
+/**
+ * Decides which addresses a node probes while it looks for its cluster, so that the cost does not grow with the members that it remembers.
+ *
+ * <p>The first few addresses, normally the seeds, are probed every time. Artery redials a closed port for 20 s after one message, so each
+ * of the others first gets a plain connection attempt, and is probed only if that succeeds. These attempts go through the list at a bounded
+ * rate, with a randomised pause that doubles after each pass.
+ */
+final class ProbeSchedule {
+    /** Addresses that are always probed, and open ones that are probed in addition. */
+    static final int PROBED_AT_ONCE = 4;
+
+    /** Also the most connection attempts that are in flight. */
+    private static final int CHECKS_PER_SECOND = 8;
+
+    private static final long CHECK_NANOS = Duration.ofSeconds(1).toNanos() / CHECKS_PER_SECOND;
+    private static final Duration FIRST_PAUSE = Duration.ofMillis(500);
+
+    /** With so many nodes in reach, one of them soon has a cluster, and the scan slows to one address per pause. */
+    private static final int OPEN_MAX = 12;
+
+    private final Backoff pauses;
+    private final SplittableRandom random;
+    private final Effects<MembershipEffect> effects;
+    private final Set<String> checking = new LinkedHashSet<>();
+    /** When each open address was found or last answered; the one to probe next comes first. */
+    private final LinkedHashMap<String, Long> open = new LinkedHashMap<>();
+
+    private int next;
+    private long dueNanos;
+    private long pauseNanos;
+
+    /** @param pauseMax longest pause between two passes, and how long an open address may stay silent */
+    ProbeSchedule(Duration pauseMax, long seed, Effects<MembershipEffect> effects) {
+        this.pauses = Backoff.of(FIRST_PAUSE, pauseMax);
+        this.random = new SplittableRandom(seed);
+        this.effects = effects;
+    }
+
+    /** Starts a search. */
+    void begin(long nowNanos) {
+        checking.clear();
+        open.clear();
+        next = 0;
+        dueNanos = nowNanos;
+        pauseNanos = pauses.firstNanos();
+    }
+
+    /**
+     * Emits the probes and connection attempts that are due.
+     *
+     * @param addresses where the cluster may be, the most likely first
+     */
+    void probe(long nowNanos, List<String> addresses) {
+        int always = Math.min(PROBED_AT_ONCE, addresses.size());
+        Set<String> probed = new LinkedHashSet<>(addresses.subList(0, always));
+        open.values().removeIf(heardNanos -> nowNanos - heardNanos > pauses.maxNanos());
+        for (String address : open.keySet().stream().limit(PROBED_AT_ONCE).toList()) {
+            open.put(address, open.remove(address));
+            probed.add(address);
+        }
+        effects.add(new MembershipEffect.Probe(List.copyOf(probed)));
+        scan(nowNanos, addresses.subList(always, addresses.size()));
+    }
+
+    private void scan(long nowNanos, List<String> addresses) {
+        List<String> due = new ArrayList<>();
+        dueNanos = Math.max(dueNanos, nowNanos - (CHECKS_PER_SECOND - 1) * CHECK_NANOS);
+        while (!addresses.isEmpty() && dueNanos <= nowNanos && checking.size() < CHECKS_PER_SECOND) {
+            if (next >= addresses.size()) {
+                next = 0;
+                dueNanos = nowNanos + randomised(pauseNanos);
+                pauseNanos = pauses.nextNanos(pauseNanos);
+                break;
+            }
+            String address = addresses.get(next++);
+            if (!open.containsKey(address) && checking.add(address)) {
+                due.add(address);
+                dueNanos = open.size() < OPEN_MAX ? dueNanos + CHECK_NANOS : nowNanos + randomised(pauses.maxNanos());
+            }
+        }
+        if (!due.isEmpty()) {
+            effects.add(new MembershipEffect.CheckPorts(due));
+        }
+    }
+
+    private long randomised(long nanos) {
+        return nanos / 2 + random.nextLong(nanos / 2 + 1);
+    }
+
+    /** A connection attempt has ended. */
+    void checked(long nowNanos, String address, boolean isOpen) {
+        if (checking.remove(address) && isOpen) {
+            if (open.size() >= OPEN_MAX) {
+                open.remove(open.keySet().iterator().next());
+            }
+            open.put(address, nowNanos);
+            effects.add(new MembershipEffect.Probe(List.of(address)));
+        }
+    }
+
+    /** The node at this address has answered. */
+    void answered(long nowNanos, String address) {
+        open.replace(address, nowNanos);
+    }
+}

@@ -1,0 +1,211 @@
+package dev.banyan.overlay.group.records;
+
+import dev.banyan.overlay.base.digest.FieldReader;
+import dev.banyan.overlay.base.digest.FieldWriter;
+import dev.banyan.overlay.base.digest.Sha256;
+import dev.banyan.overlay.group.records.core.DurableRecord;
+import dev.banyan.overlay.group.records.core.RecordId;
+import dev.banyan.overlay.group.records.core.RecordTable;
+import dev.banyan.overlay.net.security.Certificates;
+import dev.banyan.overlay.net.security.PeerTrust;
+import dev.banyan.overlay.net.security.Proof;
+import dev.banyan.overlay.net.security.Signer;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Carries records over to a new CA. The CA signs revocations again. It cannot sign a node's records, so it lists them in an <em>endorsement</em>,
+ * which makes exactly those records valid without the CA of their signer.
+ *
+ * <p>Endorsements also carry records past the expiry of their certificate, since a signature does not prove when it was made. The CA endorses
+ * the records whose certificates have expired, and then announces that time as its <em>cutoff</em>. Those certificates can sign nothing else.
+ */
+public final class Endorsements {
+    private static final String PREFIX = "endorsed/";
+    private static final String FORMAT = "banyan endorsement 1";
+
+    private static final String CUTOFF_KEY = "expiry-cutoff";
+    private static final String CUTOFF_FORMAT = "banyan expiry cutoff 1";
+
+    /** Entries per author: its quota of records, and as many from the previous endorsement. */
+    private static final int ENTRIES_MAX = 128;
+
+    private Endorsements() {}
+
+    /** Returns the records that these CAs have signed, certified or endorsed. Blocks. */
+    public static List<DurableRecord> verified(List<DurableRecord> records, List<X509Certificate> authorities) {
+        PeerTrust trust = new PeerTrust(authorities);
+        List<DurableRecord> signed = records.stream()
+                .filter(record -> RecordSignatures.isValid(record, trust))
+                .toList();
+        Set<String> endorsed = signed.stream()
+                .filter(record -> subjectOf(record).isPresent())
+                .flatMap(record -> entries(record).stream())
+                .collect(Collectors.toSet());
+        return Stream.concat(
+                        signed.stream(),
+                        records.stream()
+                                .filter(record -> proofOfNode(record)
+                                        .filter(proof -> endorsed.contains(entry(record, proof)))
+                                        .isPresent()))
+                .distinct()
+                .toList();
+    }
+
+    /**
+     * Signs whatever a node that trusts only this CA still needs to accept all known records. Blocks.
+     *
+     * @param known verified records
+     */
+    public static List<DurableRecord> missing(Collection<DurableRecord> known, Signer authority) {
+        return missing(known, authority, Instant.EPOCH);
+    }
+
+    /**
+     * Endorses the known records whose certificates have expired by {@code now}, and signs that cutoff. Publish the result in its order. Blocks.
+     *
+     * @param known verified records; new nodes will reject any other record of an expired certificate
+     */
+    public static List<DurableRecord> withCutoff(Collection<DurableRecord> known, Signer authority, Instant now) {
+        List<DurableRecord> signed = new ArrayList<>(missing(known, authority, now));
+        byte[] body = new FieldWriter().text(CUTOFF_FORMAT).toBytes();
+        signed.add(RecordSignatures.byAuthority(authority, CUTOFF_KEY, now.toEpochMilli(), body));
+        return signed;
+    }
+
+    /** The sequence of a cutoff is its time, so that the latest one wins. */
+    private static Instant cutoffIn(DurableRecord record) {
+        return Instant.ofEpochMilli(record.stamp().sequence());
+    }
+
+    /** Whether a node's record needs an endorsement, because its certificate expired before {@code now} and before the cutoff of a trusted CA. */
+    static boolean isCutOff(DurableRecord record, RecordTable table, PeerTrust trust, Instant now) {
+        Instant expiry = proofOfNode(record).map(Proof::expiry).orElse(Instant.MAX);
+        Predicate<String> cutsOff = author -> author.startsWith(RecordId.AUTHORITY)
+                && table.get(new RecordId(author, CUTOFF_KEY))
+                        .filter(cutoff -> expiry.isBefore(cutoffIn(cutoff)) && RecordSignatures.isValid(cutoff, trust))
+                        .isPresent();
+        return expiry.isBefore(now) && table.winner(CUTOFF_KEY, cutsOff).isPresent();
+    }
+
+    private static List<DurableRecord> missing(Collection<DurableRecord> known, Signer authority, Instant nextCutoff) {
+        String self = RecordSignatures.authorOf(authority.certificate());
+        Map<String, DurableRecord> own = new HashMap<>();
+        known.stream()
+                .filter(record -> record.id().author().equals(self))
+                .forEach(record -> own.put(record.id().key(), record));
+        Map<String, DurableRecord> missing = new LinkedHashMap<>();
+        for (DurableRecord record : known) {
+            if (!own.containsKey(record.id().key())) {
+                RecordSignatures.revocationIn(record)
+                        .ifPresent(revocation -> missing.computeIfAbsent(
+                                record.id().key(), key -> RecordSignatures.of(revocation, authority)));
+            }
+        }
+        Instant cutoff = Optional.ofNullable(own.get(CUTOFF_KEY))
+                .map(Endorsements::cutoffIn)
+                .filter(nextCutoff::isBefore)
+                .orElse(nextCutoff);
+        entriesByKey(known, authority.certificate(), cutoff).forEach((key, needed) -> {
+            Optional<DurableRecord> last = Optional.ofNullable(own.get(key));
+            List<String> listed = last.map(Endorsements::entries).orElse(List.of());
+            if (!listed.containsAll(needed)) {
+                // An issuer that was restored from a backup may not have received all endorsed records yet.
+                List<String> all = Stream.concat(needed.stream(), listed.stream())
+                        .distinct()
+                        .limit(ENTRIES_MAX)
+                        .toList();
+                long sequence =
+                        last.map(record -> record.stamp().sequence() + 1).orElse(1L);
+                missing.put(
+                        key,
+                        RecordSignatures.byAuthority(
+                                authority,
+                                key,
+                                sequence,
+                                new FieldWriter().text(FORMAT).texts(all).toBytes()));
+            }
+        });
+        return List.copyOf(missing.values());
+    }
+
+    /** The entries for the records of nodes that other CAs have certified or whose certificates expire before the cutoff, by the key of their endorsement. */
+    private static Map<String, List<String>> entriesByKey(
+            Collection<DurableRecord> known, X509Certificate authority, Instant cutoff) {
+        Map<List<X509Certificate>, Boolean> anchored = new HashMap<>();
+        Map<String, List<String>> entries = new TreeMap<>();
+        for (DurableRecord record : known) {
+            proofOfNode(record)
+                    .filter(proof -> proof.expiry().isBefore(cutoff)
+                            || !anchored.computeIfAbsent(
+                                    proof.chain(), chain -> Certificates.isAnchored(chain, List.of(authority))))
+                    .ifPresent(proof -> entries.computeIfAbsent(
+                                    PREFIX + record.id().author(), key -> new ArrayList<>())
+                            .add(entry(record, proof)));
+        }
+        return entries;
+    }
+
+    /** The node whose records a record endorses; empty for any other record. */
+    static Optional<String> subjectOf(DurableRecord record) {
+        return Optional.of(record.id())
+                .filter(id -> id.isOfAuthority() && id.key().startsWith(PREFIX))
+                .map(id -> id.key().substring(PREFIX.length()));
+    }
+
+    /** Whether a CA that is trusted now has endorsed a node's record, and the record is not void. */
+    static boolean covers(DurableRecord record, RecordTable table, PeerTrust trust) {
+        Proof proof = proofOfNode(record).orElse(null);
+        if (proof == null) {
+            return false;
+        }
+        String key = PREFIX + record.id().author();
+        String entry = entry(record, proof);
+        Predicate<String> endorses = author -> author.startsWith(RecordId.AUTHORITY)
+                && table.get(new RecordId(author, key))
+                        .filter(endorsement ->
+                                entries(endorsement).contains(entry) && RecordSignatures.isValid(endorsement, trust))
+                        .isPresent();
+        return table.winner(key, endorses).isPresent()
+                && proof.signs(record.statement())
+                && !RecordSignatures.isVoid(record, trust);
+    }
+
+    private static Optional<Proof> proofOfNode(DurableRecord record) {
+        try {
+            return record.id().isOfAuthority() ? Optional.empty() : Optional.of(Proof.decode(record.proof()));
+        } catch (IllegalArgumentException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Includes the certificate, because it decides whether a revocation voids the record. */
+    private static String entry(DurableRecord record, Proof proof) {
+        return Sha256.hex(new FieldWriter()
+                .text(record.stamp().digest())
+                .bytes(Certificates.encode(proof.signer()))
+                .toBytes());
+    }
+
+    /** An unknown format endorses nothing. */
+    private static List<String> entries(DurableRecord endorsement) {
+        try {
+            FieldReader in = new FieldReader(endorsement.body());
+            return in.text().equals(FORMAT) ? in.texts(ENTRIES_MAX) : List.of();
+        } catch (IllegalArgumentException e) {
+            return List.of();
+        }
+    }
+}

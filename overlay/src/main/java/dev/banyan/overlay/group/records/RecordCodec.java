@@ -1,0 +1,116 @@
+package dev.banyan.overlay.group.records;
+
+import dev.banyan.overlay.base.digest.Checksum;
+import dev.banyan.overlay.base.digest.FieldReader;
+import dev.banyan.overlay.base.digest.FieldWriter;
+import dev.banyan.overlay.group.records.core.DurableRecord;
+import dev.banyan.overlay.group.records.core.RecordId;
+import dev.banyan.overlay.group.records.core.RecordMessage;
+import dev.banyan.overlay.group.records.core.RecordStamp;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+
+/** The encoding of records and their messages. Decoders throw {@link IllegalArgumentException} for malformed input. */
+public final class RecordCodec {
+    private static final String FILE_FORMAT = "banyan-record 1";
+    private static final String SUMMARY = "summary";
+    private static final String OFFER = "offer";
+    private static final String ANSWER = "answer";
+    private static final String DELIVERY = "delivery";
+
+    private RecordCodec() {}
+
+    /** Returns the payload of a frame. */
+    public static byte[] encode(RecordMessage message) {
+        FieldWriter out = new FieldWriter();
+        if (message instanceof RecordMessage.Summary summary) {
+            out.text(SUMMARY).text(summary.digest());
+        } else if (message instanceof RecordMessage.Offer offer) {
+            out.text(OFFER).list(offer.stamps(), RecordCodec::write).flag(offer.last());
+        } else if (message instanceof RecordMessage.Answer answer) {
+            out.text(ANSWER).list(answer.verdicts(), (fields, verdict) -> fields.text(verdict.name()));
+        } else if (message instanceof RecordMessage.Delivery delivery) {
+            write(out.text(DELIVERY), delivery.record());
+        }
+        return out.toBytes();
+    }
+
+    /** Returns the message; empty if its kind belongs to a later version. */
+    public static Optional<RecordMessage> decode(byte[] payload) {
+        FieldReader in = new FieldReader(payload);
+        return Optional.ofNullable(
+                switch (in.text()) {
+                    case SUMMARY -> new RecordMessage.Summary(in.text());
+                    case OFFER ->
+                        new RecordMessage.Offer(in.list(RecordMessage.OFFER_MAX, RecordCodec::stamp), in.flag());
+                    case ANSWER ->
+                        new RecordMessage.Answer(in.list(
+                                RecordMessage.OFFER_MAX, fields -> RecordMessage.Verdict.valueOf(fields.text())));
+                    case DELIVERY -> new RecordMessage.Delivery(record(in));
+                    default -> null;
+                });
+    }
+
+    /** Returns the content of a record's file: the format, the digest and the record in Base64, each on a line. The digest does not cover the proof, so the record has a checksum. */
+    public static String toText(DurableRecord record) {
+        return FILE_FORMAT + "\n" + record.stamp().digest() + "\n"
+                + Base64.getEncoder()
+                        .encodeToString(
+                                Checksum.append(write(new FieldWriter(), record).toBytes())) + "\n";
+    }
+
+    /** Parses the result of {@link #toText}, with any line endings. Does not verify the signature. */
+    public static DurableRecord fromText(String text) {
+        List<String> lines = text.replace("\uFEFF", "")
+                .lines()
+                .map(String::strip)
+                .filter(line -> !line.isEmpty())
+                .toList();
+        if (lines.size() < 3 || !lines.get(0).equals(FILE_FORMAT)) {
+            throw new IllegalArgumentException("it does not start with '" + FILE_FORMAT + "', or is truncated");
+        }
+        DurableRecord record = stored(Base64.getDecoder().decode(String.join("", lines.subList(2, lines.size()))));
+        if (!record.stamp().digest().equals(lines.get(1))) {
+            throw new IllegalArgumentException("its content does not match its digest");
+        }
+        return record;
+    }
+
+    private static DurableRecord stored(byte[] bytes) {
+        try {
+            FieldReader in = new FieldReader(Checksum.verify(bytes));
+            DurableRecord record = record(in);
+            // A lost Base64 digit garbles both the proof and the checksum.
+            if (in.hasMore()) {
+                throw new IllegalArgumentException("its checksum is unreadable");
+            }
+            return record;
+        } catch (Checksum.MismatchException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        }
+    }
+
+    private static void write(FieldWriter out, RecordStamp stamp) {
+        out.text(stamp.id().author())
+                .text(stamp.id().key())
+                .number(stamp.sequence())
+                .text(stamp.digest());
+    }
+
+    private static RecordStamp stamp(FieldReader in) {
+        return new RecordStamp(new RecordId(in.text(), in.text()), in.number(), in.text());
+    }
+
+    private static FieldWriter write(FieldWriter out, DurableRecord record) {
+        return out.text(record.id().author())
+                .text(record.id().key())
+                .number(record.stamp().sequence())
+                .bytes(record.body())
+                .bytes(record.proof());
+    }
+
+    private static DurableRecord record(FieldReader in) {
+        return new DurableRecord(new RecordId(in.text(), in.text()), in.number(), in.bytes(), in.bytes());
+    }
+}

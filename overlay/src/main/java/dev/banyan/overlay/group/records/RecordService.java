@@ -1,0 +1,450 @@
+package dev.banyan.overlay.group.records;
+
+import dev.banyan.overlay.base.threads.LibraryThreads;
+import dev.banyan.overlay.group.records.core.DurableRecord;
+import dev.banyan.overlay.group.records.core.RecordCore;
+import dev.banyan.overlay.group.records.core.RecordId;
+import dev.banyan.overlay.group.records.core.RecordMessage;
+import dev.banyan.overlay.group.records.core.RecordStamp;
+import dev.banyan.overlay.group.records.core.RecordTable;
+import dev.banyan.overlay.net.link.Link;
+import dev.banyan.overlay.net.link.LinkService;
+import dev.banyan.overlay.net.link.SideChannel;
+import dev.banyan.overlay.net.link.frame.FrameTypes;
+import dev.banyan.overlay.net.link.frame.LinkKind;
+import dev.banyan.overlay.net.link.frame.LinkReason;
+import dev.banyan.overlay.net.security.CertificateNames;
+import dev.banyan.overlay.net.security.NodeTls;
+import dev.banyan.overlay.net.security.Revocation;
+import dev.banyan.tree.protocol.TreeProtocol;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs a node's {@link RecordCore} on the side channel of its links, stores the records, and applies revocations to its TLS. The core has a thread of
+ * its own, which exits when idle, because verifying and storing a record blocks. Thread-safe.
+ */
+public final class RecordService implements SideChannel {
+    /** Receives the service's events on its thread; must not block. */
+    public interface Listener {
+        /** A new record has been stored and applied. */
+        void stored(DurableRecord record);
+
+        /**
+         * A revocation that was not known under any CA has been stored and applied.
+         *
+         * @param cutsTree whether it revokes a child of this node, whose subtree can therefore not learn of it through the tree
+         */
+        void revoked(DurableRecord record, Revocation revocation, boolean cutsTree);
+
+        /** Records whose write had failed are on disk now, so this node can confirm them. */
+        void savedAfterFailure();
+
+        /** A peer, whose name its link has verified, has stored and applied the records that match. */
+        void held(String peer, Predicate<RecordStamp> which);
+    }
+
+    private static final Logger LOG = LoggerFactory.getLogger(RecordService.class);
+
+    /** Unprocessed messages of one link. An honest peer has one offer's deliveries and a few more under way. */
+    private static final int BACKLOG_MAX = 4 * RecordMessage.OFFER_MAX;
+
+    private static final Duration IDLE = Duration.ofSeconds(2);
+    private static final Duration WRITE_RETRY = Duration.ofSeconds(2);
+    private static final Duration STOP_TIME = Duration.ofSeconds(5);
+
+    /** How long a node waits for its damaged records, of which no peer may have a copy. */
+    private static final Duration RESTORE_TIME = Duration.ofMinutes(2);
+
+    private record Port(int number, Link link, AtomicInteger backlog) {}
+
+    private final String self;
+    private final Optional<NodeTls> tls;
+    private final Optional<RecordFiles> files;
+    private final LinkService links;
+    private final ThreadPoolExecutor thread;
+    private final AtomicInteger lastNumber = new AtomicInteger();
+    private final Map<Link, Port> byLink = new ConcurrentHashMap<>();
+
+    private final CompletableFuture<Boolean> restored = new CompletableFuture<>();
+    private final CompletableFuture<Boolean> received = new CompletableFuture<>();
+
+    // Confined to the thread.
+    private final Set<Path> damaged = new HashSet<>();
+    private final RecordCore core;
+    private final Map<Integer, Link> byNumber = new HashMap<>();
+    private final Queue<String> toReview = new ArrayDeque<>();
+    private final Optional<RecordWriter> writer;
+    private boolean tickScheduled;
+    private boolean retryScheduled;
+
+    private volatile @Nullable Listener listener;
+    private volatile boolean stopped;
+    private volatile BiConsumer<RecordId, Optional<DurableRecord>> watcher = (id, record) -> {};
+
+    /**
+     * Creates the service.
+     *
+     * @param files empty to keep records in memory only
+     * @param stored the result of {@link #load}
+     */
+    public RecordService(
+            String self,
+            Optional<NodeTls> tls,
+            Optional<RecordFiles> files,
+            List<DurableRecord> stored,
+            LinkService links) {
+        this.self = CertificateNames.normalized(self);
+        this.tls = tls;
+        this.files = files;
+        this.writer = files.map(RecordWriter::new);
+        this.links = links;
+        this.core = new RecordCore(stored, this::isAccepted, new Effects());
+        this.thread = new ThreadPoolExecutor(
+                1,
+                1,
+                IDLE.toMillis(),
+                TimeUnit.MILLISECONDS,
+                new LinkedBlockingQueue<>(),
+                LibraryThreads.factory("banyan-" + self + "-records", true),
+                new ThreadPoolExecutor.DiscardPolicy());
+        thread.allowCoreThreadTimeOut(true);
+        files.ifPresent(disk -> damaged.addAll(disk.damaged(stored)));
+        if (damaged.isEmpty()) {
+            restored.complete(true);
+        } else {
+            CompletableFuture.delayedExecutor(RESTORE_TIME.toMillis(), TimeUnit.MILLISECONDS, thread)
+                    .execute(this::abandonDamaged);
+        }
+    }
+
+    /** Otherwise, every later start would wait for them again. */
+    private void abandonDamaged() {
+        damaged.forEach(RecordFiles::setAside);
+        damaged.clear();
+        restored.complete(false);
+    }
+
+    /**
+     * Completes when the records that were damaged at the start have been replaced, or with false after two minutes. Until
+     * then, the remaining records may describe a state that this node has already left.
+     */
+    public CompletionStage<Boolean> restored() {
+        return restored;
+    }
+
+    /** Reads the stored records and applies the revocations among them. Call it before any port opens. Blocks. */
+    public static List<DurableRecord> load(RecordFiles files, Optional<NodeTls> tls) throws IOException {
+        List<DurableRecord> stored = new ArrayList<>(files.load());
+        tls.map(NodeTls::trust).ifPresent(trust -> {
+            // Records from a time without certificates are unsigned.
+            stored.removeIf(record -> record.proof().length == 0);
+            stored.forEach(record -> RecordSignatures.revocationIn(record).ifPresent(trust::revoke));
+            stored.removeIf(record -> RecordSignatures.isVoid(record, trust));
+        });
+        return stored;
+    }
+
+    /** Starts to replicate over the links that open from now on. */
+    public void start(Listener events) {
+        listener = events;
+        links.attach(this);
+    }
+
+    /** Completes when a node with certificates has received the records of a peer. */
+    public CompletableFuture<?> received() {
+        return received;
+    }
+
+    /** Adds a receiver of all later changes, with an empty record for a deletion. It is called on the service's thread and must not block. */
+    public synchronized void watch(BiConsumer<RecordId, Optional<DurableRecord>> changes) {
+        watcher = watcher.andThen(changes);
+    }
+
+    /** Whether a node that has only the CAs that are trusted now would accept the record without an endorsement. Takes about a millisecond. */
+    public boolean isValid(DurableRecord record) {
+        return tls.map(own -> RecordSignatures.isValid(record, own.trust()))
+                .orElse(!record.id().isOfAuthority());
+    }
+
+    private boolean isAccepted(DurableRecord record) {
+        return tls.map(NodeTls::trust)
+                .map(trust -> (isValid(record) && !Endorsements.isCutOff(record, core.table(), trust, Instant.now()))
+                        || Endorsements.covers(record, core.table(), trust))
+                .orElseGet(() -> isValid(record));
+    }
+
+    /** The trusted CAs have changed, so records that were rejected may be valid now. */
+    public void trustChanged() {
+        run(core::forgetRejections);
+    }
+
+    /** Verifies and adds the records of CAs that a command has written to the node's directory. Blocks. */
+    public void importFiles() throws IOException {
+        if (files.isPresent()) {
+            List<DurableRecord> found = files.get().load();
+            run(() ->
+                    found.stream().filter(record -> record.id().isOfAuthority()).forEach(core::write));
+        }
+    }
+
+    /** Adds a record that was signed elsewhere. Completes with whether it is valid and applied. A failed write is retried in the background. */
+    public CompletableFuture<Boolean> submit(DurableRecord record) {
+        return ask(() -> core.write(record));
+    }
+
+    /** Completes with whether the last write of a record has failed, and is still being retried. */
+    public CompletableFuture<Boolean> isUnsaved(RecordId id) {
+        return ask(() -> writer.isPresent() && writer.get().unsaved().contains(id));
+    }
+
+    /**
+     * Writes a record of this node that beats those of all authorised authors.
+     *
+     * @param body empty for a tombstone
+     * @return fails if the record is too large, or this node has exhausted its quota, has been revoked or has an expired certificate
+     */
+    public CompletableFuture<DurableRecord> write(String key, byte[] body, Predicate<String> authorised) {
+        return ask(() -> {
+            Instant expiry = tls.map(
+                            own -> own.signer().certificate().getNotAfter().toInstant())
+                    .orElse(Instant.MAX);
+            if (expiry.isBefore(Instant.now())) {
+                throw new IllegalStateException("the certificate of " + self + " expired at " + expiry
+                        + ", so it signs nothing; 'banyan doctor' shows why it was not renewed");
+            }
+            RecordId id = new RecordId(self, key);
+            long sequence = core.table().nextSequence(id, authorised);
+            DurableRecord record = tls.map(own -> RecordSignatures.sign(own.signer(), id, sequence, body))
+                    .orElseGet(() -> new DurableRecord(id, sequence, body, new byte[0]));
+            if (!core.write(record)) {
+                throw new IllegalStateException(
+                        "the record " + record + " was not accepted; check whether this node has been revoked");
+            }
+            return record;
+        });
+    }
+
+    /** Runs a query on the service's thread. The table must not escape from it. */
+    public <T> CompletableFuture<T> query(Function<RecordTable, T> query) {
+        return ask(() -> query.apply(core.table()));
+    }
+
+    private <T> CompletableFuture<T> ask(Supplier<T> work) {
+        return stopped
+                ? CompletableFuture.failedFuture(new IllegalStateException("node " + self + " has stopped"))
+                : CompletableFuture.supplyAsync(work, this::run);
+    }
+
+    @Override
+    public void opened(Link link) {
+        Port port = new Port(lastNumber.incrementAndGet(), link, new AtomicInteger());
+        byLink.put(link, port);
+        run(() -> {
+            byNumber.put(port.number(), link);
+            core.linkOpened(port.number(), RecordVisits.isVisit(link) || (tls.isPresent() && !received.isDone()));
+        });
+    }
+
+    @Override
+    public void received(Link link, byte[] payload) {
+        Port port = byLink.get(link);
+        if (port == null) {
+            return;
+        }
+        if (port.backlog().incrementAndGet() > BACKLOG_MAX) {
+            link.fail(LinkReason.PROTOCOL_ERROR, "more than " + BACKLOG_MAX + " messages about records are pending");
+            return;
+        }
+        run(() -> {
+            port.backlog().decrementAndGet();
+            decode(link, payload).ifPresent(message -> core.received(System.nanoTime(), port.number(), message));
+        });
+    }
+
+    private static Optional<RecordMessage> decode(Link link, byte[] payload) {
+        try {
+            Optional<RecordMessage> message = RecordCodec.decode(payload);
+            if (message.isEmpty()) {
+                link.ignored();
+            }
+            return message;
+        } catch (IllegalArgumentException e) {
+            link.fail(LinkReason.MALFORMED_FRAME, "malformed message about records");
+            return Optional.empty();
+        }
+    }
+
+    @Override
+    public void closed(Link link) {
+        Port port = byLink.remove(link);
+        if (port != null) {
+            run(() -> {
+                byNumber.remove(port.number());
+                core.linkClosed(port.number());
+            });
+        }
+    }
+
+    /** The queue is bounded by the number of links and their backlogs. */
+    private void run(Runnable input) {
+        thread.execute(() -> {
+            input.run();
+            for (String next = toReview.poll(); next != null; next = toReview.poll()) {
+                core.forgetRejections();
+                core.review(
+                        next,
+                        record -> RecordSignatures.isVoid(
+                                record, tls.orElseThrow().trust()));
+            }
+            scheduleTick();
+            writer.filter(RecordWriter::hasUnsaved).ifPresent(this::scheduleRetry);
+        });
+    }
+
+    private void scheduleRetry(RecordWriter disk) {
+        if (!retryScheduled) {
+            retryScheduled = true;
+            CompletableFuture.delayedExecutor(WRITE_RETRY.toMillis(), TimeUnit.MILLISECONDS, this::run)
+                    .execute(() -> {
+                        retryScheduled = false;
+                        disk.flush();
+                        if (!disk.hasUnsaved()) {
+                            Optional.ofNullable(listener).ifPresent(Listener::savedAfterFailure);
+                        }
+                    });
+        }
+    }
+
+    private void scheduleTick() {
+        long wakeNanos = core.nextWakeNanos();
+        if (wakeNanos != TreeProtocol.NEVER && !tickScheduled) {
+            tickScheduled = true;
+            CompletableFuture.delayedExecutor(wakeNanos - System.nanoTime(), TimeUnit.NANOSECONDS, this::run)
+                    .execute(() -> {
+                        tickScheduled = false;
+                        core.tick(System.nanoTime());
+                    });
+        }
+    }
+
+    /** Waits for a write in progress, so that the state directory can be released. */
+    public void stop() {
+        stopped = true;
+        thread.execute(() -> writer.ifPresent(RecordWriter::flush));
+        thread.shutdown();
+        try {
+            if (!thread.awaitTermination(STOP_TIME.toMillis(), TimeUnit.MILLISECONDS)) {
+                thread.shutdownNow();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private final class Effects implements RecordCore.Actions {
+        @Override
+        public void send(int number, RecordMessage message) {
+            Link link = byNumber.get(number);
+            byte[] payload = RecordCodec.encode(message);
+            if (payload.length > links.controlFrameLimit()) {
+                LOG.error(
+                        "cannot replicate a record: its {} bytes exceed banyan.link.control-frame-limit; raise it on all nodes",
+                        payload.length);
+            } else if (link != null) {
+                ByteBuf buffer = Unpooled.wrappedBuffer(payload);
+                link.send(FrameTypes.SIDE, buffer);
+                buffer.release();
+            }
+        }
+
+        @Override
+        public void store(DurableRecord record) {
+            Optional<Revocation> revocation = RecordSignatures.revocationIn(record)
+                    .filter(one ->
+                            !tls.orElseThrow().trust().revocationsOf(one.name()).contains(one));
+            boolean cutsTree = revocation.filter(one -> hasChild(one.name())).isPresent();
+            // Before the write, so that a slow disk does not delay it.
+            revocation.ifPresent(this::apply);
+            Endorsements.subjectOf(record).ifPresent(toReview::add);
+            writer.ifPresent(disk -> disk.change(record.id(), Optional.of(record)));
+            watcher.accept(record.id(), Optional.of(record));
+            if (!damaged.isEmpty() && damaged.remove(files.orElseThrow().file(record.id())) && damaged.isEmpty()) {
+                restored.complete(true);
+            }
+            Optional.ofNullable(listener).ifPresent(events -> {
+                events.stored(record);
+                revocation.ifPresent(one -> events.revoked(record, one, cutsTree));
+            });
+        }
+
+        @Override
+        public Set<RecordId> unsaved() {
+            return writer.map(RecordWriter::unsaved).orElse(Set.of());
+        }
+
+        private boolean hasChild(String name) {
+            return byNumber.values().stream()
+                    .anyMatch(link -> link.kind() instanceof LinkKind.Tree
+                            && !link.dialled()
+                            && link.peer().name().equalsIgnoreCase(name));
+        }
+
+        private void apply(Revocation revocation) {
+            LOG.info("node {}: the certificates of {} were revoked at {}", self, revocation.name(), revocation.at());
+            tls.orElseThrow().trust().revoke(revocation);
+            toReview.add(revocation.name());
+        }
+
+        @Override
+        public void delete(RecordId id) {
+            watcher.accept(id, Optional.empty());
+            writer.ifPresent(disk -> disk.change(id, Optional.empty()));
+        }
+
+        @Override
+        public void held(int number, Predicate<RecordStamp> which) {
+            Link link = byNumber.get(number);
+            Listener events = listener;
+            if (link != null && events != null) {
+                events.held(link.peer().name(), which);
+            }
+        }
+
+        @Override
+        public void reconciled(int number) {
+            received.complete(true);
+            Link link = byNumber.get(number);
+            if (link != null && link.dialled() && RecordVisits.isVisit(link)) {
+                link.close("the records are reconciled");
+            }
+        }
+    }
+}

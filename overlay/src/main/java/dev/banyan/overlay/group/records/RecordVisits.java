@@ -1,0 +1,175 @@
+package dev.banyan.overlay.group.records;
+
+import dev.banyan.overlay.group.Callbacks;
+import dev.banyan.overlay.group.DataAddress;
+import dev.banyan.overlay.net.link.Link;
+import dev.banyan.overlay.net.link.LinkEnd;
+import dev.banyan.overlay.net.link.LinkListener;
+import dev.banyan.overlay.net.link.LinkService;
+import dev.banyan.overlay.net.link.OfferedLink;
+import dev.banyan.overlay.net.link.frame.Frame;
+import dev.banyan.overlay.net.link.frame.LinkKind;
+import dev.banyan.overlay.net.link.frame.LinkReason;
+import dev.banyan.overlay.net.link.handshake.Hello;
+import dev.banyan.overlay.net.security.CertificateNames;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Short-lived mail links that exist only so that {@link RecordService} reconciles records over them. Thread-safe. */
+public final class RecordVisits {
+    /** The group in their handshake; no real group can have this name. */
+    private static final String GROUP = "*records";
+
+    private static final int DIALS_MAX = 32;
+    private static final int QUEUED_MAX = 100_000;
+    private static final int ACCEPTED_MAX = 128;
+
+    /** So that a node that is about to be revoked cannot occupy all slots. */
+    private static final int ACCEPTED_PER_PEER_MAX = 4;
+
+    /** A visit with many records continues in the next one. */
+    private static final Duration DURATION_MAX = Duration.ofSeconds(20);
+
+    /**
+     * How a visit went.
+     *
+     * @param peer the node that accepted it
+     * @param busy whether something listens at the address, but did not complete the handshake for lack of resources
+     */
+    public record Outcome(Optional<String> peer, boolean busy) {
+        private static final Outcome NOBODY = new Outcome(Optional.empty(), false);
+    }
+
+    private record Visit(String address, CompletableFuture<Outcome> ended) {}
+
+    private final LinkService links;
+
+    // Guarded by this object.
+    private final Queue<Visit> queued = new ArrayDeque<>();
+    private final List<String> visitors = new ArrayList<>();
+    private int dials;
+
+    public RecordVisits(LinkService links) {
+        this.links = links;
+    }
+
+    static boolean isVisit(Link link) {
+        return link.group().equals(GROUP);
+    }
+
+    /** Whether a peer has dialled a visit. */
+    public static boolean isVisit(Hello hello) {
+        return hello.kind() instanceof LinkKind.Mail && hello.group().equals(GROUP);
+    }
+
+    /** Accepts a visit, unless there are too many. */
+    public void offered(OfferedLink offered) {
+        String peer = CertificateNames.normalized(offered.hello().from().name());
+        if (!enter(peer)) {
+            offered.refuse(LinkReason.BUSY, "too many nodes are comparing records; retry later", List.of());
+        } else {
+            offered.accept(new Port(outcome -> leave(peer)));
+        }
+    }
+
+    private synchronized boolean enter(String peer) {
+        return visitors.size() < ACCEPTED_MAX
+                && Collections.frequency(visitors, peer) < ACCEPTED_PER_PEER_MAX
+                && visitors.add(peer);
+    }
+
+    private synchronized void leave(String peer) {
+        visitors.remove(peer);
+    }
+
+    /** Reconciles records with the node at a link address. Completes normally when the attempt is over, whatever its result. */
+    public CompletableFuture<Outcome> visit(String address) {
+        Visit visit = new Visit(address, new CompletableFuture<>());
+        synchronized (this) {
+            if (queued.size() >= QUEUED_MAX) {
+                return CompletableFuture.completedFuture(new Outcome(Optional.empty(), true));
+            }
+            queued.add(visit);
+        }
+        dialNext();
+        return visit.ended();
+    }
+
+    private void dialNext() {
+        Visit visit;
+        synchronized (this) {
+            visit = dials < DIALS_MAX ? queued.poll() : null;
+            if (visit == null) {
+                return;
+            }
+            dials++;
+        }
+        try {
+            links.dial(
+                    DataAddress.parse(visit.address()),
+                    LinkKind.Mail.ANY_NODE,
+                    GROUP,
+                    new LinkKind.Mail(),
+                    new Port(outcome -> ended(visit, outcome)));
+        } catch (IllegalArgumentException | RejectedExecutionException e) {
+            // A peer has reported an invalid address, or the node has stopped.
+            ended(visit, Outcome.NOBODY);
+        }
+    }
+
+    private void ended(Visit visit, Outcome outcome) {
+        synchronized (this) {
+            dials--;
+        }
+        visit.ended().complete(outcome);
+        // Dials that fail immediately would otherwise recurse through the whole queue.
+        Callbacks.POOL.execute(this::dialNext);
+    }
+
+    private static final class Port implements LinkListener {
+        private final Consumer<Outcome> ended;
+        private Optional<String> peer = Optional.empty();
+        private @Nullable Future<?> timeout;
+
+        Port(Consumer<Outcome> ended) {
+            this.ended = ended;
+        }
+
+        @Override
+        public void opened(Link link) {
+            peer = Optional.of(link.peer().name());
+            timeout =
+                    link.loop().schedule(() -> link.close("timed out"), DURATION_MAX.toMillis(), TimeUnit.MILLISECONDS);
+        }
+
+        @Override
+        public void received(Link link, Frame frame) {
+            frame.release();
+            link.ignored();
+        }
+
+        @Override
+        public void closed(LinkEnd end) {
+            if (timeout != null) {
+                timeout.cancel(false);
+            }
+            boolean busy = switch (end.reason()) {
+                case BUSY, TOO_MANY_CONNECTIONS, TOO_MANY_HANDSHAKES, HANDSHAKE_TIMEOUT, CONNECTION_LOST ->
+                    peer.isEmpty();
+                default -> false;
+            };
+            ended.accept(new Outcome(peer, busy));
+        }
+    }
+}

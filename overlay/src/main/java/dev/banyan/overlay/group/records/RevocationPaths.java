@@ -1,0 +1,107 @@
+package dev.banyan.overlay.group.records;
+
+import dev.banyan.tree.protocol.NodeId;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Chooses the paths on which a revocation bypasses the revoked node in one group. Each path exists twice, because any one node may be the revoked
+ * one. Two members, the <em>sentinels</em>, stay connected to the seeds and take revocations to all members that accept links. A member that only
+ * dials out stays connected to two of those. A site behind NAT has two sentinels of its own, which stay connected to one public member each and
+ * take revocations to the rest of the site.
+ *
+ * @param self this node's name
+ * @param members the known members, including this node
+ * @param linkAddresses looks up a member's link address; empty for a member behind NAT
+ * @param natSite the names of the members in this node's site, including this node, if it is behind NAT; otherwise empty
+ * @param isMetered whether a member pays for its traffic, and so keeps no standby link
+ */
+public record RevocationPaths(
+        String self,
+        List<NodeId> members,
+        Function<NodeId, Optional<String>> linkAddresses,
+        Set<String> natSite,
+        Predicate<NodeId> isMetered) {
+    private static final int REDUNDANCY = 2;
+    private static final int SEEDS_MAX = 3;
+
+    /** Whether this node is a sentinel. Core nodes are preferred, because every revocation is taken to them. */
+    public boolean isSentinel() {
+        return sentinels().anyMatch(member -> member.name().equals(self));
+    }
+
+    private Stream<NodeId> sentinels() {
+        return members.stream()
+                .filter(member -> natSite.isEmpty()
+                        ? member.isDialable() && linkAddresses.apply(member).isPresent()
+                        : natSite.contains(member.name()))
+                .filter(isMetered.negate())
+                .sorted(Comparator.comparing(NodeId::isEdge).thenComparing(NodeId::name))
+                .limit(REDUNDANCY);
+    }
+
+    /** The link addresses of the other members, in a stable order that differs between nodes and so spreads their load. */
+    public Stream<String> peers() {
+        return peers(self);
+    }
+
+    private Stream<String> peers(String chooser) {
+        return members.stream()
+                .filter(member -> member.isDialable() && !member.name().equals(self) && !isMetered.test(member))
+                .sorted(Comparator.comparingLong(member -> rank(chooser, member)))
+                .flatMap(member -> linkAddresses.apply(member).stream());
+    }
+
+    private static long rank(String chooser, NodeId member) {
+        return new SplittableRandom(((long) chooser.hashCode() << Integer.SIZE)
+                        + member.name().hashCode())
+                .nextLong();
+    }
+
+    /**
+     * The link addresses to which this edge node stays connected.
+     *
+     * @param seeds the link addresses of the issuer and the seeds
+     */
+    public List<String> standby(boolean isDialable, List<String> seeds) {
+        if (!isDialable) {
+            List<String> peers = peers().limit(REDUNDANCY).toList();
+            return peers.size() == REDUNDANCY
+                    ? peers
+                    : Stream.concat(peers.stream(), seeds.stream().limit(SEEDS_MAX))
+                            .distinct()
+                            .toList();
+        }
+        if (!isSentinel()) {
+            return List.of();
+        }
+        if (!natSite.isEmpty()) {
+            return standbyOfSite(seeds);
+        }
+        List<String> sentinels = sentinels()
+                .flatMap(member -> linkAddresses.apply(member).stream())
+                .toList();
+        return seeds.stream()
+                .filter(seed -> !sentinels.contains(seed))
+                .limit(SEEDS_MAX)
+                .toList();
+    }
+
+    /** The sentinels of a site share one order of the public members, so that they connect to different ones. */
+    private List<String> standbyOfSite(List<String> seeds) {
+        List<String> sentinels = sentinels().map(NodeId::name).toList();
+        List<String> addresses = Stream.concat(peers(sentinels.get(0)), seeds.stream())
+                .distinct()
+                .limit(REDUNDANCY)
+                .toList();
+        return sentinels.size() < REDUNDANCY || addresses.size() < REDUNDANCY
+                ? addresses
+                : List.of(addresses.get(sentinels.indexOf(self)));
+    }
+}

@@ -1,0 +1,335 @@
+package dev.banyan.overlay.group.records.core;
+
+import dev.banyan.overlay.base.digest.Sha256;
+import dev.banyan.overlay.group.records.core.RecordMessage.Verdict;
+import dev.banyan.tree.protocol.TreeProtocol;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Replicates a node's records over its links. The ends of a new link compare digests, and a new record is offered on all links. A record is sent only
+ * on request and verified before it is stored or offered, so a peer can neither forge records nor flood the network with them.
+ *
+ * <p>A pure state machine: one thread, time and input in, calls of {@link Actions} out. Links are reliable and ordered; the caller numbers them.
+ */
+public final class RecordCore {
+    /** Executes the core's effects. Must not call the core. */
+    public interface Actions {
+        void send(int link, RecordMessage message);
+
+        /** Applies a record before it returns, and persists it or adds it to {@link #unsaved}. */
+        void store(DurableRecord record);
+
+        /** The slots whose latest change is not on disk yet. Their records are relayed, but not confirmed. */
+        Set<RecordId> unsaved();
+
+        void delete(RecordId id);
+
+        /** The peer has stored and applied those of this node's records that match. The predicate is valid during the call only. */
+        void held(int link, Predicate<RecordStamp> which);
+
+        /** Both ends have exchanged all records that they had when the link opened. Called at most once per link. */
+        void reconciled(int link);
+    }
+
+    /** An author's updates are accepted at this interval, after a burst. Each costs every node a verification and a disk write. */
+    private static final long UPDATE_EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    private static final int UPDATE_BURST = 2 * RecordTable.QUOTA;
+    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    /** After this many invalid records of nodes, a link is asked only for those of CAs. */
+    private static final int REJECTED_MAX = 256;
+
+    /** The reconciliation with one peer. */
+    private static final class Peer {
+        /** Slots that have changed since they were last offered. */
+        final TreeSet<RecordId> dirty = new TreeSet<>();
+
+        final TreeSet<RecordId> deferred = new TreeSet<>();
+        final TreeSet<RecordId> wanted = new TreeSet<>();
+
+        /** The digests of invalid records, and their authors if those are CAs. */
+        final TreeSet<String> rejected = new TreeSet<>();
+
+        /** Null while no offer is unanswered. */
+        @Nullable
+        List<RecordStamp> offered;
+
+        @Nullable
+        String sentDigest;
+
+        int rejectedCount;
+        boolean sentAlteredDigest;
+        boolean compared;
+        boolean owesLastOffer;
+        boolean hasOfferedAll;
+        boolean reconciled;
+    }
+
+    private final RecordTable table = new RecordTable();
+    private final Predicate<DurableRecord> isValid;
+    private final Actions actions;
+    private final TreeMap<Integer, Peer> peers = new TreeMap<>();
+
+    /** By author: until when its past updates use up its rate. */
+    private final TreeMap<String, Long> busyUntilNanos = new TreeMap<>();
+
+    private long retryNanos = TreeProtocol.NEVER;
+
+    /**
+     * @param stored records that were verified before a restart
+     * @param isValid verifies the signature of a record, and that its author has not been revoked
+     */
+    public RecordCore(Collection<DurableRecord> stored, Predicate<DurableRecord> isValid, Actions actions) {
+        this.isValid = isValid;
+        this.actions = actions;
+        stored.stream().filter(record -> table.admits(record.stamp())).forEach(table::put);
+    }
+
+    /** The records, for queries. */
+    public RecordTable table() {
+        return table;
+    }
+
+    /**
+     * A link has opened.
+     *
+     * @param insist whether to compare even without records, so that {@link Actions#reconciled} follows
+     */
+    public void linkOpened(int link, boolean insist) {
+        Peer peer = new Peer();
+        peers.put(link, peer);
+        if (insist || !table.isEmpty()) {
+            summarize(link, peer);
+        }
+    }
+
+    public void linkClosed(int link) {
+        peers.remove(link);
+    }
+
+    /** Adds a record from this node or its operator, and returns whether it is valid and in the table. */
+    public boolean write(DurableRecord record) {
+        if (table.admits(record.stamp()) && isValid.test(record)) {
+            accept(record);
+        }
+        return holds(record.stamp());
+    }
+
+    /** Records that were invalid may have become valid, so they are requested when they are offered again. */
+    public void forgetRejections() {
+        for (Peer peer : peers.values()) {
+            peer.rejected.clear();
+            peer.rejectedCount = 0;
+        }
+    }
+
+    /** An author has been revoked or endorsed: deletes its void records, and offers the others again to peers that have deleted a later version or rejected them. */
+    public void review(String author, Predicate<DurableRecord> isVoid) {
+        for (DurableRecord record : table.of(author)) {
+            if (isVoid.test(record)) {
+                table.remove(record.id());
+                deleted(record.id());
+            } else {
+                peers.values().forEach(peer -> peer.dirty.add(record.id()));
+            }
+        }
+        peers.forEach(this::advance);
+    }
+
+    /** A message has arrived. Messages that break the protocol are ignored. */
+    public void received(long nowNanos, int link, RecordMessage message) {
+        Peer peer = peers.get(link);
+        if (peer == null) {
+            return;
+        }
+        if (message instanceof RecordMessage.Summary summary) {
+            compare(link, peer, summary.digest());
+        } else if (message instanceof RecordMessage.Offer offer) {
+            answer(nowNanos, link, peer, offer);
+        } else if (message instanceof RecordMessage.Answer answer) {
+            answered(nowNanos, link, peer, answer.verdicts());
+        } else if (message instanceof RecordMessage.Delivery delivery) {
+            delivered(nowNanos, peer, delivery.record());
+        }
+        advance(link, peer);
+    }
+
+    /** When the core needs a {@link #tick} at the latest, or {@link TreeProtocol#NEVER}. */
+    public long nextWakeNanos() {
+        return retryNanos;
+    }
+
+    /** Offers deferred records again, if they are due. */
+    public void tick(long nowNanos) {
+        if (nowNanos >= retryNanos) {
+            retryNanos = TreeProtocol.NEVER;
+            peers.forEach((link, peer) -> {
+                peer.dirty.addAll(peer.deferred);
+                peer.deferred.clear();
+                advance(link, peer);
+            });
+        }
+    }
+
+    private void summarize(int link, Peer peer) {
+        if (peer.sentDigest == null) {
+            // The table's digest would confirm all its records.
+            peer.sentAlteredDigest = !actions.unsaved().isEmpty();
+            peer.sentDigest = peer.sentAlteredDigest
+                    ? Sha256.hex(("unsaved " + table.digest()).getBytes(StandardCharsets.US_ASCII))
+                    : table.digest();
+            actions.send(link, new RecordMessage.Summary(peer.sentDigest));
+        }
+    }
+
+    private void compare(int link, Peer peer, String digest) {
+        if (peer.compared) {
+            return;
+        }
+        peer.compared = true;
+        summarize(link, peer);
+        // Both ends compare the same two digests. Later changes are already marked as dirty.
+        if (digest.equals(peer.sentDigest) && !peer.sentAlteredDigest) {
+            peer.hasOfferedAll = true;
+            actions.held(link, stamp -> digest.equals(table.digest()) && holds(stamp));
+        } else {
+            table.all().forEach(record -> peer.dirty.add(record.id()));
+            peer.owesLastOffer = true;
+        }
+    }
+
+    private void answer(long nowNanos, int link, Peer peer, RecordMessage.Offer offer) {
+        peer.wanted.clear();
+        peer.hasOfferedAll |= offer.last();
+        List<Verdict> verdicts = new ArrayList<>();
+        for (RecordStamp stamp : offer.stamps()) {
+            Verdict verdict = judge(nowNanos, peer, stamp);
+            if (verdict == Verdict.WANTED) {
+                peer.wanted.add(stamp.id());
+            }
+            verdicts.add(verdict);
+        }
+        actions.send(link, new RecordMessage.Answer(verdicts));
+    }
+
+    private Verdict judge(long nowNanos, Peer peer, RecordStamp stamp) {
+        RecordId id = stamp.id();
+        if (holds(stamp)) {
+            return actions.unsaved().contains(id) ? Verdict.LATER : Verdict.HELD;
+        }
+        boolean distrusted = id.isOfAuthority()
+                ? peer.rejected.contains(id.author()) || peer.rejected.size() >= 2 * REJECTED_MAX
+                : peer.rejected.contains(stamp.digest()) || peer.rejectedCount >= REJECTED_MAX;
+        if (distrusted || !table.admits(stamp)) {
+            return Verdict.DECLINED;
+        }
+        boolean tooFast =
+                busyUntilNanos.getOrDefault(id.author(), nowNanos) - nowNanos >= UPDATE_BURST * UPDATE_EVERY_NANOS;
+        return tooFast ? Verdict.LATER : Verdict.WANTED;
+    }
+
+    private boolean holds(RecordStamp stamp) {
+        return table.get(stamp.id())
+                .filter(record -> record.stamp().equals(stamp))
+                .isPresent();
+    }
+
+    private void answered(long nowNanos, int link, Peer peer, List<Verdict> verdicts) {
+        List<RecordStamp> stamps = peer.offered;
+        if (stamps == null || stamps.size() != verdicts.size()) {
+            return;
+        }
+        peer.offered = null;
+        for (int i = 0; i < stamps.size(); i++) {
+            RecordStamp stamp = stamps.get(i);
+            switch (verdicts.get(i)) {
+                case HELD -> actions.held(link, stamp::equals);
+                case WANTED ->
+                    table.get(stamp.id()).ifPresent(record -> {
+                        actions.send(link, new RecordMessage.Delivery(record));
+                        // The answer to a second offer confirms it.
+                        peer.dirty.add(record.id());
+                    });
+                case LATER -> {
+                    table.get(stamp.id()).ifPresent(record -> peer.deferred.add(record.id()));
+                    retryNanos = Math.min(retryNanos, nowNanos + RETRY_NANOS);
+                }
+                case DECLINED -> {}
+            }
+        }
+    }
+
+    private void delivered(long nowNanos, Peer peer, DurableRecord record) {
+        RecordId id = record.id();
+        if (!peer.wanted.remove(id) || !table.admits(record.stamp())) {
+            return;
+        }
+        if (!isValid.test(record)) {
+            // One invalid record of a CA means that the CA is not trusted here, and it may have signed thousands.
+            peer.rejected.add(id.isOfAuthority() ? id.author() : record.stamp().digest());
+            peer.rejectedCount += id.isOfAuthority() ? 0 : 1;
+            return;
+        }
+        if (!id.isOfAuthority()) {
+            busyUntilNanos.put(
+                    id.author(),
+                    Math.max(nowNanos, busyUntilNanos.getOrDefault(id.author(), nowNanos)) + UPDATE_EVERY_NANOS);
+        }
+        accept(record);
+    }
+
+    private void accept(DurableRecord record) {
+        table.put(record).ifPresent(this::deleted);
+        actions.store(record);
+        peers.forEach((link, peer) -> {
+            peer.dirty.add(record.id());
+            advance(link, peer);
+        });
+    }
+
+    private void deleted(RecordId id) {
+        actions.delete(id);
+        for (Peer peer : peers.values()) {
+            peer.dirty.remove(id);
+            peer.deferred.remove(id);
+        }
+    }
+
+    private void advance(int link, Peer peer) {
+        if (peer.offered == null && (!peer.dirty.isEmpty() || peer.owesLastOffer)) {
+            List<RecordStamp> stamps = takeBatch(peer.dirty);
+            boolean last = peer.owesLastOffer && peer.dirty.isEmpty();
+            peer.owesLastOffer &= !last;
+            peer.offered = stamps;
+            actions.send(link, new RecordMessage.Offer(stamps, last));
+        }
+        if (!peer.reconciled && peer.hasOfferedAll && peer.offered == null && peer.wanted.isEmpty()) {
+            peer.reconciled = true;
+            actions.reconciled(link);
+        }
+    }
+
+    /** Records of CAs and of nodes are never in one batch, so that the peer applies a revocation before it judges the records concerned. */
+    private List<RecordStamp> takeBatch(NavigableSet<RecordId> dirty) {
+        List<RecordStamp> stamps = new ArrayList<>();
+        boolean ofAuthority = !dirty.isEmpty() && dirty.first().isOfAuthority();
+        while (!dirty.isEmpty()
+                && stamps.size() < RecordMessage.OFFER_MAX
+                && dirty.first().isOfAuthority() == ofAuthority) {
+            table.get(Objects.requireNonNull(dirty.pollFirst())).ifPresent(record -> stamps.add(record.stamp()));
+        }
+        return stamps;
+    }
+}

@@ -1,0 +1,45 @@
+package dev.banyan.overlay.group.records.core;
+
+import java.util.List;
+
+/** The messages with which the two ends of a link reconcile their records. Each end has at most one unanswered {@link Offer}. */
+public sealed interface RecordMessage {
+    /** Maximum number of stamps in an offer. Their records fit into the send buffer of a link. */
+    int OFFER_MAX = 32;
+
+    /** The digest of all the sender's records; sent once per link. If the two digests differ, each end offers all its records. A sender with unsaved records alters it. */
+    record Summary(String digest) implements RecordMessage {}
+
+    /**
+     * Records that the sender can deliver. It may not have stored them yet.
+     *
+     * @param last whether the sender has now offered all its records
+     */
+    record Offer(List<RecordStamp> stamps, boolean last) implements RecordMessage {
+        public Offer {
+            stamps = List.copyOf(stamps);
+        }
+    }
+
+    /** Responds to an offer, with one verdict per stamp. */
+    record Answer(List<Verdict> verdicts) implements RecordMessage {
+        public Answer {
+            verdicts = List.copyOf(verdicts);
+        }
+    }
+
+    /** A record that the receiver has requested. */
+    record Delivery(DurableRecord record) implements RecordMessage {}
+
+    /** A response to one stamp. The names are part of the wire format. */
+    enum Verdict {
+        /** The sender has stored and applied this version. */
+        HELD,
+        /** The sender requests it. */
+        WANTED,
+        /** The sender has a newer version, or does not accept this one. */
+        DECLINED,
+        /** Its author has exceeded the update rate, or the sender has failed to store it; it must be offered again. */
+        LATER
+    }
+}

@@ -1,0 +1,152 @@
+package dev.banyan.overlay.group.records.core;
+
+import dev.banyan.overlay.base.digest.FieldWriter;
+import dev.banyan.overlay.base.digest.Sha256;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The newest record for each key and author. An author can displace only its own records. Not thread-safe. */
+public final class RecordTable {
+    /** Maximum number of records of one node, including tombstones but not images. */
+    public static final int QUOTA = 64;
+
+    /** The prefix of the keys of pushed images. */
+    public static final String IMAGES = "images/";
+
+    /** Maximum number of such records of one node. */
+    public static final int IMAGE_QUOTA = 64;
+
+    /** A CA writes one record per revocation. */
+    public static final int AUTHORITY_QUOTA = 100_000;
+
+    /** Maximum number of authors. CAs are admitted beyond it. */
+    private static final int AUTHORS_MAX = 4096;
+
+    private final TreeMap<String, TreeMap<String, DurableRecord>> byAuthor = new TreeMap<>();
+    private @Nullable String digest;
+
+    /** The stored version of a slot. */
+    public Optional<DurableRecord> get(RecordId id) {
+        return Optional.ofNullable(byAuthor.get(id.author())).map(records -> records.get(id.key()));
+    }
+
+    /** All records, in the order of their IDs. */
+    public List<DurableRecord> all() {
+        return byAuthor.values().stream()
+                .flatMap(records -> records.values().stream())
+                .toList();
+    }
+
+    /** The records of one author, in the order of their keys. */
+    public List<DurableRecord> of(String author) {
+        TreeMap<String, DurableRecord> records = byAuthor.get(author);
+        return records == null ? List.of() : List.copyOf(records.values());
+    }
+
+    /** The record with the highest sequence among the authorised authors; the author's name breaks a tie. It may be a tombstone. */
+    public Optional<DurableRecord> winner(String key, Predicate<String> authorised) {
+        return byAuthor.entrySet().stream()
+                .filter(author -> authorised.test(author.getKey()))
+                .flatMap(author -> Stream.ofNullable(author.getValue().get(key)))
+                .max(Comparator.comparingLong(
+                                (DurableRecord record) -> record.stamp().sequence())
+                        .thenComparing(DurableRecord::id));
+    }
+
+    /**
+     * The sequence with which a new record beats those of all authorised authors.
+     *
+     * @throws IllegalStateException if the author's quota or the sequence is exhausted
+     */
+    public long nextSequence(RecordId id, Predicate<String> authorised) {
+        if (get(id).isEmpty() && countOf(id) >= quota(id)) {
+            throw new IllegalStateException(id.author() + " has reached its quota of " + quota(id) + " records");
+        }
+        Optional<DurableRecord> winner = winner(id.key(), authorised.or(id.author()::equals));
+        long last = winner.map(record -> record.stamp().sequence()).orElse(0L);
+        if (last == Long.MAX_VALUE) {
+            throw new IllegalStateException(
+                    "the record " + winner.orElseThrow() + " has the maximum sequence; revoke its author");
+        }
+        return last + 1;
+    }
+
+    private static int quota(RecordId id) {
+        return id.isOfAuthority() ? AUTHORITY_QUOTA : isImage(id.key()) ? IMAGE_QUOTA : QUOTA;
+    }
+
+    private static boolean isImage(String key) {
+        return key.startsWith(IMAGES);
+    }
+
+    /** The keys that count towards the same quota as a node's slot, in ascending order. */
+    private List<String> rivals(RecordId id) {
+        return byAuthor.getOrDefault(id.author(), new TreeMap<>()).keySet().stream()
+                .filter(key -> isImage(key) == isImage(id.key()))
+                .toList();
+    }
+
+    private int countOf(RecordId id) {
+        return id.isOfAuthority()
+                ? byAuthor.getOrDefault(id.author(), new TreeMap<>()).size()
+                : rivals(id).size();
+    }
+
+    private String lastRival(RecordId id) {
+        List<String> keys = rivals(id);
+        return keys.get(keys.size() - 1);
+    }
+
+    /** Whether {@link #put} would store it. Of an author that exceeds its quota, all nodes keep the same records: those with the lowest keys. A revocation is never evicted. */
+    boolean admits(RecordStamp stamp) {
+        RecordId id = stamp.id();
+        TreeMap<String, DurableRecord> records = byAuthor.get(id.author());
+        if (records == null) {
+            return id.isOfAuthority() || byAuthor.size() < AUTHORS_MAX;
+        }
+        DurableRecord known = records.get(id.key());
+        return known != null
+                ? stamp.supersedes(known.stamp())
+                : countOf(id) < quota(id) || (!id.isOfAuthority() && id.key().compareTo(lastRival(id)) < 0);
+    }
+
+    /** Stores a record that the table {@link #admits}, and returns the one that it evicts. */
+    Optional<RecordId> put(DurableRecord record) {
+        digest = null;
+        TreeMap<String, DurableRecord> records =
+                byAuthor.computeIfAbsent(record.id().author(), author -> new TreeMap<>());
+        records.put(record.id().key(), record);
+        return countOf(record.id()) > quota(record.id())
+                ? Optional.of(Objects.requireNonNull(records.remove(lastRival(record.id())))
+                        .id())
+                : Optional.empty();
+    }
+
+    void remove(RecordId id) {
+        digest = null;
+        TreeMap<String, DurableRecord> records = byAuthor.get(id.author());
+        if (records != null && records.remove(id.key()) != null && records.isEmpty()) {
+            byAuthor.remove(id.author());
+        }
+    }
+
+    boolean isEmpty() {
+        return byAuthor.isEmpty();
+    }
+
+    /** Equal for tables with the same records. */
+    public String digest() {
+        if (digest == null) {
+            digest = Sha256.hex(new FieldWriter()
+                    .list(all(), (out, record) -> out.text(record.stamp().digest()))
+                    .toBytes());
+        }
+        return digest;
+    }
+}

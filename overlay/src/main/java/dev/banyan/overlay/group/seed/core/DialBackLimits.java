@@ -1,0 +1,58 @@
+package dev.banyan.overlay.group.seed.core;
+
+import dev.banyan.tree.protocol.NodeId;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.regex.Pattern;
+
+/**
+ * Decides which requests for a dial-back a seed serves. A node chooses its advertised address, so it could name another host. The decision never
+ * depends on the outcome of an earlier dial, which would tell the node something about that host.
+ */
+final class DialBackLimits {
+    /** Below the shortest interval at which {@link NatTest} repeats a request. */
+    private static final long INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
+
+    /** How long a node must wait before it may name another address. */
+    private static final long ADDRESS_NANOS = Duration.ofSeconds(20).toNanos();
+
+    /** Beyond this number, the oldest request is forgotten. */
+    private static final int NODES_MAX = 4096;
+
+    private static final Pattern LOCAL =
+            Pattern.compile("(?i)(localhost:|127\\.|0\\.|169\\.254\\.|\\[?(::|0:|fe80:)).*");
+
+    private record Request(String address, long nanos) {}
+
+    /** By the name of the node, oldest first. */
+    private final Map<String, Request> served = new LinkedHashMap<>();
+
+    /**
+     * Returns whether to dial the node, and records it if so.
+     *
+     * @param remoteHost the IP address from which the request came
+     */
+    boolean admit(long nowNanos, NodeId node, String remoteHost) {
+        String address = node.displayAddress();
+        if (!node.isEdge() || !node.isDialable() || (isLocal(address) && !isLocal(remoteHost))) {
+            return false;
+        }
+        Request last = served.get(node.name());
+        if (last != null
+                && nowNanos - last.nanos() < (last.address().equals(address) ? INTERVAL_NANOS : ADDRESS_NANOS)) {
+            return false;
+        }
+        served.remove(node.name());
+        served.put(node.name(), new Request(address, nowNanos));
+        if (served.size() > NODES_MAX) {
+            served.remove(served.keySet().iterator().next());
+        }
+        return true;
+    }
+
+    /** Whether the text starts with a loopback or link-local address. */
+    private static boolean isLocal(String address) {
+        return LOCAL.matcher(address).matches();
+    }
+}

@@ -1,0 +1,165 @@
+package dev.banyan.overlay.group.seed.core;
+
+import dev.banyan.tree.backoff.Backoff;
+import dev.banyan.tree.protocol.Connectivity;
+import dev.banyan.tree.protocol.TreeProtocol;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds out whether an edge node is behind NAT. A seed reports the address from which it saw the node connect. If that is not the address of
+ * the node's own socket, the node asks the seed to connect back, and counts as behind NAT unless that connection arrives. Such a node repeats
+ * the test, since its address may change and a port may be opened.
+ */
+final class NatTest {
+    /** Covers a TLS handshake over the longest paths on earth. A later connection still corrects the result. */
+    static final long WAIT_NANOS = Duration.ofMillis(1500).toNanos();
+
+    /** While no seed has responded, as when a branch starts without its uplink. */
+    private static final Backoff RETRY = Backoff.of(Duration.ofSeconds(4), Duration.ofSeconds(30));
+
+    /** The early repeats correct a test that failed because of load, or because the node's DNS name was new. */
+    private static final Backoff REPEAT = Backoff.of(Duration.ofSeconds(30), Duration.ofHours(1));
+
+    private enum State {
+        UNTESTED,
+        BEHIND_NAT,
+        REACHABLE
+    }
+
+    /** A request for a connection that has not arrived yet. */
+    private record Pending(String publicAddress, long endsNanos) {}
+
+    private final boolean metered;
+    private final RandomGenerator random;
+
+    private State state;
+    private String publicAddress = "";
+    private String askedSeed = "";
+    private @Nullable Pending pending;
+
+    /** Whether the last check has had no response. */
+    private boolean unanswered;
+
+    private long retryNanos;
+    private long intervalNanos;
+    private long checkNanos = TreeProtocol.NEVER;
+
+    /**
+     * @param applies false for a core node, and for one that only dials out
+     * @param metered whether to omit the early repeats
+     */
+    NatTest(boolean applies, boolean metered, RandomGenerator random) {
+        this.state = applies ? State.UNTESTED : State.REACHABLE;
+        this.metered = metered;
+        this.random = random;
+    }
+
+    /** Empty unless the node is behind NAT. */
+    String publicAddress() {
+        return publicAddress;
+    }
+
+    /** Whether the first result is about to be known. It decides where the node attaches, so groups wait for it. */
+    boolean isDeciding() {
+        return state == State.UNTESTED && pending != null && publicAddress.isEmpty();
+    }
+
+    /** The node has a new parent. It needs a test if it has had none, or if its link may have broken because its address has changed. */
+    void attached(long nowNanos, boolean afterFailure) {
+        boolean isDue = state == State.UNTESTED ? askedSeed.isEmpty() : state == State.BEHIND_NAT && afterFailure;
+        if (isDue && pending == null) {
+            checkNanos = Math.min(checkNanos, nowNanos + randomised(RETRY.firstNanos()));
+        }
+    }
+
+    /**
+     * A seed has responded. Returns whether to ask it to connect back.
+     *
+     * @param observedHost absent if the seed runs 0.2.0 or earlier
+     */
+    boolean observed(long nowNanos, String seed, Optional<String> observedHost, String localHost) {
+        if (state == State.REACHABLE || pending != null) {
+            return false;
+        }
+        String host = observedHost.filter(Connectivity::isAddress).orElse("");
+        if (host.equals(localHost)) {
+            reachable();
+            return false;
+        }
+        if (host.isEmpty()) {
+            askedSeed = state == State.UNTESTED ? seed : askedSeed;
+            unanswered = false;
+            checkNanos = state == State.UNTESTED ? TreeProtocol.NEVER : nextRepeat(nowNanos);
+            return false;
+        }
+        if (state == State.BEHIND_NAT && host.equals(publicAddress) && !unanswered) {
+            return false;
+        }
+        askedSeed = seed;
+        unanswered = false;
+        pending = new Pending(host, nowNanos + WAIT_NANOS);
+        return true;
+    }
+
+    /** Adopts the public address of this node's previous run, or of a member on its own network, until a seed has responded. */
+    void presume(String address) {
+        if (state == State.UNTESTED && Connectivity.isAddress(address)) {
+            publicAddress = address;
+        }
+    }
+
+    /** A node has connected back. */
+    void dialledBack(String node) {
+        if (node.equals(askedSeed)) {
+            reachable();
+        }
+    }
+
+    private void reachable() {
+        state = State.REACHABLE;
+        publicAddress = "";
+        pending = null;
+        checkNanos = TreeProtocol.NEVER;
+    }
+
+    /** Ends an overdue wait. Returns whether to send a seed a check. */
+    boolean tick(long nowNanos) {
+        Pending awaited = pending;
+        if (awaited != null) {
+            if (nowNanos >= awaited.endsNanos()) {
+                intervalNanos = state == State.UNTESTED ? REPEAT.firstNanos() : intervalNanos;
+                state = State.BEHIND_NAT;
+                publicAddress = awaited.publicAddress();
+                pending = null;
+                checkNanos = nextRepeat(nowNanos);
+            }
+            return false;
+        }
+        if (nowNanos < checkNanos) {
+            return false;
+        }
+        if (state == State.BEHIND_NAT && !unanswered) {
+            intervalNanos = REPEAT.nextNanos(intervalNanos);
+        }
+        // After a change of address, a check can leave on a connection that is dead.
+        retryNanos = unanswered ? RETRY.nextNanos(retryNanos) : RETRY.firstNanos();
+        unanswered = true;
+        checkNanos = nowNanos + randomised(retryNanos);
+        return true;
+    }
+
+    private long nextRepeat(long nowNanos) {
+        return nowNanos + randomised(metered ? REPEAT.maxNanos() : intervalNanos);
+    }
+
+    long nextWakeNanos() {
+        return pending == null ? checkNanos : pending.endsNanos();
+    }
+
+    private long randomised(long nanos) {
+        return nanos / 2 + random.nextLong(nanos / 2 + 1);
+    }
+}

@@ -1,0 +1,102 @@
+package dev.banyan.overlay.group.seed.core;
+
+import dev.banyan.tree.protocol.NodeId;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * What a seed has recently heard of each group: the roots of its trees, and the latest newcomers. Its size does not depend on the number of
+ * members, and nothing is persisted, because every root repeats its announcement.
+ */
+final class NoticeBoard {
+    private static final int GROUPS_MAX = 1024;
+    private static final int ROOTS_MAX = 16;
+    private static final int NEWCOMERS_MAX = 8;
+    private static final int MEMBERS_PER_ROOT = 16;
+
+    /** Outlasts one lost announcement. */
+    private static final long LIFETIME_NANOS = SeedSearch.ANNOUNCE_EVERY_NANOS * 5 / 2;
+
+    /** Admits 100 newcomers a second, which paces the joins that a root sees after a power failure. */
+    private static final long NEWCOMER_EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+    private static final int NEWCOMER_BURST = 64;
+
+    private record Notice(NodeId node, List<NodeId> members, long untilNanos) {}
+
+    /** Both by node name, oldest notice first. */
+    private record Notices(LinkedHashMap<String, Notice> roots, LinkedHashMap<String, Notice> newcomers) {}
+
+    /** Least recently used first. */
+    private final LinkedHashMap<String, Notices> groups = new LinkedHashMap<>(4, 0.75f, true);
+
+    private long admittedUntilNanos = Long.MIN_VALUE;
+    private long deferredUntilNanos = Long.MIN_VALUE;
+
+    /** Admits a newcomer, or returns how many nanoseconds it must wait. Those that wait are spread out at the rate of admission. */
+    OptionalLong defer(long nowNanos) {
+        if (admittedUntilNanos < nowNanos + NEWCOMER_BURST * NEWCOMER_EVERY_NANOS) {
+            admittedUntilNanos = Math.max(admittedUntilNanos, nowNanos) + NEWCOMER_EVERY_NANOS;
+            return OptionalLong.empty();
+        }
+        deferredUntilNanos = Math.min(
+                Math.max(deferredUntilNanos, admittedUntilNanos) + NEWCOMER_EVERY_NANOS,
+                nowNanos + SeedSearch.WAIT_MAX_NANOS);
+        return OptionalLong.of(deferredUntilNanos - nowNanos);
+    }
+
+    /** Records a root's announcement. Of too many roots the oldest are kept, because the others will join them. */
+    void root(long nowNanos, String group, NodeId root, List<NodeId> members) {
+        Map<String, Notice> roots = of(nowNanos, group).roots();
+        List<NodeId> some = members.stream()
+                .filter(NodeId::isDialable)
+                .limit(MEMBERS_PER_ROOT)
+                .toList();
+        roots.put(root.name(), new Notice(root, some, nowNanos + LIFETIME_NANOS));
+        if (roots.size() > ROOTS_MAX) {
+            roots.values().stream()
+                    .max(Comparator.comparingLong(notice -> notice.node().incarnation()))
+                    .ifPresent(youngest -> roots.remove(youngest.node().name()));
+        }
+    }
+
+    /** Records a node that is looking for the group. */
+    void newcomer(long nowNanos, String group, NodeId node) {
+        Notices notices = of(nowNanos, group);
+        notices.roots().remove(node.name());
+        Map<String, Notice> newcomers = notices.newcomers();
+        newcomers.remove(node.name());
+        newcomers.put(node.name(), new Notice(node, List.of(), nowNanos + LIFETIME_NANOS));
+        if (newcomers.size() > NEWCOMERS_MAX) {
+            newcomers.remove(newcomers.keySet().iterator().next());
+        }
+    }
+
+    /** Returns the roots, some members of the oldest root's tree, and the latest newcomers. */
+    List<NodeId> members(long nowNanos, String group) {
+        Notices notices = of(nowNanos, group);
+        List<NodeId> members = new ArrayList<>();
+        notices.roots().values().forEach(notice -> members.add(notice.node()));
+        notices.roots().values().stream()
+                .min(Comparator.comparingLong(notice -> notice.node().incarnation()))
+                .ifPresent(oldest -> members.addAll(oldest.members()));
+        notices.newcomers().values().forEach(notice -> members.add(notice.node()));
+        return members;
+    }
+
+    private Notices of(long nowNanos, String group) {
+        Notices notices =
+                groups.computeIfAbsent(group, name -> new Notices(new LinkedHashMap<>(), new LinkedHashMap<>()));
+        if (groups.size() > GROUPS_MAX) {
+            groups.remove(groups.keySet().iterator().next());
+        }
+        notices.roots().values().removeIf(notice -> notice.untilNanos() <= nowNanos);
+        notices.newcomers().values().removeIf(notice -> notice.untilNanos() <= nowNanos);
+        return notices;
+    }
+}

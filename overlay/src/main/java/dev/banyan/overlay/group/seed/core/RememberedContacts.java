@@ -1,0 +1,55 @@
+package dev.banyan.overlay.group.seed.core;
+
+import dev.banyan.tree.protocol.TreeProtocol;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/** The link addresses through which a node finds its groups again if it restarts while all seeds are down, and when to save them. */
+final class RememberedContacts {
+    private static final int ADDRESSES_MAX = 32;
+    private static final long GATHER_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long SAVE_EVERY_NANOS = TimeUnit.SECONDS.toNanos(15);
+
+    private List<SeedAddress> addresses;
+    private long saveNanos = TreeProtocol.NEVER;
+    private long earliestSaveNanos = Long.MIN_VALUE;
+
+    RememberedContacts(List<SeedAddress> saved) {
+        this.addresses = saved.stream().distinct().limit(ADDRESSES_MAX).toList();
+    }
+
+    /** The most recently seen first. */
+    List<SeedAddress> addresses() {
+        return addresses;
+    }
+
+    /** Adds the addresses of current members, which replace those that were seen longest ago. */
+    void seen(long nowNanos, Collection<SeedAddress> current) {
+        List<SeedAddress> next = Stream.concat(current.stream(), addresses.stream())
+                .distinct()
+                .limit(ADDRESSES_MAX)
+                .toList();
+        if (!new LinkedHashSet<>(addresses).containsAll(next)) {
+            saveNanos = Math.min(saveNanos, Math.max(nowNanos + GATHER_NANOS, earliestSaveNanos));
+        }
+        addresses = next;
+    }
+
+    long nextWakeNanos() {
+        return saveNanos;
+    }
+
+    /** Returns the addresses if they are due to be saved. */
+    Optional<List<SeedAddress>> takeDue(long nowNanos) {
+        if (nowNanos < saveNanos) {
+            return Optional.empty();
+        }
+        saveNanos = TreeProtocol.NEVER;
+        earliestSaveNanos = nowNanos + SAVE_EVERY_NANOS;
+        return Optional.of(addresses);
+    }
+}

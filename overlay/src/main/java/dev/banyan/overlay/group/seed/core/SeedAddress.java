@@ -1,0 +1,21 @@
+package dev.banyan.overlay.group.seed.core;
+
+import java.util.Optional;
+
+/**
+ * A link address at which to ask for members.
+ *
+ * @param name the node that must respond there; empty only for a configured seed. An address that was learnt may have been reassigned to a node
+ *     of another deployment, and asking that node would merge the two.
+ */
+public record SeedAddress(String address, Optional<String> name) {
+    /** An address from {@code banyan.edge-seeds}. */
+    public static SeedAddress configured(String address) {
+        return new SeedAddress(address, Optional.empty());
+    }
+
+    /** The address of a known node. */
+    public static SeedAddress of(String name, String address) {
+        return new SeedAddress(address, Optional.of(name));
+    }
+}

@@ -1,0 +1,452 @@
+package dev.banyan.overlay.group.seed.core;
+
+import dev.banyan.overlay.group.membership.core.CoreCluster;
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.TreeEvent;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+
+/**
+ * Both sides of joining a group through a seed, for all groups of one node. The node asks seeds for members ({@link SeedSearch}), and
+ * responds to other nodes from its {@link NoticeBoard} and its own contacts. Roots that announce themselves to the same seed learn of each other,
+ * so that their trees merge. A core node sends nothing until edge nodes have been admitted to its cluster.
+ *
+ * <p>A pure state machine: one thread, time and input in, calls of {@link Actions} out. Time is monotonic and never decreases.
+ */
+public final class SeedCore {
+    /** Executes the core's effects. Must not pass input to the core. */
+    public interface Actions {
+        /** Sends a request. For a configured seed, {@link SeedCore#unreachable} reports a failure to connect. */
+        void ask(SeedAddress seed, SeedMessage message);
+
+        /** Responds over the link on which the request arrived. */
+        void respond(NodeId to, SeedMessage message);
+
+        /** Passes members to a group of this node; see {@code GroupCore.introduced}. */
+        void introduced(String group, List<NodeId> members);
+
+        /** Opens a new connection to the link port of a node that has asked for it, and reports nothing. The node calls {@link SeedCore#dialledBack}. */
+        void dialBack(NodeId node);
+
+        /** Tells all groups of this node that {@link SeedCore#publicAddress} has changed. */
+        void natTested(String publicAddress);
+
+        /** Saves link addresses and the public address for the node's next start. */
+        void remember(RememberedNetwork network);
+
+        /** Logs a message that needs no action, which follows the node's name. */
+        void inform(String message);
+
+        /** Logs a warning, which follows the node's name. */
+        void warn(String message);
+    }
+
+    /**
+     * What a node knows when it starts.
+     *
+     * @param linkAddress its own, which it never asks
+     * @param seeds the configured link addresses; empty for a core node
+     * @param remembered see {@link Actions#remember}
+     * @param cluster empty for an edge node
+     * @param metered the value of {@code banyan.link.metered}
+     */
+    public record Start(
+            String linkAddress,
+            List<String> seeds,
+            RememberedNetwork remembered,
+            Optional<CoreCluster> cluster,
+            boolean metered) {}
+
+    /** The IP addresses of the two ends of the connection on which a message has arrived, as this node sees them. */
+    public record Endpoints(String localHost, String remoteHost) {}
+
+    /** When an edge node asks again after a core node could not admit it. */
+    private static final long NOT_ADMITTED_MILLIS = 2_000;
+
+    private final String linkAddress;
+    private final List<String> seeds;
+    private final Optional<CoreCluster> cluster;
+    private final RandomGenerator random;
+    private final Actions actions;
+    private final NoticeBoard board = new NoticeBoard();
+    private final RememberedContacts remembered;
+    private final SeedObstacles obstacles;
+    private final SeedWatch watch = new SeedWatch();
+    private final NatTest nat;
+    private final DialBackLimits dialBacks = new DialBackLimits();
+
+    /** By group, the members that were named while the {@link NatTest} was deciding. */
+    private final Map<String, Set<NodeId>> withheld = new TreeMap<>();
+
+    private final TreeMap<String, SeedSearch> searches = new TreeMap<>();
+
+    /** On an edge node: the core nodes that a seed has named last. */
+    private List<CoreCluster.Core> namedCores = List.of();
+
+    private long sequence;
+
+    /** The latest check that the {@link NatTest} has asked for. */
+    private long natSequence = -1;
+
+    private String toldPublicAddress;
+
+    /** Creates the core of a node that is in no group. */
+    public SeedCore(Start start, RandomGenerator random, Actions actions) {
+        this.linkAddress = start.linkAddress();
+        this.seeds = start.seeds().stream()
+                .filter(seed -> !seed.equals(linkAddress))
+                .distinct()
+                .toList();
+        this.cluster = start.cluster();
+        this.random = random;
+        this.actions = actions;
+        this.remembered = new RememberedContacts(start.remembered().contacts());
+        this.obstacles = new SeedObstacles(seeds);
+        this.nat = new NatTest(
+                cluster.isEmpty() && !seeds.isEmpty() && !linkAddress.equals(NodeId.OUTBOUND), start.metered(), random);
+        nat.presume(start.remembered().publicAddress());
+        this.toldPublicAddress = nat.publicAddress();
+    }
+
+    /** An edge node has started. Whenever it is in no group, it checks its seeds, and counts as waiting unless one would admit it. */
+    public void started(long nowNanos) {
+        watch.start(nowNanos);
+        tick(nowNanos);
+    }
+
+    /** Whether the latest request to any configured seed has succeeded. */
+    public boolean hasSeed() {
+        return obstacles.hasSeed();
+    }
+
+    /** This node joins a group, or rejoins it with a new incarnation. */
+    public void joined(long nowNanos, String group, NodeId self) {
+        searches.put(group, new SeedSearch(nowNanos, self, random));
+        tick(nowNanos);
+    }
+
+    /** This node's position in a group's tree has changed. */
+    public void treeChanged(long nowNanos, String group, TreeEvent event) {
+        SeedSearch search = searches.get(group);
+        if (event instanceof TreeEvent.Left) {
+            searches.remove(group);
+        } else if (search != null) {
+            search.treeChanged(nowNanos, event, !publicAddress().isEmpty());
+            if (event instanceof TreeEvent.ParentChanged changed && changed.to().isPresent()) {
+                nat.attached(
+                        nowNanos,
+                        changed.cause() == TreeEvent.Cause.PARENT_LOST
+                                || changed.cause() == TreeEvent.Cause.BEACON_LOST);
+            }
+        }
+        tick(nowNanos);
+    }
+
+    /** The contacts of a group have changed; oldest first. */
+    public void contactsChanged(long nowNanos, String group, List<NodeId> contacts) {
+        SeedSearch search = searches.get(group);
+        if (search != null) {
+            search.contacts(contacts);
+            remembered.seen(
+                    nowNanos,
+                    contacts.stream()
+                            .filter(contact -> contact.isEdge() && contact.isDialable())
+                            .filter(contact ->
+                                    !contact.name().equals(search.self().name()))
+                            .map(contact -> SeedAddress.of(contact.name(), contact.displayAddress()))
+                            .toList());
+        }
+    }
+
+    /** A message has arrived from a node whose name the link has verified. */
+    public void received(long nowNanos, NodeId from, Endpoints endpoints, SeedMessage message) {
+        if (message instanceof SeedMessage.Introduce request) {
+            introduce(nowNanos, from, endpoints, request);
+        } else if (message instanceof SeedMessage.DialBack) {
+            if (dialBacks.admit(nowNanos, from, endpoints.remoteHost())) {
+                actions.dialBack(from);
+            }
+        } else if (message instanceof SeedMessage.Check check) {
+            actions.respond(
+                    from,
+                    cluster.flatMap(CoreCluster::edgeObstacle)
+                            .<SeedMessage>map(why -> new SeedMessage.RetryLater(check.sequence(), 0, why))
+                            .orElseGet(() -> introduction(check.sequence(), List.of(), endpoints)));
+        } else if (message instanceof SeedMessage.Introduction response) {
+            answered(nowNanos, from, endpoints, response);
+        } else if (message instanceof SeedMessage.RetryLater response) {
+            watch.seedOf(response.sequence())
+                    .ifPresent(seed -> obstacles.failed(nowNanos, seed, response.reason(), SeedFailure.DEFERRED));
+            searches.values()
+                    .forEach(search -> search.takeRequest(response.sequence()).ifPresent(address -> {
+                        boolean busy = response.reason().isEmpty();
+                        obstacles.failed(
+                                nowNanos,
+                                address,
+                                busy ? "busy" : response.reason(),
+                                busy ? SeedFailure.SLOW : SeedFailure.DEFERRED);
+                        search.deferred(nowNanos, TimeUnit.MILLISECONDS.toNanos(response.millis()));
+                    }));
+        }
+        tick(nowNanos);
+    }
+
+    private void answered(long nowNanos, NodeId from, Endpoints endpoints, SeedMessage.Introduction response) {
+        Optional<String> watched = watch.seedOf(response.sequence());
+        watched.ifPresent(obstacles::answered);
+        if (watched.isPresent() || response.sequence() == natSequence) {
+            testNat(nowNanos, from, endpoints, response);
+        }
+        searches.forEach((group, search) -> search.takeRequest(response.sequence())
+                .ifPresent(address -> {
+                    obstacles.answered(address);
+                    learn(response.cores());
+                    // A remembered member that sees no translation may just be on this node's own network.
+                    if (!from.isEdge()
+                            || seeds.contains(address)
+                            || !response.observedHost().equals(Optional.of(endpoints.localHost()))) {
+                        testNat(nowNanos, from, endpoints, response);
+                    } else {
+                        response.publicAddress().ifPresent(nat::presume);
+                        advanceNatTest(nowNanos);
+                    }
+                    named(nowNanos, group, search, response.members());
+                }));
+    }
+
+    private void testNat(long nowNanos, NodeId seed, Endpoints endpoints, SeedMessage.Introduction response) {
+        if (nat.observed(nowNanos, seed.name(), response.observedHost(), endpoints.localHost())) {
+            actions.respond(seed, new SeedMessage.DialBack());
+        }
+    }
+
+    /** A node, whose name the link has verified, has connected in response to a {@link SeedMessage.DialBack}. */
+    public void dialledBack(long nowNanos, NodeId from) {
+        nat.dialledBack(from.name());
+        tick(nowNanos);
+    }
+
+    /** The address from which a seed saw this node connect, if the seed could not connect back; otherwise empty. */
+    public String publicAddress() {
+        return nat.publicAddress();
+    }
+
+    private void advanceNatTest(long nowNanos) {
+        if (nat.tick(nowNanos)) {
+            natSequence = ++sequence;
+            actions.ask(
+                    SeedAddress.configured(seeds.get(random.nextInt(seeds.size()))),
+                    new SeedMessage.Check(natSequence));
+        }
+        if (!publicAddress().equals(toldPublicAddress)) {
+            toldPublicAddress = publicAddress();
+            actions.inform(
+                    toldPublicAddress.isEmpty()
+                            ? "is reachable from its seeds"
+                            : "is behind NAT, with the public address " + toldPublicAddress
+                                    + "; it relays only on its local network");
+            actions.natTested(toldPublicAddress);
+            save(remembered.addresses());
+        }
+        if (!nat.isDeciding()) {
+            withheld.forEach((group, members) -> actions.introduced(group, List.copyOf(members)));
+            withheld.clear();
+        }
+    }
+
+    private void save(List<SeedAddress> contacts) {
+        actions.remember(new RememberedNetwork(contacts, publicAddress()));
+    }
+
+    private void introduced(String group, List<NodeId> members) {
+        if (nat.isDeciding()) {
+            Set<NodeId> all = withheld.computeIfAbsent(group, absent -> new LinkedHashSet<>());
+            members.stream().limit(SeedMessage.LIST_MAX - all.size()).forEach(all::add);
+        } else {
+            actions.introduced(group, members);
+        }
+    }
+
+    /**
+     * No link to an address could be opened.
+     *
+     * @param cause shown to the operator
+     */
+    public void unreachable(long nowNanos, String address, String cause, SeedFailure failure) {
+        obstacles.failed(nowNanos, address, cause, failure);
+        if (searches.values().stream().anyMatch(SeedSearch::mayBeCutOff)) {
+            obstacles.warnIfCutOff(nowNanos, actions);
+        }
+        searches.values().forEach(search -> search.unreachable(nowNanos, address));
+        tick(nowNanos);
+    }
+
+    /** When the core needs a {@link #tick} at the latest, or {@link dev.banyan.tree.protocol.TreeProtocol#NEVER}. */
+    public long nextWakeNanos() {
+        long next = Math.min(Math.min(remembered.nextWakeNanos(), obstacles.nextWakeNanos()), nat.nextWakeNanos());
+        for (SeedSearch search : searches.values()) {
+            next = Math.min(next, search.nextWakeNanos());
+        }
+        return searches.isEmpty() ? Math.min(next, watch.nextWakeNanos()) : next;
+    }
+
+    /** Does what is due. */
+    public void tick(long nowNanos) {
+        advanceNatTest(nowNanos);
+        searches.forEach((group, search) -> {
+            if (search.nextWakeNanos() <= nowNanos) {
+                advance(nowNanos, group, search);
+            }
+        });
+        remembered.takeDue(nowNanos).ifPresent(this::save);
+        if (searches.isEmpty() && watch.takeDue(nowNanos)) {
+            for (String seed : seeds) {
+                watch.asked(++sequence, seed);
+                actions.ask(SeedAddress.configured(seed), new SeedMessage.Check(sequence));
+            }
+        }
+        boolean waiting = searches.isEmpty()
+                ? watch.isStarted() && !hasSeed()
+                : searches.values().stream().anyMatch(SeedSearch::isWaiting);
+        obstacles.waiting(nowNanos, cluster.isEmpty() && waiting);
+        obstacles.logIfDue(nowNanos, actions);
+    }
+
+    /** Describes what an edge node is waiting for; empty if it has been introduced to all its groups. */
+    public String waitsFor(long nowNanos) {
+        return obstacles.description(nowNanos);
+    }
+
+    /** Returns the reasons if an edge node is waiting and every seed refuses it. */
+    public Optional<String> refusal() {
+        return obstacles.refusal();
+    }
+
+    /** Returns the identity under which a node of that name and link address is reached; its incarnation is unknown. */
+    public NodeId nodeAt(String name, String address) {
+        return cores().stream()
+                .filter(core -> core.name().equals(name) && core.linkAddress().equals(address))
+                .map(core -> new NodeId(name, 0, core.controlAddress()))
+                .findFirst()
+                .orElseGet(() -> NodeId.edge(name, 0, address));
+    }
+
+    /** Returns the link address of a core node, if it is known. */
+    public Optional<String> linkAddressOf(NodeId core) {
+        return cores().stream()
+                .filter(known -> known.name().equals(core.name())
+                        && known.controlAddress().equals(core.address()))
+                .map(CoreCluster.Core::linkAddress)
+                .findFirst();
+    }
+
+    private void advance(long nowNanos, String group, SeedSearch search) {
+        if (search.takeFounding(nowNanos)) {
+            introduced(group, List.of());
+        }
+        boolean active = cluster.map(CoreCluster::hasEdges).orElse(true);
+        List<SeedAddress> first = active ? seedsAndCores() : List.of();
+        List<SeedAddress> others =
+                active ? unlessConfigured(remembered.addresses().stream()).toList() : List.of();
+        for (SeedAddress seed : search.takeDue(nowNanos, first, others)) {
+            search.asked(++sequence, seed.address());
+            List<NodeId> members =
+                    search.isRoot() ? limited(search.contacts().stream().filter(SeedMessage::canName)) : List.of();
+            actions.ask(
+                    seed,
+                    new SeedMessage.Introduce(sequence, group, search.self().incarnation(), search.isRoot(), members));
+        }
+    }
+
+    private List<SeedAddress> seedsAndCores() {
+        Stream<SeedAddress> cores = cores().stream().map(core -> SeedAddress.of(core.name(), core.linkAddress()));
+        return Stream.concat(seeds.stream().map(SeedAddress::configured), unlessConfigured(cores))
+                .toList();
+    }
+
+    private Stream<SeedAddress> unlessConfigured(Stream<SeedAddress> learnt) {
+        return learnt.filter(seed -> !seed.address().equals(linkAddress) && !seeds.contains(seed.address()));
+    }
+
+    private void introduce(long nowNanos, NodeId from, Endpoints endpoints, SeedMessage.Introduce request) {
+        Optional<String> obstacle = from.isEdge() ? cluster.flatMap(CoreCluster::admitEdge) : Optional.empty();
+        if (obstacle.isPresent()) {
+            actions.respond(from, new SeedMessage.RetryLater(request.sequence(), NOT_ADMITTED_MILLIS, obstacle.get()));
+            return;
+        }
+        OptionalLong waitNanos = request.root() ? OptionalLong.empty() : board.defer(nowNanos);
+        if (waitNanos.isPresent()) {
+            long millis = TimeUnit.NANOSECONDS.toMillis(waitNanos.getAsLong());
+            actions.respond(from, new SeedMessage.RetryLater(request.sequence(), millis, ""));
+            return;
+        }
+        String group = request.group();
+        SeedSearch own = searches.get(group);
+        List<NodeId> members = new ArrayList<>();
+        if (own != null) {
+            members.add(own.self());
+        }
+        members.addAll(board.members(nowNanos, group));
+        if (own != null) {
+            members.addAll(own.contacts());
+        }
+        members.removeIf(member -> !member.isDialable()
+                || !SeedMessage.canName(member)
+                || member.name().equals(from.name()));
+        actions.respond(from, introduction(request.sequence(), limited(members.stream()), endpoints));
+        if (from.isDialable()) {
+            post(nowNanos, new NodeId(from.name(), request.incarnation(), from.address()), request);
+        }
+    }
+
+    private SeedMessage introduction(long request, List<NodeId> members, Endpoints endpoints) {
+        return new SeedMessage.Introduction(
+                request,
+                members,
+                cores(),
+                Optional.of(endpoints.remoteHost()),
+                Optional.of(publicAddress()).filter(address -> !address.isEmpty()));
+    }
+
+    private void post(long nowNanos, NodeId sender, SeedMessage.Introduce request) {
+        if (request.root()) {
+            board.root(nowNanos, request.group(), sender, request.members());
+        } else {
+            board.newcomer(nowNanos, request.group(), sender);
+        }
+        SeedSearch own = searches.get(request.group());
+        if (own != null && (own.isWaiting() || (own.isRoot() && request.root()))) {
+            named(nowNanos, request.group(), own, List.of(sender));
+        }
+    }
+
+    private void named(long nowNanos, String group, SeedSearch search, List<NodeId> members) {
+        search.named(nowNanos, members).ifPresent(all -> introduced(group, all));
+    }
+
+    private void learn(List<CoreCluster.Core> cores) {
+        if (cluster.isEmpty() && !cores.isEmpty()) {
+            namedCores = cores;
+        }
+    }
+
+    private List<CoreCluster.Core> cores() {
+        return cluster.map(known -> limited(known.cores().stream()
+                        .filter(core -> Stream.of(core.name(), core.controlAddress(), core.linkAddress())
+                                .allMatch(SeedMessage.TEXT.asMatchPredicate()))))
+                .orElse(namedCores);
+    }
+
+    private static <T> List<T> limited(Stream<T> all) {
+        return all.distinct().limit(SeedMessage.LIST_MAX).toList();
+    }
+}

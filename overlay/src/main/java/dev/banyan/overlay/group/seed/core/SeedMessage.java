@@ -1,0 +1,101 @@
+package dev.banyan.overlay.group.seed.core;
+
+import dev.banyan.overlay.group.membership.core.CoreCluster;
+import dev.banyan.tree.protocol.NodeId;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/** The messages between a node that looks for a group and a seed. Every node can act as a seed. Constructors reject values beyond the bounds. */
+public sealed interface SeedMessage {
+    /** Maximum length of each list in a message. */
+    int LIST_MAX = 64;
+
+    /** The names and addresses that a seed stores and repeats: printable ASCII, and short enough that its responses fit a frame. */
+    Pattern TEXT = Pattern.compile("[!-~]{1,200}");
+
+    /**
+     * Asks for members of a group. A root also announces its tree this way.
+     *
+     * @param sequence repeated in the response
+     * @param incarnation of the sender in that group
+     * @param root whether the sender is the root of a tree
+     * @param members some members of that tree; empty unless {@code root}
+     */
+    record Introduce(long sequence, String group, long incarnation, boolean root, List<NodeId> members)
+            implements SeedMessage {
+        public Introduce {
+            requireText(group);
+            if (incarnation < 0) {
+                throw new IllegalArgumentException("negative incarnation " + incarnation);
+            }
+            members = bounded(members);
+            members.forEach(member -> requireText(member.name(), member.address()));
+        }
+    }
+
+    /** Asks whether an edge node would be admitted. The seed responds as to {@link Introduce}, but records nothing. */
+    record Check(long sequence) implements SeedMessage {}
+
+    /** Asks the seed to connect to the sender's link port. It names no address: the seed dials the node that the link has authenticated. */
+    record DialBack() implements SeedMessage {}
+
+    /**
+     * Names members of the group.
+     *
+     * @param members hints, in no order; empty if the seed knows none
+     * @param cores the core nodes that the seed knows
+     * @param observedHost the IP address from which the request came; absent from nodes before 0.3.0, which are recognised by that
+     * @param publicAddress the sender's own, if it is behind NAT
+     */
+    record Introduction(
+            long sequence,
+            List<NodeId> members,
+            List<CoreCluster.Core> cores,
+            Optional<String> observedHost,
+            Optional<String> publicAddress)
+            implements SeedMessage {
+        public Introduction {
+            members = bounded(members);
+            members.forEach(member -> requireText(member.name(), member.address()));
+            cores = bounded(cores);
+            cores.forEach(core -> requireText(core.name(), core.controlAddress(), core.linkAddress()));
+        }
+    }
+
+    /**
+     * Defers a request.
+     *
+     * @param millis when to ask again
+     * @param reason why the seed admits no edge nodes now; empty if it is only busy
+     */
+    record RetryLater(long sequence, long millis, String reason) implements SeedMessage {
+        private static final int REASON_CHARS_MAX = 900;
+
+        public RetryLater {
+            reason = reason.substring(0, Math.min(reason.length(), REASON_CHARS_MAX))
+                    .replaceAll("\\p{Cc}", "?");
+        }
+    }
+
+    /** Whether a message can name that node. */
+    static boolean canName(NodeId node) {
+        return TEXT.matcher(node.name()).matches()
+                && TEXT.matcher(node.address()).matches();
+    }
+
+    private static void requireText(String... texts) {
+        for (String text : texts) {
+            if (!TEXT.matcher(text).matches()) {
+                throw new IllegalArgumentException("a name or address must be 1 to 200 printable ASCII characters");
+            }
+        }
+    }
+
+    private static <T> List<T> bounded(List<T> list) {
+        if (list.size() > LIST_MAX) {
+            throw new IllegalArgumentException(list.size() + " entries; at most " + LIST_MAX + " are allowed");
+        }
+        return List.copyOf(list);
+    }
+}

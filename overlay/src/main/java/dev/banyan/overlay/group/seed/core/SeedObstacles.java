@@ -1,0 +1,161 @@
+package dev.banyan.overlay.group.seed.core;
+
+import dev.banyan.overlay.base.text.WarningBackoff;
+import dev.banyan.tree.protocol.TreeProtocol;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+
+/** Why an edge node's seeds have not introduced it, and when to tell its operator. */
+final class SeedObstacles {
+    /** When a wait is first logged. It is a warning only if a seed has rejected the node. */
+    private static final long NOTICE_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    /** How long all seeds may be down or unready before it is a warning. A restart takes less. */
+    private static final long WARNING_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    /** Applies while a seed may only be slow. When 1,000 nodes start on two cores, the last ones wait for over a minute. */
+    private static final long SLOW_WARNING_NANOS = TimeUnit.MINUTES.toNanos(2);
+
+    private static final int SEEDS_SHOWN = 7;
+
+    private record Obstacle(String cause, SeedFailure failure) {
+        /** Whether the seed has responded, so that the cause is certain. */
+        boolean refusal() {
+            return failure == SeedFailure.DEFERRED || failure == SeedFailure.REJECTED;
+        }
+    }
+
+    private final List<String> seeds;
+
+    /** By the address of a configured seed. */
+    private final TreeMap<String, Obstacle> obstacles = new TreeMap<>();
+
+    /** The configured seeds whose latest request has succeeded. */
+    private final Set<String> responding = new TreeSet<>();
+
+    private long sinceNanos;
+    private long logNanos = TreeProtocol.NEVER;
+    private long intervalNanos;
+
+    /** When a member of a group next warns that all its seeds fail. */
+    private long cutOffNanos = TreeProtocol.NEVER;
+
+    private long cutOffIntervalNanos;
+
+    SeedObstacles(List<String> seeds) {
+        this.seeds = seeds;
+    }
+
+    /** Sets whether the node is waiting for an introduction to some group. */
+    void waiting(long nowNanos, boolean waiting) {
+        if (!waiting) {
+            logNanos = TreeProtocol.NEVER;
+        } else if (!isWaiting()) {
+            sinceNanos = nowNanos;
+            logNanos = nowNanos + NOTICE_NANOS;
+            intervalNanos = WARNING_NANOS;
+        }
+    }
+
+    boolean isWaiting() {
+        return logNanos != TreeProtocol.NEVER;
+    }
+
+    void failed(long nowNanos, String address, String cause, SeedFailure failure) {
+        if (seeds.contains(address)) {
+            responding.remove(address);
+            Obstacle before = obstacles.put(address, new Obstacle(cause, failure));
+            if (isWaiting() && failure == SeedFailure.REJECTED && (before == null || before.failure() != failure)) {
+                logNanos = Math.max(nowNanos, sinceNanos + NOTICE_NANOS);
+            }
+        }
+    }
+
+    /** Call it after a failure. A member of a group needs no seed, but may be in a tree that is cut off if it reaches none. */
+    void warnIfCutOff(long nowNanos, SeedCore.Actions actions) {
+        if (isWaiting() || seeds.isEmpty() || !obstacles.keySet().containsAll(seeds)) {
+            return;
+        }
+        if (cutOffNanos == TreeProtocol.NEVER) {
+            cutOffIntervalNanos = WARNING_NANOS;
+            cutOffNanos = nowNanos + WARNING_NANOS;
+        } else if (nowNanos >= cutOffNanos) {
+            cutOffIntervalNanos = WarningBackoff.nextIntervalNanos(cutOffIntervalNanos);
+            cutOffNanos = nowNanos + cutOffIntervalNanos;
+            actions.warn(
+                    "reaches none of its seeds, so its tree may be cut off from the rest of its group: " + causes());
+        }
+    }
+
+    void answered(String address) {
+        obstacles.remove(address);
+        if (seeds.contains(address)) {
+            cutOffNanos = TreeProtocol.NEVER;
+            responding.add(address);
+        }
+    }
+
+    boolean hasSeed() {
+        return seeds.isEmpty() || !responding.isEmpty();
+    }
+
+    long nextWakeNanos() {
+        return logNanos;
+    }
+
+    /** Logs the wait if a line is due. */
+    void logIfDue(long nowNanos, SeedCore.Actions actions) {
+        if (nowNanos < logNanos) {
+            return;
+        }
+        boolean rejected = obstacles.values().stream().anyMatch(obstacle -> obstacle.failure() == SeedFailure.REJECTED);
+        boolean slow = obstacles.size() < seeds.size()
+                || obstacles.values().stream().anyMatch(obstacle -> obstacle.failure() == SeedFailure.SLOW);
+        long waitedNanos = nowNanos - sinceNanos;
+        if (rejected || waitedNanos >= (slow ? SLOW_WARNING_NANOS : WARNING_NANOS)) {
+            intervalNanos = WarningBackoff.nextIntervalNanos(intervalNanos);
+            logNanos = nowNanos + intervalNanos;
+            actions.warn(description(nowNanos));
+        } else {
+            logNanos = sinceNanos + (waitedNanos < WARNING_NANOS ? WARNING_NANOS : SLOW_WARNING_NANOS);
+            actions.inform(description(nowNanos));
+        }
+    }
+
+    /** Returns the reasons if every seed refuses this node. */
+    Optional<String> refusal() {
+        boolean certain = !seeds.isEmpty()
+                && obstacles.size() == seeds.size()
+                && obstacles.values().stream().allMatch(Obstacle::refusal);
+        return isWaiting() && certain ? Optional.of(causes()) : Optional.empty();
+    }
+
+    /** Describes the wait, to follow the node's name; empty if the node is not waiting. */
+    String description(long nowNanos) {
+        if (!isWaiting()) {
+            return "";
+        }
+        boolean refused = obstacles.values().stream().anyMatch(Obstacle::refusal);
+        return "has waited " + TimeUnit.NANOSECONDS.toSeconds(nowNanos - sinceNanos)
+                + " s for a seed to name members of its group, and is still trying: " + causes()
+                + (refused
+                        ? ""
+                        : "; check that banyan.edge-seeds lists the link ports (not the control ports) of running"
+                                + " nodes");
+    }
+
+    private String causes() {
+        return seeds.stream()
+                .limit(SEEDS_SHOWN)
+                .map(seed -> {
+                    Obstacle obstacle = obstacles.get(seed);
+                    return seed + ": " + (obstacle == null ? "no members named yet" : obstacle.cause());
+                })
+                .collect(Collectors.joining("; "));
+    }
+}

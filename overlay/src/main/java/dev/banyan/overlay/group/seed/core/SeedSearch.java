@@ -1,0 +1,266 @@
+package dev.banyan.overlay.group.seed.core;
+
+import dev.banyan.tree.backoff.Backoff;
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.TreeEvent;
+import dev.banyan.tree.protocol.TreeProtocol;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.random.RandomGenerator;
+
+/**
+ * Decides whom this node asks for the members of one group, and when. A member without a parent asks a few addresses at a time, with a
+ * randomised exponential back-off. A root announces itself periodically. An attached member sends nothing, unless its tree may be cut off.
+ */
+final class SeedSearch {
+    static final long ANNOUNCE_EVERY_NANOS = TimeUnit.SECONDS.toNanos(10);
+    static final long WAIT_MAX_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    private static final Backoff BACKOFF = new Backoff(TimeUnit.MILLISECONDS.toNanos(500), WAIT_MAX_NANOS);
+
+    /** How long a member searches among its contacts before it asks for others. */
+    private static final long CONTACTS_PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(8);
+
+    /** How long a node that was told of no members waits for the other seeds before it founds the tree. */
+    private static final long FOUNDING_PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private static final int ASKED_AT_ONCE = 3;
+
+    /** Covers the recommended number of core nodes; a root announces itself to further ones in turn. */
+    private static final int ANNOUNCED_AT_ONCE = 7;
+
+    /** Requests whose responses are still accepted. */
+    private static final int UNANSWERED_MAX = 16;
+
+    /** Responses after which an attached member stops asking: its tree would have merged by then if it had to. */
+    private static final int RESPONSES_WHILE_ATTACHED = 3;
+
+    private enum Position {
+        SEARCHING,
+        ATTACHED,
+        ROOT
+    }
+
+    private final NodeId self;
+    private final RandomGenerator random;
+
+    /** The addresses that were asked, by sequence number, oldest first. */
+    private final Map<Long, String> unanswered = new LinkedHashMap<>();
+
+    /** The members that the responses of the current round have named. */
+    private final Set<NodeId> named = new LinkedHashSet<>();
+
+    private List<NodeId> contacts = List.of();
+    private Position position = Position.SEARCHING;
+    private boolean introduced;
+    private boolean answeredInRound;
+    private int round;
+    private int seedTurn;
+    private int otherTurn;
+    private long askNanos;
+    private long foundNanos = TreeProtocol.NEVER;
+    private boolean hasFollowedCoreNode;
+
+    /** Positive while this node's tree may be cut off from the seeds. */
+    private int responsesWanted;
+
+    SeedSearch(long nowNanos, NodeId self, RandomGenerator random) {
+        this.self = self;
+        this.random = random;
+        this.askNanos = nowNanos;
+        this.seedTurn = random.nextInt(SeedMessage.LIST_MAX);
+        this.otherTurn = random.nextInt(SeedMessage.LIST_MAX);
+    }
+
+    NodeId self() {
+        return self;
+    }
+
+    boolean isRoot() {
+        return position == Position.ROOT;
+    }
+
+    /** Whether this node's tree has lost its core nodes or is behind NAT, and no seed has shown that it is still connected. */
+    boolean mayBeCutOff() {
+        return responsesWanted > 0;
+    }
+
+    /** Whether this node has neither a position in the tree nor an introduction. */
+    boolean isWaiting() {
+        return !introduced && position == Position.SEARCHING;
+    }
+
+    /** The group's contacts, oldest first. */
+    List<NodeId> contacts() {
+        return contacts;
+    }
+
+    void contacts(List<NodeId> oldestFirst) {
+        contacts = oldestFirst;
+    }
+
+    void treeChanged(long nowNanos, TreeEvent event, boolean isBehindNat) {
+        if (event instanceof TreeEvent.RootChanged changed) {
+            hasFollowedCoreNode |= !changed.root().isEdge();
+            boolean mayBeCutOff = self.isEdge() && changed.root().isEdge() && (hasFollowedCoreNode || isBehindNat);
+            responsesWanted = mayBeCutOff ? RESPONSES_WHILE_ATTACHED : 0;
+            if (position == Position.ATTACHED) {
+                askNanos = nextWhileAttached(nowNanos);
+            }
+        }
+        if (event instanceof TreeEvent.ParentChanged changed && changed.to().isPresent()) {
+            move(Position.ATTACHED, nextWhileAttached(nowNanos));
+        } else if (event instanceof TreeEvent.RootChanged changed
+                && changed.root().equals(self)) {
+            move(Position.ROOT, nowNanos);
+        } else if (event instanceof TreeEvent.Orphaned && position == Position.ATTACHED) {
+            move(Position.SEARCHING, nowNanos + randomised(CONTACTS_PATIENCE_NANOS));
+        }
+    }
+
+    /** The root may be unable to reach the seeds although this node can. A small tree's members together ask about as often as the root. */
+    private long nextWhileAttached(long nowNanos) {
+        return responsesWanted > 0
+                ? nowNanos + randomised(ANNOUNCE_EVERY_NANOS * Math.max(2, contacts.size()))
+                : TreeProtocol.NEVER;
+    }
+
+    private void move(Position to, long nextAskNanos) {
+        position = to;
+        introduced = true;
+        round = 0;
+        askNanos = nextAskNanos;
+        foundNanos = TreeProtocol.NEVER;
+    }
+
+    long nextWakeNanos() {
+        return Math.min(askNanos, foundNanos);
+    }
+
+    /**
+     * Returns the addresses to ask now, if a round is due.
+     *
+     * @param seeds the configured seeds and the core nodes
+     * @param others remembered members
+     */
+    List<SeedAddress> takeDue(long nowNanos, List<SeedAddress> seeds, List<SeedAddress> others) {
+        if (nowNanos < askNanos) {
+            return List.of();
+        }
+        int fromSeeds;
+        int fromOthers;
+        if (isRoot()) {
+            fromSeeds = ANNOUNCED_AT_ONCE;
+            fromOthers = 1;
+            // The first announcements follow each other quickly: after a simultaneous start there are many trees.
+            askNanos = nowNanos + Math.min(ANNOUNCE_EVERY_NANOS, randomised(BACKOFF.delayNanos(round) * 4));
+        } else if (position == Position.ATTACHED) {
+            fromSeeds = 1;
+            fromOthers = 0;
+            askNanos = nextWhileAttached(nowNanos);
+        } else if (answeredInRound) {
+            // The node has contacts and is searching among them, so one seed suffices.
+            fromSeeds = 1;
+            fromOthers = 0;
+            askNanos = nowNanos + randomised(BACKOFF.delayNanos(round));
+        } else {
+            fromSeeds = Math.min(seeds.size(), round == 0 ? ASKED_AT_ONCE : Math.max(1, ASKED_AT_ONCE - others.size()));
+            fromOthers = ASKED_AT_ONCE - fromSeeds;
+            askNanos = nowNanos + randomised(BACKOFF.delayNanos(round));
+        }
+        round++;
+        answeredInRound = false;
+        named.clear();
+        List<SeedAddress> due = new ArrayList<>();
+        for (int i = 0; i < Math.min(fromSeeds, seeds.size()); i++) {
+            due.add(seeds.get(Math.floorMod(seedTurn++, seeds.size())));
+        }
+        for (int i = 0; i < Math.min(fromOthers, others.size()); i++) {
+            due.add(others.get(Math.floorMod(otherTurn++, others.size())));
+        }
+        return due;
+    }
+
+    /** Between half of that time and all of it. */
+    private long randomised(long nanos) {
+        return nanos / 2 + random.nextLong(nanos / 2 + 1);
+    }
+
+    void asked(long sequence, String address) {
+        unanswered.put(sequence, address);
+        if (unanswered.size() > UNANSWERED_MAX) {
+            unanswered.remove(unanswered.keySet().iterator().next());
+        }
+    }
+
+    /** Returns the address that was asked, if this search is waiting for that response. */
+    Optional<String> takeRequest(long sequence) {
+        return Optional.ofNullable(unanswered.remove(sequence));
+    }
+
+    void unreachable(long nowNanos, String address) {
+        unanswered.values().removeIf(address::equals);
+        foundIfAllAnswered(nowNanos);
+    }
+
+    /** A seed is busy, or admits no edge nodes yet. */
+    void deferred(long nowNanos, long waitNanos) {
+        if (position == Position.SEARCHING && !answeredInRound) {
+            long wait = Math.max(BACKOFF.firstNanos(), Math.min(waitNanos, WAIT_MAX_NANOS));
+            askNanos = nowNanos + wait + random.nextLong(wait / 4);
+        }
+    }
+
+    /** A node has named members. Returns all that were named in this round, if the group must be told. */
+    Optional<List<NodeId>> named(long nowNanos, List<NodeId> members) {
+        answeredInRound = true;
+        if (responsesWanted > 0 && --responsesWanted == 0 && position == Position.ATTACHED) {
+            askNanos = TreeProtocol.NEVER;
+        }
+        int before = named.size();
+        for (NodeId member : members) {
+            if (member.isDialable() && !member.name().equals(self.name()) && named.size() < SeedMessage.LIST_MAX) {
+                named.add(member);
+            }
+        }
+        if (named.isEmpty() && isWaiting() && self.isDialable()) {
+            // A seed that has just restarted knows nobody, while the others may.
+            foundNanos = Math.min(foundNanos, nowNanos + FOUNDING_PATIENCE_NANOS);
+            foundIfAllAnswered(nowNanos);
+        }
+        if (named.size() == before) {
+            return Optional.empty();
+        }
+        introduce(nowNanos);
+        return Optional.of(List.copyOf(named));
+    }
+
+    private void foundIfAllAnswered(long nowNanos) {
+        if (foundNanos != TreeProtocol.NEVER && unanswered.isEmpty()) {
+            foundNanos = nowNanos;
+        }
+    }
+
+    /** Whether the node founds the tree now, because its seeds know no members. */
+    boolean takeFounding(long nowNanos) {
+        if (nowNanos < foundNanos) {
+            return false;
+        }
+        introduce(nowNanos);
+        return true;
+    }
+
+    private void introduce(long nowNanos) {
+        introduced = true;
+        foundNanos = TreeProtocol.NEVER;
+        if (position == Position.SEARCHING) {
+            askNanos = Math.max(askNanos, nowNanos + randomised(CONTACTS_PATIENCE_NANOS));
+        }
+    }
+}

@@ -1,0 +1,53 @@
+package dev.banyan.overlay.group.seed.core;
+
+import dev.banyan.tree.backoff.Backoff;
+import dev.banyan.tree.protocol.TreeProtocol;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** Schedules the checks by which an edge node that is in no group knows whether a seed would admit it. */
+final class SeedWatch {
+    /** Most nodes join a group within the first delay, and never send a check. */
+    private static final Backoff BACKOFF = Backoff.of(Duration.ofMillis(500), Duration.ofSeconds(10));
+
+    /** The sequence number of the latest check, by configured seed. */
+    private final Map<String, Long> asked = new TreeMap<>();
+
+    private long waitNanos = BACKOFF.firstNanos();
+    private long dueNanos = TreeProtocol.NEVER;
+
+    void start(long nowNanos) {
+        dueNanos = nowNanos + waitNanos;
+    }
+
+    boolean isStarted() {
+        return dueNanos != TreeProtocol.NEVER;
+    }
+
+    long nextWakeNanos() {
+        return dueNanos;
+    }
+
+    boolean takeDue(long nowNanos) {
+        if (nowNanos < dueNanos) {
+            return false;
+        }
+        waitNanos = BACKOFF.nextNanos(waitNanos);
+        dueNanos = nowNanos + waitNanos;
+        return true;
+    }
+
+    void asked(long sequence, String seed) {
+        asked.put(seed, sequence);
+    }
+
+    /** Returns the seed whose latest check had that sequence number. */
+    Optional<String> seedOf(long sequence) {
+        return asked.entrySet().stream()
+                .filter(entry -> entry.getValue() == sequence)
+                .map(Map.Entry::getKey)
+                .findFirst();
+    }
+}

@@ -1,0 +1,24 @@
+package dev.banyan.overlay.group.status;
+
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The durable topics of one node.
+ *
+ * @param store null if the node stores no topics
+ * @param lags by durable name, as of the last measurement, which a request for metrics starts
+ */
+public record DurableStatus(@Nullable Store store, Map<String, Long> lags) {
+    /** Of a node that does not use durable topics. */
+    public static final DurableStatus UNUSED = new DurableStatus(null, Map.of());
+
+    /**
+     * The node's store.
+     *
+     * @param failure why it is failing; empty if it works
+     * @param failures the number of failed reads and writes
+     * @param damagedCopy the path of a damaged database that was set aside; empty if there is none
+     */
+    public record Store(String failure, long failures, String damagedCopy) {}
+}

@@ -1,4 +1,0 @@
-package dev.banyan.overlay.live.core;
-
-/** Sent by a parent to a child: states whether any member outside the child's subtree wants the messages of a topic. */
-public record TopicInterest(String topic, boolean wanted) {}

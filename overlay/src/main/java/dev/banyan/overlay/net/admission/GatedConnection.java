@@ -1,0 +1,130 @@
+package dev.banyan.overlay.net.admission;
+
+import org.apache.pekko.actor.AbstractActorWithTimers;
+import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.Props;
+import org.apache.pekko.actor.Terminated;
+import org.apache.pekko.io.Tcp;
+import org.apache.pekko.io.TcpMessage;
+import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Relays between an accepted socket and the stream that serves it. It reads the first bytes itself, so that a silent connection costs
+ * no stream and no TLS buffers. The socket is reset when this actor stops.
+ *
+ * <p>An HTTP connection is closed when it is idle: no bytes move, none wait for the peer to read, and the server does not
+ * {@linkplain PortGate#hold hold} it. Back-pressure is therefore never idleness. TCP detects a peer that has died meanwhile.
+ */
+final class GatedConnection extends AbstractActorWithTimers {
+    /** The idle time of an HTTP connection is counted in ticks, so that a pause of this process, however long, counts as one tick. */
+    private static final int IDLE_TICKS = 8;
+
+    private enum Timer {
+        IDLE
+    }
+
+    private static final String FRAME_SIZE = "pekko.remote.artery.advanced.maximum-frame-size";
+
+    private final ActorRef socket;
+    private final Tcp.Connected addresses;
+    private final PortGate gate;
+    private int idleTicks;
+
+    /** The acknowledgement of the write that the socket has not accepted yet. A stream has one at a time. */
+    private Tcp.@Nullable Event awaitedAck;
+
+    /** Bytes received before the stream requested data. */
+    private ByteString held = ByteString.emptyByteString();
+
+    private GatedConnection(ActorRef socket, Tcp.Connected addresses, PortGate gate) {
+        this.socket = socket;
+        this.addresses = addresses;
+        this.gate = gate;
+    }
+
+    static Props props(ActorRef socket, Tcp.Connected addresses, PortGate gate) {
+        return Props.create(GatedConnection.class, () -> new GatedConnection(socket, addresses, gate));
+    }
+
+    /** Registers with the same options as a Pekko stream does. */
+    @Override
+    public void preStart() {
+        gate.opened(addresses.remoteAddress());
+        getContext().watch(socket);
+        socket.tell(TcpMessage.register(getSelf(), true, false), getSelf());
+        socket.tell(TcpMessage.resumeReading(), getSelf());
+    }
+
+    @Override
+    public void postStop() {
+        gate.closed(addresses.remoteAddress());
+    }
+
+    @Override
+    public Receive createReceive() {
+        return receiveBuilder()
+                .match(Tcp.Received.class, received -> hold(received.data()))
+                .match(
+                        Tcp.Register.class,
+                        register -> getContext().become(relaying(getContext().watch(register.handler()))))
+                .matchAny(closed -> stop())
+                .build();
+    }
+
+    private void hold(ByteString data) {
+        held = held.concat(data);
+        tellListener(new GatedListener.DataArrived());
+        FirstFrame frame = gate.handshake() == PortGate.Handshake.ARTERY_FRAME
+                ? FirstFrame.of(
+                        held, getContext().getSystem().settings().config().getBytes(FRAME_SIZE))
+                : FirstFrame.COMPLETE;
+        switch (frame) {
+            case INCOMPLETE -> socket.tell(TcpMessage.resumeReading(), getSelf());
+            case COMPLETE -> tellListener(new GatedListener.Ready(getSelf(), addresses));
+            case INVALID -> stop();
+        }
+    }
+
+    private Receive relaying(ActorRef stream) {
+        if (gate.handshake() == PortGate.Handshake.HTTP_REQUEST) {
+            getTimers()
+                    .startTimerWithFixedDelay(
+                            Timer.IDLE, Timer.IDLE, gate.timeout().dividedBy(IDLE_TICKS));
+        }
+        return receiveBuilder()
+                .matchEquals(Timer.IDLE, tick -> {
+                    boolean backPressured = awaitedAck != null && !gate.isRevoked(addresses.remoteAddress());
+                    idleTicks = backPressured || gate.isHeld(addresses.remoteAddress()) ? 0 : idleTicks + 1;
+                    if (idleTicks > IDLE_TICKS) {
+                        stop();
+                    }
+                })
+                .match(Terminated.class, end -> stop())
+                .matchEquals(TcpMessage.resumeReading(), resume -> !held.isEmpty(), resume -> {
+                    stream.tell(new Tcp.Received(held), getSelf());
+                    held = ByteString.emptyByteString();
+                })
+                .match(Tcp.Write.class, Tcp.Write::wantsAck, write -> {
+                    awaitedAck = write.ack();
+                    socket.tell(write, getSelf());
+                })
+                .match(Tcp.Command.class, command -> socket.tell(command, getSelf()))
+                .matchAny(event -> {
+                    idleTicks = 0;
+                    if (event.equals(awaitedAck)) {
+                        awaitedAck = null;
+                    }
+                    stream.tell(event, getSelf());
+                })
+                .build();
+    }
+
+    private void tellListener(Object message) {
+        getContext().getParent().tell(message, getSelf());
+    }
+
+    private void stop() {
+        getContext().stop(getSelf());
+    }
+}

@@ -1,0 +1,291 @@
+package dev.banyan.overlay.net.admission;
+
+import dev.banyan.overlay.base.text.WarningBackoff;
+import dev.banyan.tree.config.Durations;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLSession;
+import org.apache.pekko.actor.AbstractActorWithTimers;
+import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.Props;
+import org.apache.pekko.actor.SupervisorStrategy;
+import org.apache.pekko.actor.Terminated;
+import org.apache.pekko.io.Tcp;
+import org.apache.pekko.io.TcpMessage;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Stands between Pekko's TCP listener and the server stream that asked for it. Accepts connections at once, so that the backlog of
+ * the kernel never fills, hands them to the server when they have sent data, and closes those that are not authenticated in time or
+ * must make room. Each connection has a child, a {@link GatedConnection}; stopping the child closes the socket.
+ */
+final class GatedListener extends AbstractActorWithTimers {
+    private static final Logger LOG = LoggerFactory.getLogger(PortGate.class);
+    private static final String DISPATCHER = "pekko.actor.internal-dispatcher";
+    private static final int BACKLOG = 1024;
+
+    /** The sender has received bytes. */
+    record DataArrived() {}
+
+    /** A connection has received enough to be handed to the server. */
+    record Ready(ActorRef connection, Tcp.Connected addresses) {}
+
+    record Requested(InetSocketAddress peer) {}
+
+    record Authenticated(InetSocketAddress peer) {}
+
+    /** See {@link PortGate#authenticatedWithin}. */
+    record AuthenticatedWithin(InetSocketAddress peer, int quota) {}
+
+    record EngineCreated(SSLEngine engine) {}
+
+    record SessionVerified(SSLSession session) {}
+
+    private record TimedOut(ActorRef connection) {}
+
+    private enum Timer {
+        /** Runs from the handover of a TLS connection until its engine is known. */
+        ENGINE_AWAITED
+    }
+
+    private final PortGate gate;
+    private final Tcp.Bind bind;
+    private final ActorRef manager;
+    private final ActorRef server;
+    private final PendingConnections<ActorRef> slots;
+    private final Map<ActorRef, InetSocketAddress> pending = new HashMap<>();
+    private final Map<ActorRef, SSLEngine> engines = new HashMap<>();
+    private final Set<ActorRef> withinQuota = new HashSet<>();
+    private final Queue<Ready> waiting = new ArrayDeque<>();
+    private final WarningBackoff warnings = new WarningBackoff();
+    private ActorRef listener = getContext().getSystem().deadLetters();
+    private @Nullable ActorRef lastHandedOver;
+    private int demand;
+    private int connectionCount;
+    private long unloggedCount;
+    private boolean unbinding;
+    private boolean unbound;
+
+    private GatedListener(PortGate gate, Tcp.Bind bind, ActorRef manager) {
+        this.gate = gate;
+        this.bind = bind;
+        this.manager = manager;
+        this.server = bind.handler();
+        this.slots = new PendingConnections<>(
+                PendingConnections.LIMIT,
+                gate.handshake() == PortGate.Handshake.TLS ? PendingConnections.TLS_GRACE : Duration.ZERO,
+                new SplittableRandom());
+    }
+
+    /** The request must be in pull mode and come from its handler, as those of Pekko Streams do. */
+    static Props props(PortGate gate, Tcp.Bind bind, ActorRef manager) {
+        return Props.create(GatedListener.class, () -> new GatedListener(gate, bind, manager))
+                .withDispatcher(DISPATCHER);
+    }
+
+    @Override
+    public void preStart() {
+        getContext().watch(server);
+        manager.tell(
+                new Tcp.Bind(getSelf(), bind.localAddress(), BACKLOG, KeepAlive.addedTo(bind.options()), true),
+                getSelf());
+    }
+
+    @Override
+    public SupervisorStrategy supervisorStrategy() {
+        return SupervisorStrategy.stoppingStrategy();
+    }
+
+    @Override
+    public Receive createReceive() {
+        return receiveBuilder()
+                .match(Tcp.Bound.class, this::bound)
+                .match(Tcp.CommandFailed.class, this::bindFailed)
+                .match(Tcp.Connected.class, this::accepted)
+                .match(Tcp.ResumeAccepting.class, more -> {
+                    demand = more.batchSize();
+                    handOver();
+                })
+                .matchEquals(TcpMessage.unbind(), unbind -> {
+                    unbinding = true;
+                    listener.forward(unbind, getContext());
+                })
+                .match(DataArrived.class, data -> slots.heardFrom(getSender()))
+                .match(Ready.class, this::ready)
+                .match(Requested.class, request -> forPeer(request.peer(), this::startTimeout))
+                .match(Authenticated.class, known -> forPeer(known.peer(), this::release))
+                .match(AuthenticatedWithin.class, this::releaseWithinQuota)
+                .match(EngineCreated.class, created -> engineCreated(created.engine()))
+                .match(SessionVerified.class, verified -> sessionVerified(verified.session()))
+                .match(TimedOut.class, late -> timedOut(late.connection()))
+                .match(Timer.class, timer -> handOver())
+                .match(Terminated.class, end -> terminated(end.actor()))
+                .build();
+    }
+
+    private void bound(Tcp.Bound bound) {
+        listener = getContext().watch(getSender());
+        listener.tell(TcpMessage.resumeAccepting(1), getSelf());
+        server.tell(bound, getSelf());
+    }
+
+    private void bindFailed(Tcp.CommandFailed failure) {
+        server.tell(failure, getSelf());
+        getContext().stop(getSelf());
+    }
+
+    private void accepted(Tcp.Connected addresses) {
+        ActorRef connection = getContext()
+                .actorOf(GatedConnection.props(getSender(), addresses, gate).withDispatcher(DISPATCHER));
+        getContext().watch(connection);
+        connectionCount++;
+        pending.put(connection, addresses.remoteAddress());
+        startTimeout(connection);
+        slots.add(connection, host(addresses.remoteAddress()), System.nanoTime())
+                .ifPresent(evicted -> {
+                    warnOfEviction(evicted);
+                    close(evicted);
+                });
+        listener.tell(TcpMessage.resumeAccepting(1), getSelf());
+    }
+
+    private void startTimeout(ActorRef connection) {
+        getTimers().startSingleTimer(connection, new TimedOut(connection), gate.timeout());
+    }
+
+    private void ready(Ready ready) {
+        if (pending.containsKey(ready.connection())) {
+            waiting.add(ready);
+            handOver();
+        }
+    }
+
+    /** Pekko does not say for which connection it creates a TLS engine, so only one connection at a time may be without its engine. */
+    private void handOver() {
+        while (demand > 0 && !waiting.isEmpty() && !unbinding && !getTimers().isTimerActive(Timer.ENGINE_AWAITED)) {
+            Ready next = waiting.remove();
+            demand--;
+            server.tell(next.addresses(), next.connection());
+            if (gate.handshake() == PortGate.Handshake.ARTERY_FRAME) {
+                release(next.connection());
+            } else if (gate.handshake() == PortGate.Handshake.TLS) {
+                lastHandedOver = next.connection();
+                getTimers().startSingleTimer(Timer.ENGINE_AWAITED, Timer.ENGINE_AWAITED, gate.timeout());
+            }
+        }
+    }
+
+    private void engineCreated(SSLEngine engine) {
+        if (lastHandedOver != null && pending.containsKey(lastHandedOver)) {
+            engines.put(lastHandedOver, engine);
+        }
+        lastHandedOver = null;
+        getTimers().cancel(Timer.ENGINE_AWAITED);
+        handOver();
+    }
+
+    private void sessionVerified(SSLSession session) {
+        keysOf(engines, engine -> engine.getSession().equals(session)).forEach(this::release);
+    }
+
+    private void releaseWithinQuota(AuthenticatedWithin known) {
+        if (withinQuota.size() < known.quota()) {
+            forPeer(known.peer(), connection -> {
+                withinQuota.add(connection);
+                release(connection);
+            });
+        }
+    }
+
+    private void forPeer(InetSocketAddress peer, Consumer<ActorRef> action) {
+        keysOf(pending, peer::equals).forEach(action);
+    }
+
+    private static <V> List<ActorRef> keysOf(Map<ActorRef, V> map, Predicate<V> wanted) {
+        return map.entrySet().stream()
+                .filter(entry -> wanted.test(entry.getValue()))
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    /** Health checks and browsers leave connections idle as a matter of course, and an overloaded peer connects again. */
+    private void timedOut(ActorRef connection) {
+        if (gate.areTimeoutsSuspended() && pending.containsKey(connection)) {
+            startTimeout(connection);
+            return;
+        }
+        LOG.debug(
+                "{}: no handshake from {} within {}",
+                gate.name(),
+                pending.get(connection),
+                Durations.text(gate.timeout()));
+        close(connection);
+    }
+
+    private void warnOfEviction(ActorRef connection) {
+        InetSocketAddress peer = pending.get(connection);
+        if (peer == null || !warnings.takeDue(System.nanoTime())) {
+            unloggedCount++;
+            return;
+        }
+        LOG.warn(
+                "{}: closed a connection from {}: more than {} connections are unauthenticated; find out what opens"
+                        + " them, or restrict the port with a firewall{}",
+                gate.name(),
+                host(peer),
+                PendingConnections.LIMIT,
+                unloggedCount == 0 ? "" : " (" + unloggedCount + " similar messages suppressed)");
+        unloggedCount = 0;
+    }
+
+    private static String host(InetSocketAddress peer) {
+        return peer.getAddress().getHostAddress();
+    }
+
+    private void close(ActorRef connection) {
+        forget(connection);
+        getContext().stop(connection);
+    }
+
+    private void forget(ActorRef connection) {
+        release(connection);
+        withinQuota.remove(connection);
+        waiting.removeIf(next -> next.connection().equals(connection));
+    }
+
+    private void release(ActorRef connection) {
+        pending.remove(connection);
+        engines.remove(connection);
+        slots.remove(connection);
+        getTimers().cancel(connection);
+    }
+
+    /** Connections outlive a port that is closed on request, so that requests under way can finish. */
+    private void terminated(ActorRef actor) {
+        if (actor.equals(server)) {
+            unbinding = true;
+            listener.tell(TcpMessage.unbind(), ActorRef.noSender());
+        } else if (actor.equals(listener)) {
+            unbound = true;
+        } else {
+            connectionCount--;
+            forget(actor);
+        }
+        if (unbound && (connectionCount == 0 || !unbinding)) {
+            getContext().stop(getSelf());
+        }
+    }
+}

@@ -1,0 +1,117 @@
+package dev.banyan.overlay.net.admission;
+
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.random.RandomGenerator;
+
+/**
+ * The connections of one port whose handshake is incomplete, and the choice of the one to close when there are too many.
+ *
+ * <p>Always refusing the newcomer would let idle connections lock real peers out. So connections are grouped by host and by whether
+ * they have sent anything, and the oldest one of the largest group is closed. Always closing the oldest would let no handshake finish
+ * when hundreds of real peers connect at once. So a connection that has sent data keeps its slot for a grace period, unless its group
+ * holds most slots.
+ *
+ * <p>Such a group may include a real peer that shares its address with a flood. In order of arrival, every handshake of that peer would be
+ * closed once it takes longer than the flood needs to fill the slots. So each connection ages at a random rate. With {@code s} slots, a
+ * handshake survives about {@code s / 2} later arrivals, and {@code n} of them with a probability of about {@code (s / 2n)^2}.
+ *
+ * <p>Not thread-safe.
+ *
+ * @param <C> identifies a connection
+ */
+public final class PendingConnections<C> {
+    /** Default number of slots of a port. */
+    public static final int LIMIT = 128;
+
+    /** Grace period in which a busy node completes {@link #LIMIT} TLS handshakes. */
+    public static final Duration TLS_GRACE = Duration.ofSeconds(2);
+
+    private record Kind(String host, boolean silent) {}
+
+    /** @param number counts the arrivals at the port */
+    private record Slot(Kind kind, long acceptedNanos, long number, double ageingRate) {
+        Slot heard() {
+            return new Slot(new Kind(kind.host(), false), acceptedNanos, number, ageingRate);
+        }
+    }
+
+    private final int limit;
+    private final long graceNanos;
+    private final RandomGenerator random;
+    /** Oldest first. */
+    private final Map<C, Slot> slots = new LinkedHashMap<>();
+
+    private long arrivalCount;
+
+    /**
+     * Creates an empty set.
+     *
+     * @param limit number of slots; at least 1
+     * @param grace time from its acceptance for which a connection that has sent data keeps its slot
+     */
+    public PendingConnections(int limit, Duration grace, RandomGenerator random) {
+        this.random = random;
+        this.limit = limit;
+        this.graceNanos = grace.toNanos();
+    }
+
+    /**
+     * Adds a connection that has just been accepted.
+     *
+     * @param host the peer's address, without the port
+     * @return the connection to close, which holds no slot and may be the new one; empty if a slot was free
+     */
+    public Optional<C> add(C connection, String host, long nowNanos) {
+        Optional<C> evicted = slots.size() < limit
+                ? Optional.empty()
+                : Optional.of(evictable(nowNanos).orElse(connection));
+        slots.put(connection, new Slot(new Kind(host, true), nowNanos, arrivalCount++, Math.sqrt(random.nextDouble())));
+        evicted.ifPresent(slots::remove);
+        return evicted;
+    }
+
+    private Optional<C> evictable(long nowNanos) {
+        Map<Kind, Integer> sizes = new LinkedHashMap<>();
+        slots.values().forEach(slot -> sizes.merge(slot.kind(), 1, Integer::sum));
+        Optional<Map.Entry<C, Slot>> oldest = Optional.empty();
+        int largest = 0;
+        for (Map.Entry<C, Slot> entry : slots.entrySet()) {
+            Slot slot = entry.getValue();
+            int size = sizes.getOrDefault(slot.kind(), 0);
+            if ((size > limit / 2 || !isInGrace(slot, nowNanos)) && size > largest) {
+                oldest = Optional.of(entry);
+                largest = size;
+            }
+        }
+        return oldest.map(entry -> isInGrace(entry.getValue(), nowNanos)
+                ? mostAged(entry.getValue().kind())
+                : entry.getKey());
+    }
+
+    private boolean isInGrace(Slot slot, long nowNanos) {
+        return !slot.kind().silent() && nowNanos - slot.acceptedNanos() < graceNanos;
+    }
+
+    private C mostAged(Kind kind) {
+        return slots.entrySet().stream()
+                .filter(entry -> entry.getValue().kind().equals(kind))
+                .max(Map.Entry.comparingByValue(
+                        Comparator.comparingDouble(slot -> (arrivalCount - slot.number()) * slot.ageingRate())))
+                .orElseThrow()
+                .getKey();
+    }
+
+    /** Records that a connection has sent data. Ignores one that holds no slot. */
+    public void heardFrom(C connection) {
+        slots.computeIfPresent(connection, (key, slot) -> slot.heard());
+    }
+
+    /** Frees the slot of a connection that is authenticated or closed. Ignores one that holds no slot. */
+    public void remove(C connection) {
+        slots.remove(connection);
+    }
+}

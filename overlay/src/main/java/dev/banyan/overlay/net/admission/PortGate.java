@@ -1,0 +1,132 @@
+package dev.banyan.overlay.net.admission;
+
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.io.Inet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Admission control for one port that Pekko binds. It takes effect as a socket option of the binding, in an ActorSystem whose TCP
+ * manager has a {@link GateMailbox}. Thread-safe; one instance serves one binding.
+ */
+public final class PortGate extends Inet.AbstractSocketOption {
+    /** What ends the handshake of a connection. */
+    enum Handshake {
+        /** The first complete Artery frame. Without TLS there is nothing to authenticate. */
+        ARTERY_FRAME,
+        /** The TLS handshake, which verifies the peer's certificate. */
+        TLS,
+        /** An HTTP request with valid credentials. */
+        HTTP_REQUEST
+    }
+
+    private final String name;
+    private final Handshake handshake;
+    private final Duration timeout;
+    private final Map<InetSocketAddress, CompletionStage<?>> held = new ConcurrentHashMap<>();
+    /** For each open connection, whether its credentials have been revoked. */
+    private final Map<InetSocketAddress, BooleanSupplier> revocations = new ConcurrentHashMap<>();
+
+    private volatile @Nullable ActorRef listener;
+    private volatile boolean suspended;
+
+    PortGate(String name, Handshake handshake, Duration timeout) {
+        this.name = name;
+        this.handshake = handshake;
+        this.timeout = timeout;
+    }
+
+    /**
+     * Creates the gate of an HTTP server, which must report {@link #requested} and {@link #authenticated}.
+     *
+     * @param name of the port in the log
+     * @param timeout longest time to the next request of an unauthenticated connection, and longest silence of any connection
+     */
+    public static PortGate forHttp(String name, Duration timeout) {
+        return new PortGate(name, Handshake.HTTP_REQUEST, timeout);
+    }
+
+    /** Restarts the timeout of the connection from this peer. It can still be closed to make room for another. */
+    public void requested(InetSocketAddress peer) {
+        revocable(peer, () -> false);
+        tell(new GatedListener.Requested(peer));
+    }
+
+    /** Exempts the connection from this peer from the limit and the timeout. */
+    public void authenticated(InetSocketAddress peer) {
+        tell(new GatedListener.Authenticated(peer));
+    }
+
+    /** As {@link #authenticated}, unless this method has exempted {@code quota} open connections already. */
+    public void authenticatedWithin(InetSocketAddress peer, int quota) {
+        tell(new GatedListener.AuthenticatedWithin(peer, quota));
+    }
+
+    /** Lets the connection from this peer be silent until a stage completes. One that is not authenticated still times out. */
+    public void hold(InetSocketAddress peer, CompletionStage<?> response) {
+        held.put(peer, response);
+        response.whenComplete((done, failure) -> held.remove(peer, response));
+    }
+
+    /** Lets the connection from this peer time out, even under back-pressure, once the credentials of its latest request are revoked. */
+    public void revocable(InetSocketAddress peer, BooleanSupplier isRevoked) {
+        revocations.replace(peer, isRevoked);
+    }
+
+    void opened(InetSocketAddress peer) {
+        revocations.put(peer, () -> false);
+    }
+
+    void closed(InetSocketAddress peer) {
+        revocations.remove(peer);
+    }
+
+    boolean isRevoked(InetSocketAddress peer) {
+        return revocations.getOrDefault(peer, () -> false).getAsBoolean();
+    }
+
+    /** Sets whether the server is unable to read requests, as while it loads. No connection times out meanwhile. */
+    public void suspendTimeouts(boolean isSuspended) {
+        suspended = isSuspended;
+    }
+
+    boolean areTimeoutsSuspended() {
+        return suspended;
+    }
+
+    boolean isHeld(InetSocketAddress peer) {
+        return suspended || held.containsKey(peer);
+    }
+
+    String name() {
+        return name;
+    }
+
+    Handshake handshake() {
+        return handshake;
+    }
+
+    Duration timeout() {
+        return timeout;
+    }
+
+    boolean isAttached() {
+        return listener != null;
+    }
+
+    void attach(ActorRef actor) {
+        listener = actor;
+    }
+
+    void tell(Object message) {
+        ActorRef actor = listener;
+        if (actor != null) {
+            actor.tell(message, ActorRef.noSender());
+        }
+    }
+}

@@ -1,0 +1,32 @@
+package dev.banyan.overlay.net.baseline;
+
+import com.typesafe.config.Config;
+import java.util.List;
+import org.apache.pekko.cluster.ConfigValidation;
+import org.apache.pekko.cluster.Invalid;
+import org.apache.pekko.cluster.JoinConfigCompatChecker;
+import org.apache.pekko.cluster.Valid$;
+import scala.collection.immutable.Seq;
+import scala.jdk.javaapi.CollectionConverters;
+
+/**
+ * Refuses the first 0.1.0 build, which joins without a discovery probe. Pekko calls this check, and logs its message; the refused node exits.
+ */
+public final class JoinCheck extends JoinConfigCompatChecker {
+    /** The setting in which all later builds state their protocol versions. */
+    public static final String KEY = "pekko.cluster.banyan-protocol";
+
+    @Override
+    public Seq<String> requiredKeys() {
+        return seq(KEY);
+    }
+
+    @Override
+    public ConfigValidation check(Config theirs, Config own) {
+        return theirs.hasPath(KEY) ? Valid$.MODULE$ : new Invalid(seq(Baseline.refusal("the node")));
+    }
+
+    private static Seq<String> seq(String one) {
+        return CollectionConverters.asScala(List.of(one)).toSeq();
+    }
+}

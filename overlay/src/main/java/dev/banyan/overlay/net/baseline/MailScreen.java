@@ -1,0 +1,157 @@
+package dev.banyan.overlay.net.baseline;
+
+import dev.banyan.overlay.net.link.Link;
+import dev.banyan.overlay.net.link.LinkEnd;
+import dev.banyan.overlay.net.link.LinkListener;
+import dev.banyan.overlay.net.link.frame.Frame;
+import io.netty.channel.EventLoop;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Hides each mail link of protocol version 5 from its listener until the peer has responded to a question. This works for edge nodes, which
+ * may not be dialable. On the event loop of the mail links.
+ */
+public final class MailScreen {
+    /** What a frame shows about its sender. */
+    public enum Sign {
+        /** It is not a response. */
+        NONE,
+        /** It is a response that all releases give alike. */
+        UNCLEAR,
+        /** Only an older node responds like this. */
+        OLDER,
+        /** No older node responds like this. */
+        SUPPORTED
+    }
+
+    /** A request to which older nodes respond differently. */
+    public interface Question {
+        /** Sends the request. */
+        void ask(Link link);
+
+        /** Reads a frame, without consuming it. */
+        Sign read(Frame frame);
+    }
+
+    /** After this time the link is used, and closed if a late response requires it. */
+    private static final Duration HOLD_MAX = Duration.ofSeconds(3);
+
+    /** More frames end the wait as well. */
+    static final int FRAMES_MAX = 64;
+
+    private final EventLoop loop;
+    private final Question question;
+    private final Set<Port> holding = new LinkedHashSet<>();
+
+    /** Creates the screen for the links that run on {@code loop}. */
+    public MailScreen(EventLoop loop, Question question) {
+        this.loop = loop;
+        this.question = question;
+    }
+
+    /** Returns the listener to use for one link. To {@code listener}, a link to an older node looks like a refused dial. */
+    public LinkListener before(LinkListener listener) {
+        return new Port(listener);
+    }
+
+    private record Hold(Link link, List<Frame> frames, Future<?> timeout) {}
+
+    private final class Port implements LinkListener {
+        private final LinkListener listener;
+        private boolean suspect;
+        private @Nullable Hold hold;
+
+        Port(LinkListener listener) {
+            this.listener = listener;
+        }
+
+        @Override
+        public Optional<EventLoop> loop() {
+            return Optional.of(loop);
+        }
+
+        @Override
+        public void opened(Link link) {
+            suspect = Baseline.needsTest(link.version());
+            if (suspect) {
+                hold = new Hold(
+                        link, new ArrayList<>(), loop.schedule(this::pass, HOLD_MAX.toNanos(), TimeUnit.NANOSECONDS));
+                holding.add(this);
+                question.ask(link);
+            } else {
+                listener.opened(link);
+            }
+        }
+
+        @Override
+        public void received(Link link, Frame frame) {
+            Sign sign = suspect ? question.read(frame) : Sign.NONE;
+            if (sign == Sign.OLDER) {
+                frame.release();
+                linksTo(link).forEach(Port::refuse);
+                Baseline.refuse(link);
+                return;
+            }
+            if (sign != Sign.NONE) {
+                suspect = sign == Sign.UNCLEAR;
+                linksTo(link).forEach(Port::pass);
+            } else if (hold != null && hold.frames().size() == FRAMES_MAX) {
+                pass();
+            }
+            if (hold == null) {
+                listener.received(link, frame);
+            } else {
+                hold.frames().add(frame);
+            }
+        }
+
+        /** Two nodes that dial each other at once have two links, and respond on either. */
+        private List<Port> linksTo(Link link) {
+            return holding.stream()
+                    .filter(port -> port.hold != null && port.hold.link().peer().equals(link.peer()))
+                    .toList();
+        }
+
+        private void pass() {
+            endHold().ifPresent(ended -> {
+                listener.opened(ended.link());
+                ended.frames().forEach(frame -> listener.received(ended.link(), frame));
+            });
+        }
+
+        private void refuse() {
+            endHold().ifPresent(ended -> {
+                ended.frames().forEach(Frame::release);
+                Baseline.refuse(ended.link());
+            });
+        }
+
+        private Optional<Hold> endHold() {
+            Optional<Hold> ended = Optional.ofNullable(hold);
+            hold = null;
+            ended.ifPresent(was -> {
+                was.timeout().cancel(false);
+                holding.remove(this);
+            });
+            return ended;
+        }
+
+        @Override
+        public void closed(LinkEnd end) {
+            // A node that leaves may send its last mail and close the link without responding.
+            if (hold != null && !hold.frames().isEmpty()) {
+                pass();
+            }
+            endHold();
+            listener.closed(end);
+        }
+    }
+}

@@ -1,0 +1,71 @@
+package dev.banyan.overlay.net.baseline;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Holds the discovery probes and responses of a core node until it has been tested, and remembers the result by control address. Not
+ * thread-safe. Time is monotonic.
+ *
+ * @param <M> a probe or a response
+ */
+public final class ProbeScreen<M> {
+    /** Short, because a node of another release may take over the address. */
+    static final Duration VALID_FOR = Duration.ofSeconds(15);
+
+    /** Messages of further nodes are dropped, and repeated by their senders. */
+    static final int TESTS_MAX = 128;
+
+    static final int HELD_MAX = 4;
+
+    private static final int RESULTS_MAX = 4096;
+
+    private record Result(boolean older, long nanos) {}
+
+    private final Map<String, List<M>> held = new LinkedHashMap<>();
+
+    /** Earliest first. */
+    private final Map<String, Result> results = new LinkedHashMap<>();
+
+    /** Whether the node has recently passed. Only then may it learn of this node's cluster, which it would try to join. */
+    public boolean hasPassed(long nowNanos, String address) {
+        return hasResult(nowNanos, address, false);
+    }
+
+    /** Whether the node has recently failed, and need not be probed. Its own probes are tested again, so that an upgrade takes effect at once. */
+    public boolean hasFailed(long nowNanos, String address) {
+        return hasResult(nowNanos, address, true);
+    }
+
+    private boolean hasResult(long nowNanos, String address, boolean older) {
+        Result result = results.get(address);
+        return result != null && result.older() == older && nowNanos - result.nanos() < VALID_FOR.toNanos();
+    }
+
+    /** Holds a message until {@link #tested}, and returns whether the caller must start the test. */
+    public boolean hold(String address, M message) {
+        if (held.size() == TESTS_MAX && !held.containsKey(address)) {
+            return false;
+        }
+        List<M> messages = held.computeIfAbsent(address, absent -> new ArrayList<>());
+        if (messages.size() == HELD_MAX) {
+            messages.remove(0);
+        }
+        messages.add(message);
+        return messages.size() == 1;
+    }
+
+    /** Records the result of a test, and returns the node's held messages in the order of their arrival. */
+    public List<M> tested(long nowNanos, String address, boolean older) {
+        results.remove(address);
+        results.put(address, new Result(older, nowNanos));
+        if (results.size() > RESULTS_MAX) {
+            results.remove(results.keySet().iterator().next());
+        }
+        List<M> messages = held.remove(address);
+        return messages == null ? List.of() : messages;
+    }
+}

@@ -1,0 +1,325 @@
+package dev.banyan.overlay.net.link;
+
+import dev.banyan.overlay.net.link.frame.Frame;
+import dev.banyan.overlay.net.link.frame.FrameEncoder;
+import dev.banyan.overlay.net.link.frame.FrameRules;
+import dev.banyan.overlay.net.link.frame.FrameTypes;
+import dev.banyan.overlay.net.link.frame.HttpHint;
+import dev.banyan.overlay.net.link.frame.LinkReason;
+import dev.banyan.overlay.net.link.handshake.HandshakeCodec;
+import dev.banyan.overlay.net.link.handshake.HandshakeException;
+import dev.banyan.overlay.net.link.handshake.Hello;
+import dev.banyan.overlay.net.link.handshake.Redirect;
+import dev.banyan.overlay.net.link.pacing.Alarm;
+import dev.banyan.tree.config.Durations;
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.WireVersions;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.channel.EventLoop;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.RejectedExecutionException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The handshake stage of an accepted connection. Reads and validates the peer's first frame, the {@link Hello}, and
+ * then waits for the {@link LinkAcceptor} to accept or refuse the link. If the peer has connected to request a
+ * certificate ({@link EnrolmentPort}), this stage answers that request instead.
+ */
+final class AcceptStage implements Stage, OfferedLink {
+    private static final Logger LOG = LoggerFactory.getLogger(LinkService.class);
+
+    private final LinkRuntime runtime;
+    private final Connection connection;
+    private final Alarm timeout;
+    /**
+     * This node's ID. A node can have a different ID in each group (set of nodes that share a distribution tree), so
+     * the value is provisional until the hello has named the group.
+     */
+    private NodeId self;
+
+    private boolean over;
+    private boolean misdirected;
+    private @Nullable Hello hello;
+
+    /** Starts the handshake and its timeout. */
+    AcceptStage(LinkRuntime runtime, Connection connection) {
+        this.runtime = runtime;
+        this.connection = connection;
+        this.self = runtime.identity().node();
+        this.timeout = new Alarm(connection.loop(), runtime.nanoClock(), this::timedOut);
+        timeout.at(runtime.now() + runtime.settings().handshakeTimeout().toNanos());
+        // maxPendingHandshakes limits the connections whose hello has not been validated. If such a
+        // connection is refused, it counts towards that limit until its socket closes.
+        connection.channel().closeFuture().addListener(closed -> runtime.endHandshake(this));
+    }
+
+    @Override
+    public void frame(Frame frame) {
+        EnrolmentPort enrolment = connection.enrolment();
+        if (enrolment != null) {
+            enrol(enrolment, frame);
+            return;
+        }
+        try {
+            if (hello == null && !over) {
+                Hello said = HandshakeCodec.decodeHello(frame.payload());
+                self = runtime.selfIn(said.group());
+                check(said);
+                hello = said;
+                runtime.endHandshake(this);
+            }
+        } catch (HandshakeException e) {
+            if (e.reason() == LinkReason.NOT_BANYAN) {
+                fault(e.reason(), String.valueOf(e.getMessage()));
+            } else {
+                turnAway(e.reason(), String.valueOf(e.getMessage()), List.of());
+            }
+            return;
+        } finally {
+            frame.release();
+        }
+        offer();
+    }
+
+    private void enrol(EnrolmentPort port, Frame frame) {
+        byte[] request = ByteBufUtil.getBytes(frame.payload());
+        frame.release();
+        port.respond(connection.remote(), request).thenAccept(response -> onLoop(() -> respond(response), () -> {}));
+    }
+
+    private void respond(byte[] response) {
+        if (!over) {
+            finishHandshake();
+            connection.finish(FrameEncoder.whole(connection.channel().alloc(), FrameTypes.WELCOME, response));
+        }
+    }
+
+    private void offer() {
+        if (over) {
+            return;
+        }
+        try {
+            runtime.acceptor().offered(this);
+        } catch (RuntimeException e) {
+            LOG.error("the link acceptor of {} failed to handle {}", self, hello, e);
+            turnAway(LinkReason.INTERNAL_ERROR, "internal error", List.of());
+        }
+    }
+
+    private void check(Hello said) throws HandshakeException {
+        connection.requireProof(said.from());
+        Optional<String> obstacle = WireVersions.OWN
+                .obstacle(self, said.versions(), said.from())
+                .or(() -> runtime.refusedPeers().reasonFor(said.from()));
+        if (obstacle.isPresent()) {
+            throw new HandshakeException(LinkReason.VERSION_MISMATCH, obstacle.get());
+        }
+        if (!said.cluster().equals(runtime.identity().cluster())) {
+            throw new HandshakeException(
+                    LinkReason.OTHER_CLUSTER,
+                    said.from() + " belongs to cluster '" + said.cluster() + "', but " + self + " belongs to '"
+                            + runtime.identity().cluster() + "'; check the cluster name on both nodes");
+        }
+        boolean isForOtherName = !said.isFor(self) && !said.to().name().equals(self.name());
+        misdirected = isForOtherName && runtime.mayBeMisdirected(said);
+        if (said.from().name().equals(self.name()) && !isForOtherName) {
+            throw new HandshakeException(
+                    LinkReason.SELF,
+                    said.from() + " connected to " + self
+                            + ": either the node connected to itself or two nodes have the same name");
+        }
+        if (!said.isFor(self)) {
+            throw new HandshakeException(
+                    LinkReason.WRONG_NODE,
+                    said.from() + " tried to connect to " + said.to() + ", but the node at "
+                            + connection.channel().localAddress() + " is " + self);
+        }
+        if (runtime.stopping()) {
+            throw new HandshakeException(LinkReason.STOPPING, self + " is stopping");
+        }
+    }
+
+    @Override
+    public Hello hello() {
+        Hello said = hello;
+        if (said == null) {
+            throw new IllegalStateException("the link was offered before the hello was received");
+        }
+        return said;
+    }
+
+    @Override
+    public void accept(LinkListener listener) {
+        onLoop(() -> accepted(listener), () -> listener.closed(lapsed()));
+    }
+
+    @Override
+    public void refuse(LinkReason reason, String text, List<Redirect> redirects) {
+        onLoop(() -> turnAway(reason, text, redirects), () -> {});
+    }
+
+    private void onLoop(Runnable task, Runnable rejected) {
+        if (connection.loop().inEventLoop()) {
+            task.run();
+            return;
+        }
+        try {
+            connection.loop().execute(task);
+        } catch (RejectedExecutionException e) {
+            // The node has stopped meanwhile; its event loops take no more work.
+            rejected.run();
+        }
+    }
+
+    /**
+     * Opens the link on the listener's event loop. The connection can safely change loops now, because the peer sends
+     * nothing until it receives the WELCOME frame.
+     */
+    private void accepted(LinkListener listener) {
+        EventLoop target = listener.loop().orElse(connection.loop());
+        if (over || target == connection.loop()) {
+            open(listener);
+        } else {
+            timeout.cancel();
+            connection.move(target, () -> open(listener));
+        }
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // a failed write surfaces as the end of the connection
+    private void open(LinkListener listener) {
+        if (over) {
+            listener.closed(lapsed());
+            return;
+        }
+        finishHandshake();
+        int version = WireVersions.OWN.common(hello().versions());
+        HandshakeCodec.Welcome welcome = new HandshakeCodec.Welcome(version, self);
+        connection.rules(FrameRules.open(hello().kind(), runtime.settings()));
+        connection
+                .channel()
+                .writeAndFlush(FrameEncoder.whole(
+                        connection.channel().alloc(), FrameTypes.WELCOME, HandshakeCodec.encode(welcome)));
+        OpenLink.open(
+                runtime,
+                connection,
+                new OpenLink.Terms(hello().from(), hello().kind(), hello().group(), version, false),
+                listener);
+    }
+
+    private LinkEnd lapsed() {
+        return LinkEnd.of(
+                LinkReason.HANDSHAKE_TIMEOUT,
+                "the handshake with " + hello().from() + " ended before the link was accepted",
+                false);
+    }
+
+    private void turnAway(LinkReason reason, String text, List<Redirect> redirects) {
+        if (over) {
+            return;
+        }
+        finishHandshake();
+        String peer = hello == null ? connection.remote() : hello.from().toString();
+        if (misdirected) {
+            runtime.end(reason);
+        } else {
+            runtime.fault(peer, reason, text);
+        }
+        HandshakeCodec.Refused refused = new HandshakeCodec.Refused(reason, text, self, WireVersions.OWN, redirects);
+        ByteBuf frame =
+                FrameEncoder.whole(connection.channel().alloc(), FrameTypes.REFUSED, HandshakeCodec.encode(refused));
+        if (reason == LinkReason.BUSY) {
+            connection.drop(frame);
+        } else {
+            connection.finish(frame);
+        }
+    }
+
+    @Override
+    public void fault(LinkReason reason, String detail) {
+        if (over) {
+            return;
+        }
+        finishHandshake();
+        runtime.fault(connection.remote(), reason, detail);
+        if (reason == LinkReason.HTTP_REQUEST) {
+            connection.finish(connection.channel().alloc().ioBuffer().writeBytes(HttpHint.ANSWER));
+        } else {
+            connection.finish(null);
+        }
+    }
+
+    @Override
+    public void firstBytes() {
+        runtime.heardFrom(this);
+    }
+
+    /**
+     * Ends this handshake to make room for another, because the {@code maxPendingHandshakes} limit has been reached.
+     * Does not wait for the peer to close the connection, so that a flood of connections cannot keep sockets open. May
+     * be called from any thread.
+     */
+    void evict() {
+        try {
+            connection.loop().execute(this::evicted);
+        } catch (RejectedExecutionException e) {
+            LOG.debug("{} has stopped and closed all connections", self);
+        }
+    }
+
+    /** Rejects the connection, unless its hello has been validated since {@link #evict} was called. */
+    private void evicted() {
+        if (hello == null) {
+            turnAway(
+                    LinkReason.TOO_MANY_HANDSHAKES,
+                    self + " has reached its limit of " + runtime.settings().maxPendingHandshakes()
+                            + " pending handshakes",
+                    List.of());
+            connection.closeSocket();
+        }
+    }
+
+    private void timedOut() {
+        if (!over && (hello != null || !connection.extendHandshake(timeout))) {
+            turnAway(
+                    LinkReason.HANDSHAKE_TIMEOUT,
+                    (hello == null ? "no handshake" : "the link was neither accepted nor rejected") + " within "
+                            + Durations.text(runtime.settings().handshakeTimeout()),
+                    List.of());
+        }
+    }
+
+    @Override
+    public void ended(Loss loss) {
+        if (over) {
+            return;
+        }
+        finishHandshake();
+        if (loss.midFrame()) {
+            runtime.fault(
+                    connection.remote(), LinkReason.TRUNCATED_FRAME, "the connection closed during the handshake");
+        } else {
+            runtime.end(LinkReason.CONNECTION_LOST);
+        }
+    }
+
+    @Override
+    public void aborted() {
+        if (!over) {
+            finishHandshake();
+        }
+    }
+
+    @Override
+    public void stop() {
+        turnAway(LinkReason.STOPPING, self + " is stopping", List.of());
+    }
+
+    private void finishHandshake() {
+        over = true;
+        timeout.cancel();
+    }
+}

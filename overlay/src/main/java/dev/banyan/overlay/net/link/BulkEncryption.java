@@ -1,0 +1,106 @@
+package dev.banyan.overlay.net.link;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPipeline;
+import io.netty.channel.ChannelPromise;
+import io.netty.handler.ssl.ReferenceCountedOpenSslEngine;
+import io.netty.handler.ssl.SslClosedEngineException;
+import io.netty.handler.ssl.SslHandler;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLEngineResult;
+import javax.net.ssl.SSLException;
+
+/**
+ * Encrypts each buffer that a link writes with one call of the TLS engine. {@link SslHandler} makes one call per record
+ * of 16 KiB, and copies a large frame to join it to its header. It still decrypts, flushes and closes the session. Both
+ * handlers pass on their records as soon as they have made them, so the records stay in order. Confined to the event loop.
+ */
+final class BulkEncryption extends ChannelOutboundHandlerAdapter {
+    private static final int RECORD_BYTES = 16_384;
+
+    /** More than the header, the content type and the tag of a record of TLS 1.3, which take 22 bytes. */
+    private static final int OVERHEAD_BYTES = 64;
+
+    /** Room for the engine's own messages, such as a key update, and for the margin that it requires. */
+    private static final int SPARE_BYTES = 512;
+
+    private final SSLEngine engine;
+    private final ChannelHandlerContext beyondTls;
+
+    private BulkEncryption(SSLEngine engine, ChannelHandlerContext beyondTls) {
+        this.engine = engine;
+        this.beyondTls = beyondTls;
+    }
+
+    /** Takes over the writes of a session whose handshake has ended, unless its engine is the JDK's, which makes one record per call. */
+    static void install(ChannelPipeline pipeline, SslHandler tls) {
+        ChannelHandlerContext context = pipeline.context(tls);
+        if (context != null && tls.engine() instanceof ReferenceCountedOpenSslEngine) {
+            pipeline.addAfter(context.name(), null, new BulkEncryption(tls.engine(), context));
+            // Empties the queue of the TLS handler. Writes that the flush causes must not enter that queue again.
+            pipeline.flush();
+        }
+    }
+
+    @Override
+    @SuppressWarnings("FutureReturnValueIgnored") // the outcome is reported through the promise
+    public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
+        ByteBuf plain = (ByteBuf) message;
+        try {
+            beyondTls.write(plain.isReadable() ? encrypt(context, plain) : plain.retain(), promise);
+        } catch (SslClosedEngineException e) {
+            promise.setFailure(e);
+        } catch (SSLException | RuntimeException | Error e) {
+            // The link must end, also if memory has run out: the peer would mistake later bytes for the missing ones.
+            promise.setFailure(e);
+            beyondTls.fireExceptionCaught(e);
+        } finally {
+            plain.release();
+        }
+    }
+
+    private ByteBuf encrypt(ChannelHandlerContext context, ByteBuf plain) throws SSLException {
+        ByteBuffer[] records = records(plain);
+        int bytes = plain.readableBytes() + records.length * OVERHEAD_BYTES + SPARE_BYTES;
+        ByteBuf encrypted = context.alloc().directBuffer(bytes, bytes);
+        try {
+            ByteBuffer into = encrypted.nioBuffer(0, bytes);
+            SSLEngineResult result;
+            do {
+                // The engine returns early if it had a message of its own to send.
+                result = engine.wrap(records, into);
+            } while (result.getStatus() == SSLEngineResult.Status.OK
+                    && result.bytesConsumed() == 0
+                    && result.bytesProduced() > 0);
+            encrypted.writerIndex(into.position());
+            if (result.getStatus() == SSLEngineResult.Status.CLOSED) {
+                // The engine may have made its answer to the peer's close_notify.
+                var unused = beyondTls.write(encrypted.retain());
+                throw new SslClosedEngineException("the TLS session has ended");
+            }
+            if (result.bytesConsumed() != plain.readableBytes()) {
+                throw new SSLException("cannot encrypt " + plain.readableBytes() + " bytes: " + result);
+            }
+            return encrypted.retain();
+        } finally {
+            encrypted.release();
+        }
+    }
+
+    /** The engine makes at most one record of each buffer. */
+    private static ByteBuffer[] records(ByteBuf plain) {
+        List<ByteBuffer> records = new ArrayList<>(1 + plain.readableBytes() / RECORD_BYTES);
+        for (ByteBuffer part : plain.nioBuffers()) {
+            int end = part.limit();
+            for (int at = part.position(); at < end; at += RECORD_BYTES) {
+                records.add(part.slice(at, Math.min(RECORD_BYTES, end - at)));
+            }
+        }
+        return records.toArray(new ByteBuffer[0]);
+    }
+}

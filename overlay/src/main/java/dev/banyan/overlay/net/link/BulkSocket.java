@@ -1,0 +1,238 @@
+package dev.banyan.overlay.net.link;
+
+import dev.banyan.overlay.net.link.pacing.Alarm;
+import io.netty.channel.Channel;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Tunes the TCP socket of a bulk link, which is a connection that carries the chunks of a file. While the socket has
+ * data to deliver, this class samples the kernel's TCP statistics. It uses the samples to size the send queue ({@link
+ * SendAhead}), limit the send rate ({@link DelayBackoff}) and select the congestion control algorithm ({@link
+ * CongestionChoice}). Confined to the link's event loop, except where noted.
+ */
+final class BulkSocket {
+    private static final long SAMPLE_NANOS = 20_000_000;
+    private static final long SAMPLE_NANOS_MIN = 1_000_000;
+
+    /** A receiver may delay the acknowledgement of this many segments. */
+    private static final int DELAYED_SEGMENTS = 2;
+
+    /** Fewer bytes than this are treated as control traffic, which does not reveal the path's capacity. */
+    private static final int DATA_BYTES_MIN = 2048;
+
+    private static final long CLOCK_OFFSET_NANOS =
+            TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis()) - System.nanoTime();
+
+    private final Channel channel;
+    private final OneWayDelay delay;
+    private final DelayBackoff backoff = new DelayBackoff();
+    private final long unsentLimit;
+    private final SendAhead ahead;
+    private final Alarm alarm;
+    private final CongestionChoice congestion;
+    private TcpInfo last;
+    private long kernelLimitBytes;
+    private long writtenNanos;
+    private long sampledNanos;
+    private long sentBytes;
+    private long receiptBytes = -DATA_BYTES_MIN;
+
+    /**
+     * The time of the last sample that found no data waiting for the network. Data that waits for the peer to read does
+     * not count.
+     */
+    private long unhinderedNanos;
+
+    private boolean sampling;
+    private boolean closed;
+    private volatile long roomBytes;
+    private volatile boolean pathLimited;
+    private volatile boolean lossLimited;
+
+    /**
+     * @param paced whether a rate limit applies to the link
+     * @param sampled called after each sample that the timer triggers, because a sample may change {@link #roomBytes()}
+     */
+    BulkSocket(LinkSettings settings, Channel channel, TcpInfo first, boolean paced, Runnable sampled) {
+        this.channel = channel;
+        this.unsentLimit = settings.unsentLimit();
+        this.ahead = new SendAhead(settings.ahead().toNanos(), unsentLimit, now());
+        if (first.isLocal() && !paced) {
+            ahead.startQuickly();
+        }
+        this.delay = new OneWayDelay(now() - settings.handshakeTimeout().toNanos());
+        this.alarm = new Alarm(channel.eventLoop(), BulkSocket::now, () -> {
+            sample();
+            sampled.run();
+        });
+        this.congestion = new CongestionChoice(
+                settings.congestionControl(), name -> TcpOptions.congestionControl(channel, name), first.minRttNanos());
+        this.last = first;
+        this.kernelLimitBytes = unsentLimit;
+        this.roomBytes = Math.min(unsentLimit, ahead.limitBytes());
+        this.sentBytes = first.sentBytes();
+        delay.sent(now() - first.sinceSentNanos(), sentBytes);
+    }
+
+    /**
+     * Returns a monotonic time that is close to the wall clock. {@link DelayBackoff} resets its target for the queueing
+     * delay whenever this time is a multiple of a fixed period, and all nodes should reset their targets together. The
+     * clock that the rest of the node uses is unsuitable, because it stops while the process is stalled, whereas the
+     * kernel keeps sending.
+     */
+    private static long now() {
+        return System.nanoTime() + CLOCK_OFFSET_NANOS;
+    }
+
+    /**
+     * Returns the number of bytes that may be queued in user space before the link counts as full. The result is zero
+     * or negative if the unsent bytes in the kernel already fill the send queue. May be called on any thread.
+     */
+    long roomBytes() {
+        return roomBytes;
+    }
+
+    /**
+     * Whether data in the kernel has been waiting for the network, and not for the peer to read, for longer than twice
+     * {@link #SAMPLE_NANOS}. May be called on any thread.
+     */
+    boolean isPathLimited() {
+        return pathLimited;
+    }
+
+    /** Whether packet loss that is not caused by congestion slows the link down; see {@link Link#isLossLimited}. Any thread. */
+    boolean isLossLimited() {
+        return lossLimited;
+    }
+
+    /** Called when the kernel has accepted more bytes. */
+    void written() {
+        if (!sampling || isSlow()) {
+            writtenNanos = now();
+            sample();
+        }
+    }
+
+    /**
+     * Returns a <em>receipt</em> to send to the peer: a report of how many bytes have arrived here and when, from which
+     * the peer computes its {@link OneWayDelay}. The result is empty if the socket cannot be sampled, or if fewer than
+     * {@link #DATA_BYTES_MIN} bytes have arrived since the previous receipt.
+     */
+    OptionalLong nextReceipt() {
+        TcpInfo info = TcpOptions.info(channel);
+        if (info == null || info.receivedBytes() - receiptBytes < DATA_BYTES_MIN) {
+            return OptionalLong.empty();
+        }
+        receiptBytes = info.receivedBytes();
+        return OptionalLong.of(OneWayDelay.receipt(now() - info.sinceReceivedNanos(), receiptBytes));
+    }
+
+    /** Processes a receipt that the peer created with {@link #nextReceipt}. May change {@link #roomBytes()}. */
+    void received(long receipt) {
+        sample();
+        delay.received(receipt);
+    }
+
+    void close() {
+        closed = true;
+        alarm.cancel();
+    }
+
+    /**
+     * Whether the link needs a send queue that is smaller than the setting {@code unsent-limit}. The kernel exceeds its
+     * limit on unsent bytes by up to 64 KiB, which is too much for so small a queue. The unsent bytes in the kernel are
+     * therefore deducted from {@link #roomBytes()} in this case.
+     */
+    private boolean isSlow() {
+        return ahead.limitBytes() < unsentLimit;
+    }
+
+    private void sample() {
+        TcpInfo info = closed ? null : TcpOptions.info(channel);
+        if (info == null) {
+            roomBytes = unsentLimit;
+            return;
+        }
+        long now = now();
+        if (!sampling || info.unsentBytes() == 0 || waitsForReader(info)) {
+            unhinderedNanos = now;
+        }
+        backOff(now, info);
+        congestion.sampled(
+                now, info.minRttNanos(), info.queueNanos(), info.retransmittedBytes() > last.retransmittedBytes());
+        recordSent(now, info);
+        last = info;
+        sampledNanos = now;
+        pathLimited = info.unsentBytes() > 0 && now - unhinderedNanos > 2 * SAMPLE_NANOS;
+        lossLimited = congestion.isLossLimited();
+        resizeQueue(now);
+        sampling = info.unsentBytes() > 0 || info.unackedSegments() > 0 || now - writtenNanos < SAMPLE_NANOS_MIN;
+        if (sampling) {
+            // All links sample at the same instants, so that they share their wake-ups.
+            alarm.at(now + SAMPLE_NANOS - Math.floorMod(now, SAMPLE_NANOS));
+        }
+        if (roomBytes <= 0) {
+            // The send queue is full, so sample again sooner. On a fast network, the queue of a new link has room again
+            // after one round trip.
+            alarm.at(now + Math.max(SAMPLE_NANOS_MIN, Math.max(info.rttNanos(), now - writtenNanos)));
+        }
+    }
+
+    private void backOff(long now, TcpInfo info) {
+        if (last.unsentBytes() + sentBytes - last.ackedBytes() < DATA_BYTES_MIN) {
+            return;
+        }
+        long before = backoff.bytesPerSecond();
+        // Use the lower of two estimates, because each can only overstate the queueing delay: packet loss inflates the
+        // one-way delay, and queueing on the reverse path inflates the kernel's round-trip time.
+        long queueNanos = Math.min(delay.queueNanos(), info.queueNanos());
+        // Determine the age of the estimate. The one-way delay can be stale, because the peer's receipts may be queued
+        // behind the peer's own data. If the kernel's round-trip time already shows a short queue, no receipt is
+        // needed, and the estimate is only one round trip old.
+        long ageNanos = info.queueNanos() < DelayBackoff.TARGET_NANOS ? info.rttNanos() : now - delay.measuredNanos();
+        backoff.add(
+                now,
+                new DelayBackoff.Sample(
+                        now - sampledNanos,
+                        info.deliveredBytes() - last.deliveredBytes(),
+                        info.retransmittedBytes() - last.retransmittedBytes(),
+                        queueNanos,
+                        ageNanos,
+                        info.rttNanos()));
+        if (backoff.bytesPerSecond() != before) {
+            TcpOptions.maxRate(channel, backoff.bytesPerSecond());
+        }
+    }
+
+    /**
+     * Updates the count of sent bytes. The kernel's count is inaccurate if this host has dropped outgoing packets, so
+     * the result is clamped between the acknowledged bytes and the sum of the acknowledged and in-flight bytes.
+     */
+    private void recordSent(long now, TcpInfo info) {
+        long mostBytes = info.ackedBytes() + info.unackedSegments() * info.segmentBytes();
+        sentBytes =
+                Math.max(info.ackedBytes() - 1, Math.min(mostBytes, sentBytes + info.sentBytes() - last.sentBytes()));
+        delay.sent(now - info.sinceSentNanos(), sentBytes);
+    }
+
+    /**
+     * Whether the peer's receive window has delayed data since the last sample because the peer reads too slowly. If
+     * the peer is outside the LAN and more than {@link #DELAYED_SEGMENTS} segments are unacknowledged, a full window is
+     * attributed to the path's latency instead, and the result is false.
+     */
+    private boolean waitsForReader(TcpInfo info) {
+        return info.windowLimitedNanos() > last.windowLimitedNanos()
+                && (info.unackedSegments() <= DELAYED_SEGMENTS || info.isLocal());
+    }
+
+    private void resizeQueue(long now) {
+        ahead.acked(now, last.ackedBytes());
+        roomBytes = isSlow() ? ahead.limitBytes() - last.unsentBytes() : unsentLimit;
+        long wanted = Math.max(unsentLimit, ahead.limitBytes());
+        if (wanted != kernelLimitBytes) {
+            kernelLimitBytes = wanted;
+            TcpOptions.unsentLimit(channel, wanted);
+        }
+    }
+}

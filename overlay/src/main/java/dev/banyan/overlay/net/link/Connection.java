@@ -1,0 +1,650 @@
+package dev.banyan.overlay.net.link;
+
+import dev.banyan.overlay.base.BufferPools;
+import dev.banyan.overlay.net.link.emulation.DelayLine;
+import dev.banyan.overlay.net.link.frame.Frame;
+import dev.banyan.overlay.net.link.frame.FrameDecoder;
+import dev.banyan.overlay.net.link.frame.FrameRules;
+import dev.banyan.overlay.net.link.frame.FrameTypes;
+import dev.banyan.overlay.net.link.frame.LinkKind;
+import dev.banyan.overlay.net.link.frame.LinkReason;
+import dev.banyan.overlay.net.link.handshake.HandshakeCodec;
+import dev.banyan.overlay.net.link.handshake.HandshakeException;
+import dev.banyan.overlay.net.link.pacing.Alarm;
+import dev.banyan.overlay.net.security.CertificateNames;
+import dev.banyan.overlay.net.security.Certificates;
+import dev.banyan.overlay.net.security.NodeTls;
+import dev.banyan.overlay.net.security.PeerTrust;
+import dev.banyan.tree.protocol.NodeId;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.ChannelPipeline;
+import io.netty.channel.EventLoop;
+import io.netty.channel.socket.DuplexChannel;
+import io.netty.handler.codec.DecoderException;
+import io.netty.handler.ssl.NotSslRecordException;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.ssl.SslHandshakeCompletionEvent;
+import io.netty.util.ReferenceCountUtil;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.channels.ClosedChannelException;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSession;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The Netty handler of one socket. Decodes the received bytes into frames and passes them to the current {@link Stage},
+ * which is the handler for the connection's state: handshake, open or closing. After a successful handshake, the
+ * connection is a <em>link</em> between two nodes. Confined to the channel's event loop, except where noted.
+ *
+ * <p>Tests can <em>emulate</em> network latency and partitions. Received frames are then held back before they are
+ * passed to the stage.
+ */
+final class Connection extends ChannelInboundHandlerAdapter {
+    /** The bytes of a file that TLS joins before it encrypts them. */
+    static final int FILE_WRAP_BYTES = 256 << 10;
+
+    /** The round trips of a handshake with TLS, plus one as a margin. */
+    private static final int HANDSHAKE_ROUND_TRIPS = 4;
+
+    private static final long SLOW_RTT_NANOS = 250_000_000;
+
+    private final LinkRuntime runtime;
+    private final Channel channel;
+    private final FrameDecoder decoder;
+    private final @Nullable DelayLine delayLine;
+    private @Nullable SslHandler tls;
+
+    /** Null unless the peer has connected to request a certificate (enrolment) instead of a link. */
+    private @Nullable EnrolmentPort enrolment;
+
+    /** The peer's name; null unless the network is emulated. */
+    private @Nullable String emulatedPeer;
+
+    private Stage stage;
+    private @Nullable String failure;
+    private boolean networkFailure;
+    private boolean over;
+    private boolean tlsFailed;
+    private final long createdNanos;
+    private boolean handshakeExtended;
+    private volatile long lastReadNanos;
+    private long unattributedBytes;
+    private volatile PeerCounters.@Nullable Counter peer;
+
+    private Connection(LinkRuntime runtime, Channel channel, FrameRules rules, @Nullable SslHandler tls) {
+        this.runtime = runtime;
+        this.channel = channel;
+        this.tls = tls;
+        this.createdNanos = runtime.now();
+        this.lastReadNanos = createdNanos;
+        this.delayLine = runtime.emulated()
+                ? new DelayLine(
+                        channel::eventLoop,
+                        runtime.nanoClock(),
+                        runtime.settings().emulationBufferBytes(),
+                        channel.config()::setAutoRead,
+                        this::isPartitioned)
+                : null;
+        this.decoder = new FrameDecoder(new DecoderSink(), rules);
+        this.stage = new Draining(Outbound.direct(channel, (bytes, sent) -> {}));
+    }
+
+    /**
+     * Wraps an accepted socket. The caller must have counted it towards {@code max-connections} with {@link
+     * LinkRuntime#enter}; the connection releases that slot when it closes.
+     */
+    static Connection accepted(LinkRuntime runtime, Channel channel) {
+        SslHandler tls =
+                runtime.tls().map(own -> own.accepting(channel.alloc())).orElse(null);
+        return new Connection(runtime, channel, FrameRules.AWAIT_HELLO, tls);
+    }
+
+    /**
+     * Wraps a socket that this node dials. The caller must have counted it towards {@code max-connections} with {@link
+     * LinkRuntime#enter}; the connection releases that slot when it closes.
+     */
+    static Connection dialled(LinkRuntime runtime, Channel channel, LinkKind kind, String peerName) {
+        SslHandler tls = runtime.tls().map(own -> own.dialling(channel.alloc())).orElse(null);
+        Connection connection = new Connection(runtime, channel, FrameRules.awaitAnswer(kind, runtime.settings()), tls);
+        connection.delayFrom(peerName);
+        return connection;
+    }
+
+    /** Appends this handler to the pipeline, preceded by the read counter and any TLS handlers. */
+    void addTo(ChannelPipeline pipeline) {
+        pipeline.addLast(new Reads());
+        if (tls != null) {
+            EnrolmentPort port = runtime.enrolment();
+            if (port != null && !tls.engine().getUseClientMode()) {
+                pipeline.addLast(new EnrolmentSniffer(() -> switchTo(port)));
+            }
+            pipeline.addLast(tls);
+        }
+        pipeline.addLast(this);
+    }
+
+    private void switchTo(EnrolmentPort port) {
+        enrolment = port;
+        // Setting this flag suppresses reports of TLS failures. They are expected from clients that have no certificate
+        // yet, and the TLS handler that is replaced below also reports a failure when it is removed.
+        tlsFailed = true;
+        SslHandler anonymous = port.context().newHandler(channel.alloc());
+        anonymous.setHandshakeTimeoutMillis(0);
+        channel.pipeline().replace(Objects.requireNonNull(tls), null, anonymous);
+        tls = anonymous;
+        decoder.rules(FrameRules.AWAIT_ENROLMENT);
+    }
+
+    /** Null unless the peer has connected to request a certificate (enrolment) instead of a link. */
+    @Nullable
+    EnrolmentPort enrolment() {
+        return enrolment;
+    }
+
+    Channel channel() {
+        return channel;
+    }
+
+    EventLoop loop() {
+        return channel.eventLoop();
+    }
+
+    /** The time of the last read from the socket. */
+    long lastReadNanos() {
+        return lastReadNanos;
+    }
+
+    /**
+     * The time of the last read on any connection with this peer. Connections created after this connection's last read
+     * do not count, because the peer may have restarted or changed its address.
+     */
+    long lastReadFromPeerNanos() {
+        long latest = lastReadNanos;
+        for (Connection other : runtime.connections()) {
+            if (other.peer == peer && other.createdNanos - lastReadNanos <= 0 && other.lastReadNanos - latest > 0) {
+                latest = other.lastReadNanos;
+            }
+        }
+        return latest;
+    }
+
+    /**
+     * Extends an expired handshake timeout if the path has a long round trip. The timeout is extended only once, and by
+     * at most twice its configured length. Returns whether it was extended.
+     */
+    boolean extendHandshake(Alarm timeout) {
+        TcpInfo info = handshakeExtended ? null : TcpOptions.info(channel);
+        if (info == null || info.rttNanos() < SLOW_RTT_NANOS) {
+            return false;
+        }
+        handshakeExtended = true;
+        long mostNanos = 2 * runtime.settings().handshakeTimeout().toNanos();
+        timeout.at(runtime.now() + Math.min(mostNanos, HANDSHAKE_ROUND_TRIPS * info.rttNanos()));
+        return true;
+    }
+
+    /** The peer's host, for logs. The port is omitted because it differs for each connection. */
+    String remote() {
+        return remote(channel);
+    }
+
+    static String remote(Channel channel) {
+        ProxyTunnel.Opened tunnel = ProxyTunnel.of(channel);
+        if (tunnel != null) {
+            return tunnel.target();
+        }
+        return channel.remoteAddress() instanceof InetSocketAddress address
+                ? address.getAddress().getHostAddress()
+                : String.valueOf(channel.remoteAddress());
+    }
+
+    /**
+     * Attributes all bytes that this connection receives, including those received so far, to the named peer. Call at
+     * most once.
+     */
+    PeerCounters.Counter countFor(String peerName) {
+        // A node that joins may dial a peer of which it knows only the address, so the peer's name may not have been
+        // known until now.
+        emulatedPeer = delayLine == null ? null : peerName;
+        PeerCounters peers = runtime.counters().ofPeers();
+        PeerCounters.Counter counter = peers.opened(peerName);
+        counter.countReceived(unattributedBytes);
+        peer = counter;
+        channel.closeFuture().addListener(done -> peers.closed(counter));
+        return counter;
+    }
+
+    /**
+     * Moves the connection to another event loop. Nothing may be received during the move, so call this only while the
+     * peer is waiting for a response from this node.
+     *
+     * @param then runs on the target loop, even if the connection has closed in the meantime
+     */
+    void move(EventLoop target, Runnable then) {
+        channel.deregister()
+                .addListener(gone -> target.register(channel).addListener(done -> {
+                    if (!done.isSuccess()) {
+                        closeSocket();
+                    }
+                    target.execute(then);
+                }));
+    }
+
+    /**
+     * Prepares the connection for the large frames of a file transfer: selects the buffer pool for files, and makes TLS
+     * write many records into one buffer.
+     */
+    void carryFiles() {
+        channel.config().setAllocator(BufferPools.FILES);
+
+        if (tls != null) {
+            tls.setWrapDataSize(FILE_WRAP_BYTES);
+        }
+    }
+
+    /** Prepares TLS for frames above {@link #FILE_WRAP_BYTES}, at the cost of a record for each small one. Repeated calls do nothing. */
+    void encryptInBulk() {
+        if (tls != null && channel.pipeline().get(BulkEncryption.class) == null) {
+            BulkEncryption.install(channel.pipeline(), tls);
+        }
+    }
+
+    void become(Stage next) {
+        stage = next;
+    }
+
+    void rules(FrameRules rules) {
+        decoder.rules(rules);
+    }
+
+    /**
+     * Sends a last frame and closes gracefully: shuts down the output, then waits up to {@code closeTimeout} for the
+     * peer to close. Closing a socket with unread input would reset the connection, and could discard the last frame in
+     * transit.
+     */
+    @SuppressWarnings("FutureReturnValueIgnored") // the timer is never cancelled, and closing twice is harmless
+    void finish(Outbound outbound, @Nullable ByteBuf lastFrame) {
+        become(new Draining(outbound));
+        decoder.stop();
+        if (lastFrame != null) {
+            outbound.write(lastFrame);
+        }
+        if (!channel.isActive()) {
+            outbound.discard();
+            return;
+        }
+        outbound.whenWritten(this::closeOutput);
+        loop().schedule(this::closeSocket, runtime.settings().closeTimeout().toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    /** Sends the last frame, if any, and gracefully closes a connection whose handshake has not completed. */
+    void finish(@Nullable ByteBuf lastFrame) {
+        finish(Outbound.direct(channel, (bytes, sent) -> {}), lastFrame);
+    }
+
+    /**
+     * Sends a last frame if the socket accepts it immediately, and then closes the socket. Unlike {@link #finish}, this
+     * does not wait for the peer to close, so the file descriptor is freed at once.
+     */
+    @SuppressWarnings("FutureReturnValueIgnored") // the frame is best effort
+    void drop(ByteBuf lastFrame) {
+        become(new Draining(Outbound.direct(channel, (bytes, sent) -> {})));
+        decoder.stop();
+        channel.writeAndFlush(lastFrame);
+        closeSocket();
+    }
+
+    /**
+     * Delays the received frames by the emulated latency from the named peer. Does nothing unless the network is
+     * emulated.
+     */
+    void delayFrom(String peerName) {
+        if (delayLine != null) {
+            emulatedPeer = peerName;
+            delayLine.delay(runtime.delayFromNanos(peerName));
+        }
+    }
+
+    /**
+     * Whether an emulated partition holds back the data from the peer. False while the connection is closing, because
+     * received data is then discarded anyway.
+     */
+    boolean isPartitioned() {
+        return emulatedPeer != null && !(stage instanceof Draining) && runtime.isPartitionedFrom(emulatedPeer);
+    }
+
+    /** Closes the socket immediately, without sending the BYE frame that announces a graceful close. */
+    @SuppressWarnings("FutureReturnValueIgnored") // nothing is left to do if closing fails
+    void closeSocket() {
+        ChannelHandlerContext encrypted =
+                tls == null ? null : channel.pipeline().context(tls);
+        if (encrypted == null) {
+            channel.close();
+        } else {
+            // Closing through the TLS handler would wait until all pending writes have completed.
+            encrypted.close();
+        }
+    }
+
+    /** Resets the connection because the link or the node is aborting. */
+    void abort() {
+        if (elsewhere(this::abort)) {
+            return;
+        }
+        if (channel.isOpen()) {
+            channel.config().setOption(ChannelOption.SO_LINGER, 0);
+        }
+        release();
+        closeSocket();
+        stage.aborted();
+    }
+
+    /** Closes gracefully because the node is stopping. */
+    void stop() {
+        if (!elsewhere(this::stop)) {
+            stage.stop();
+        }
+    }
+
+    /** Notifies the stage that a certificate has been revoked or a CA is no longer trusted. Any thread. */
+    void trustChanged() {
+        if (!elsewhere(this::trustChanged)) {
+            stage.trustChanged();
+        }
+    }
+
+    /**
+     * Submits the task to the connection's current event loop and returns true, unless the caller is already on that
+     * loop. The loop can change; see {@link #move}.
+     */
+    private boolean elsewhere(Runnable task) {
+        boolean moved = !loop().inEventLoop();
+        if (moved) {
+            loop().execute(task);
+        }
+        return moved;
+    }
+
+    /**
+     * Releases the connection's {@code max-connections} slot after a failed dial, whether or not the channel ever
+     * became active.
+     */
+    void unused() {
+        over();
+        runtime.connections().remove(this);
+    }
+
+    private boolean over() {
+        if (over) {
+            return false;
+        }
+        over = true;
+        runtime.leave();
+        return true;
+    }
+
+    private void closeOutput() {
+        if (tls != null && channel.isActive()) {
+            tls.closeOutbound().addListener(done -> shutdownOutput());
+        } else {
+            shutdownOutput();
+        }
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // nothing is left to do if closing fails
+    private void shutdownOutput() {
+        if (channel instanceof DuplexChannel duplex && channel.isActive()) {
+            duplex.shutdownOutput();
+        } else {
+            closeSocket();
+        }
+    }
+
+    private void release() {
+        decoder.stop();
+        if (delayLine != null) {
+            delayLine.discard();
+        }
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object message) {
+        if (message instanceof ByteBuf buffer) {
+            decoder.decode(context.alloc(), buffer);
+        } else {
+            ReferenceCountUtil.release(message);
+        }
+    }
+
+    /**
+     * Counts received bytes before they are decoded. Bytes that arrive before the peer is known are attributed to it
+     * later, by {@link #countFor}.
+     */
+    private void count(int bytes) {
+        runtime.counters().countReceived(bytes);
+        if (peer == null) {
+            if (unattributedBytes == 0) {
+                stage.firstBytes();
+            }
+            unattributedBytes += bytes;
+        } else {
+            peer.countReceived(bytes);
+        }
+    }
+
+    @Override
+    public void channelWritabilityChanged(ChannelHandlerContext context) {
+        if (channel.isWritable()) {
+            stage.socketWritable();
+        }
+    }
+
+    /**
+     * Checks that the peer's certificate proves the claimed node ID. The certificate must contain the node's name and
+     * still be trusted. A peer that claims to be a core node (a member of the cluster) must not present the certificate
+     * of an edge node (a node outside the cluster that joins through core nodes). Does nothing without TLS.
+     *
+     * @throws HandshakeException if a check fails
+     */
+    void requireProof(NodeId node) throws HandshakeException {
+        if (tls == null) {
+            return;
+        }
+        SSLSession session = tls.engine().getSession();
+        Set<String> names = CertificateNames.ofPeer(session);
+        if (!names.contains(node.name())) {
+            throw new HandshakeException(
+                    LinkReason.WRONG_CERTIFICATE,
+                    remote() + " identifies itself as " + node.name() + ", but its certificate names " + names);
+        }
+        if (!node.isEdge() && Certificates.isEdge(Certificates.ofPeer(session).get(0))) {
+            throw new HandshakeException(
+                    LinkReason.WRONG_CERTIFICATE,
+                    node.name() + " identifies itself as a core node, but has the certificate of an edge node");
+        }
+        requireTrust();
+    }
+
+    /** Under TLS, throws if the peer's certificate has been revoked or its CA is no longer trusted. */
+    void requireTrust() throws HandshakeException {
+        SslHandler handler = tls;
+        Optional<PeerTrust.Refusal> refusal = handler == null
+                ? Optional.empty()
+                : runtime.tls()
+                        .flatMap(own -> own.trust().refusal(handler.engine().getSession()));
+        if (refusal.isPresent()) {
+            throw new HandshakeException(
+                    refusal.get().revoked() ? LinkReason.REVOKED : LinkReason.TLS_FAILED,
+                    refusal.get().text());
+        }
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) {
+        // A connection that closes during the TLS handshake is reported by channelInactive instead.
+        if (event instanceof SslHandshakeCompletionEvent done
+                && !done.isSuccess()
+                && !(done.cause() instanceof ClosedChannelException)) {
+            tlsFailed(done.cause());
+        }
+    }
+
+    /**
+     * Reports a TLS failure to the stage only once, because Netty signals a failed handshake both as an event and as an
+     * exception.
+     */
+    private void tlsFailed(Throwable cause) {
+        if (tlsFailed) {
+            return;
+        }
+        tlsFailed = true;
+        if (tls != null && tls.handshakeFuture().isSuccess()) {
+            stage.fault(LinkReason.TLS_FAILED, "TLS error: " + NodeTls.reason(cause));
+        } else if (cause instanceof NotSslRecordException) {
+            stage.fault(LinkReason.NOT_TLS, "the peer does not use TLS; " + FrameRules.TLS_ADVICE);
+        } else {
+            boolean dialled = tls != null && tls.engine().getUseClientMode();
+            Optional<String> foreign = runtime.tls().filter(own -> dialled).flatMap(own -> own.foreignAuthority(cause));
+            stage.fault(
+                    LinkReason.TLS_FAILED,
+                    foreign.orElse(NodeTls.reason(cause)
+                            + "; each node needs a valid certificate from a CA that the other node trusts"
+                            + " (banyan.security)"));
+        }
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        failure = String.valueOf(cause.getMessage());
+        if (cause instanceof DecoderException && cause.getCause() instanceof SSLException) {
+            networkFailure = true;
+            tlsFailed(cause.getCause());
+        } else if (cause instanceof IOException broken) {
+            networkFailure = !SocketErrors.isEndByPeer(broken);
+        } else {
+            networkFailure = true;
+            runtime.fault(remote(), LinkReason.INTERNAL_ERROR, String.valueOf(cause));
+        }
+        closeSocket();
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext context) {
+        if (!over()) {
+            return;
+        }
+        // The end of a tunnelled connection does not prove that the peer closed it: a proxy also closes the tunnel when
+        // the proxy restarts or loses its route to the peer.
+        boolean reset = !networkFailure && ProxyTunnel.of(channel) == null;
+        Stage.Loss loss = new Stage.Loss(
+                failure == null ? "the connection closed unexpectedly" : failure, reset, decoder.midFrame());
+        decoder.stop();
+        // An emulated delay also applies to the end of the connection. The connection stays in the runtime's set of
+        // connections until the delay has passed, so that it can still be aborted in the meantime.
+        arrive(
+                0,
+                () -> {
+                    runtime.connections().remove(this);
+                    stage.ended(loss);
+                },
+                () -> runtime.connections().remove(this));
+    }
+
+    private void arrive(int bytes, Runnable deliver, Runnable discard) {
+        if (delayLine == null) {
+            deliver.run();
+        } else {
+            delayLine.offer(bytes, deliver, discard);
+        }
+    }
+
+    /** Passes the decoder's output, after any emulated delay, to the stage that is current at the time of delivery. */
+    private final class DecoderSink implements FrameDecoder.Sink {
+        @Override
+        public void frame(Frame frame) {
+            if (frame.type() == FrameTypes.HELLO && delayLine != null) {
+                delayFromSenderOf(frame);
+            }
+            arrive(frame.payload().readableBytes(), () -> stage.frame(frame), frame::release);
+        }
+
+        @Override
+        public void fault(LinkReason reason, String detail) {
+            arrive(0, () -> stage.fault(reason, detail), () -> {});
+        }
+
+        private void delayFromSenderOf(Frame hello) {
+            try {
+                delayFrom(HandshakeCodec.decodeHello(hello.payload()).from().name());
+            } catch (HandshakeException e) {
+                // The stage will hit the same error and respond to it. Without a peer name, no delay applies.
+            }
+        }
+    }
+
+    /**
+     * Records the time and size of each read before decryption. A slow link can take a long time to deliver one TLS
+     * record, and the failure detector must not consider the peer silent during that time.
+     */
+    private final class Reads extends ChannelInboundHandlerAdapter {
+        @Override
+        public void channelRead(ChannelHandlerContext context, Object message) {
+            if (message instanceof ByteBuf buffer) {
+                if (!isPartitioned()) {
+                    lastReadNanos = runtime.now();
+                }
+                count(buffer.readableBytes());
+            }
+            context.fireChannelRead(message);
+        }
+    }
+
+    /** The closing stage: discards all further input until the socket closes. */
+    private final class Draining implements Stage {
+        private final Outbound outbound;
+
+        Draining(Outbound outbound) {
+            this.outbound = outbound;
+        }
+
+        @Override
+        public void socketWritable() {
+            outbound.writable();
+        }
+
+        @Override
+        public void frame(Frame frame) {
+            frame.release();
+        }
+
+        @Override
+        public void fault(LinkReason reason, String detail) {}
+
+        @Override
+        public void ended(Loss loss) {
+            outbound.discard();
+            release();
+        }
+
+        @Override
+        public void aborted() {
+            outbound.discard();
+        }
+
+        @Override
+        public void stop() {
+            if (!channel.isActive()) {
+                closeSocket();
+            }
+        }
+    }
+}

@@ -1,0 +1,198 @@
+package dev.banyan.overlay.net.link;
+
+import dev.banyan.overlay.net.link.frame.Frame;
+import dev.banyan.overlay.net.link.frame.FrameEncoder;
+import dev.banyan.overlay.net.link.frame.FrameTypes;
+import dev.banyan.overlay.net.link.frame.LinkKind;
+import dev.banyan.overlay.net.link.frame.LinkReason;
+import dev.banyan.overlay.net.link.handshake.HandshakeCodec;
+import dev.banyan.overlay.net.link.handshake.HandshakeException;
+import dev.banyan.overlay.net.link.handshake.Hello;
+import dev.banyan.overlay.net.link.pacing.Alarm;
+import dev.banyan.tree.config.Durations;
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.WireVersions;
+import java.util.Optional;
+
+/**
+ * The handshake stage of a connection that this node has dialled: sends the HELLO frame, and waits for the peer's
+ * WELCOME or REFUSED frame.
+ */
+final class DialStage implements Stage {
+    /** The hello to send for a dial, and the listener to notify of the result. */
+    record Call(Hello hello, LinkListener listener) {}
+
+    private final LinkRuntime runtime;
+    private final Connection connection;
+    private final Hello hello;
+    private final LinkListener listener;
+    private final Alarm timeout;
+    private boolean over;
+
+    /** Starts the handshake timeout. Nothing is sent until {@link #sayHello} is called. */
+    DialStage(LinkRuntime runtime, Connection connection, Call call) {
+        this.runtime = runtime;
+        this.connection = connection;
+        this.hello = call.hello();
+        this.listener = call.listener();
+        this.timeout = new Alarm(connection.loop(), runtime.nanoClock(), this::timedOut);
+        timeout.at(runtime.now() + runtime.settings().handshakeTimeout().toNanos());
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // a failed write surfaces as the end of the connection
+    void sayHello() {
+        connection
+                .channel()
+                .writeAndFlush(FrameEncoder.whole(
+                        connection.channel().alloc(), FrameTypes.HELLO, HandshakeCodec.encode(hello)));
+    }
+
+    @Override
+    public void frame(Frame frame) {
+        try {
+            if (frame.type() == FrameTypes.WELCOME) {
+                welcomed(HandshakeCodec.decodeWelcome(frame.payload()));
+            } else {
+                refused(HandshakeCodec.decodeRefused(frame.payload()));
+            }
+        } catch (HandshakeException e) {
+            fault(e.reason(), String.valueOf(e.getMessage()));
+        } finally {
+            frame.release();
+        }
+    }
+
+    private void welcomed(HandshakeCodec.Welcome welcome) throws HandshakeException {
+        NodeId peer = hello.isMail() ? welcome.from() : hello.to();
+        connection.requireProof(peer);
+        if (!hello.isFor(welcome.from())) {
+            throw new HandshakeException(
+                    LinkReason.WRONG_NODE, "expected node " + hello.to() + ", but " + welcome.from() + " responded");
+        }
+        if (welcome.version() < hello.minVersion() || welcome.version() > hello.maxVersion()) {
+            throw new HandshakeException(
+                    LinkReason.VERSION_MISMATCH,
+                    welcome.from() + " chose protocol version " + welcome.version() + ", which was not offered");
+        }
+        finishHandshake();
+        connection.delayFrom(peer.name());
+        OpenLink.open(
+                runtime,
+                connection,
+                new OpenLink.Terms(peer, hello.kind(), hello.group(), welcome.version(), true),
+                listener);
+    }
+
+    private void refused(HandshakeCodec.Refused refused) throws HandshakeException {
+        NodeId answering = refused.from();
+        connection.requireProof(answering);
+        boolean restarted = refused.reason() == LinkReason.WRONG_NODE
+                && answering.name().equals(hello.to().name())
+                && answering.incarnation() > hello.to().incarnation();
+        String text = refused.text();
+        if (refused.reason() == LinkReason.REVOKED) {
+            runtime.revocationNotice(Optional.of(answering.name() + " refuses this node: " + text));
+        }
+        if (refused.reason() == LinkReason.VERSION_MISMATCH) {
+            text = WireVersions.OWN
+                    .obstacle(hello.from(), refused.versions(), answering)
+                    .orElse(text);
+            runtime.fault(answering.toString(), refused.reason(), text);
+        } else {
+            runtime.end(refused.reason());
+        }
+        connection.finish(null);
+        fail(new LinkEnd(
+                refused.reason(),
+                answering + " refused the link: " + refused.reason() + ": " + text,
+                restarted,
+                refused.redirects()));
+    }
+
+    @Override
+    public void fault(LinkReason reason, String detail) {
+        if (over) {
+            return;
+        }
+        if (hello.isMail() && reason == LinkReason.HANDSHAKE_TIMEOUT) {
+            // The handshakes of mail links (links that carry control messages) often time out under overload, so the
+            // timeout is not logged. The socket is closed at once, because an unresponsive peer would not close its
+            // end.
+            runtime.end(reason);
+            connection.finish(null);
+            connection.closeSocket();
+        } else if (runtime.mayBeMisdirected(hello) && isSignOfOtherMachine(reason)) {
+            runtime.misdirected(peer(), reason, detail);
+            connection.finish(null);
+        } else {
+            runtime.fault(peer(), reason, detail);
+            connection.finish(null);
+        }
+        fail(LinkEnd.of(reason, "handshake with " + peer() + ": " + detail, reason == LinkReason.REVOKED));
+    }
+
+    /**
+     * Whether the failure suggests that the dial reached a machine other than the intended one, which can happen behind
+     * NAT and needs no warning. Certificate and version errors more likely come from the intended machine, so they do
+     * not qualify. For a dial that only tests reachability ({@link LinkKind.Mail#DIAL_BACK}), every failure qualifies.
+     */
+    private boolean isSignOfOtherMachine(LinkReason reason) {
+        return switch (reason) {
+            case WRONG_NODE, NOT_BANYAN, NOT_TLS, HANDSHAKE_TIMEOUT -> true;
+            default -> hello.group().equals(LinkKind.Mail.DIAL_BACK);
+        };
+    }
+
+    private String peer() {
+        return hello.to().equals(LinkKind.Mail.ANY_NODE)
+                ? connection.remote()
+                : hello.to().toString();
+    }
+
+    private void timedOut() {
+        if (!over && !connection.extendHandshake(timeout)) {
+            fault(
+                    LinkReason.HANDSHAKE_TIMEOUT,
+                    "no response within " + Durations.text(runtime.settings().handshakeTimeout()));
+        }
+    }
+
+    @Override
+    public void ended(Loss loss) {
+        if (over) {
+            return;
+        }
+        runtime.end(LinkReason.CONNECTION_LOST);
+        fail(LinkEnd.of(
+                LinkReason.CONNECTION_LOST,
+                "handshake with " + peer() + ": " + loss.detail() + " (check that both nodes use TLS, or neither)",
+                false));
+    }
+
+    @Override
+    public void aborted() {
+        if (!over) {
+            runtime.end(LinkReason.ABORTED);
+            fail(LinkEnd.of(LinkReason.ABORTED, "aborted by this node", false));
+        }
+    }
+
+    @Override
+    public void stop() {
+        if (!over) {
+            runtime.end(LinkReason.CLOSED_HERE);
+            connection.finish(null);
+            fail(LinkEnd.of(LinkReason.CLOSED_HERE, "this node is stopping", false));
+        }
+    }
+
+    private void fail(LinkEnd end) {
+        finishHandshake();
+        listener.closed(end);
+    }
+
+    private void finishHandshake() {
+        over = true;
+        timeout.cancel();
+    }
+}

@@ -1,0 +1,36 @@
+package dev.banyan.overlay.net.link;
+
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.ssl.AbstractSniHandler;
+import io.netty.util.concurrent.Future;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the TLS server name (SNI) of an accepted connection, and then removes itself from the pipeline. Runs a callback
+ * if the name selects the {@link EnrolmentPort}, the service that issues certificates.
+ */
+final class EnrolmentSniffer extends AbstractSniHandler<Boolean> {
+    private static final int CLIENT_HELLO_BYTES_MAX = 16_384;
+
+    private final Runnable selected;
+
+    EnrolmentSniffer(Runnable selected) {
+        // 0 disables Netty's timeout, because the connection has its own handshake timeout.
+        super(CLIENT_HELLO_BYTES_MAX, 0);
+        this.selected = selected;
+    }
+
+    @Override
+    protected Future<Boolean> lookup(ChannelHandlerContext context, @Nullable String serverName) {
+        return context.executor().newSucceededFuture(EnrolmentPort.SERVER_NAME.equals(serverName));
+    }
+
+    @Override
+    protected void onLookupComplete(
+            ChannelHandlerContext context, @Nullable String serverName, Future<Boolean> isEnrolment) {
+        if (isEnrolment.isSuccess() && isEnrolment.getNow()) {
+            selected.run();
+        }
+        context.pipeline().remove(this);
+    }
+}

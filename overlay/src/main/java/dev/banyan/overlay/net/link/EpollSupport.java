@@ -1,0 +1,29 @@
+package dev.banyan.overlay.net.link;
+
+import io.netty.channel.Channel;
+import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollSocketChannel;
+import java.util.Optional;
+
+/**
+ * Detects whether Netty's epoll transport is available. Its classes are an optional dependency, so other code must
+ * check here before using them.
+ */
+final class EpollSupport {
+    /** The reason why the transport cannot be loaded; empty if it is available. */
+    static final Optional<String> OBSTACLE = load();
+
+    private EpollSupport() {}
+
+    private static Optional<String> load() {
+        try {
+            return Optional.ofNullable(Epoll.unavailabilityCause()).map(Throwable::toString);
+        } catch (LinkageError e) {
+            return Optional.of(e.toString());
+        }
+    }
+
+    static boolean isEpoll(Channel channel) {
+        return OBSTACLE.isEmpty() && channel instanceof EpollSocketChannel;
+    }
+}

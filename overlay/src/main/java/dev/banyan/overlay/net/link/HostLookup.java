@@ -1,0 +1,89 @@
+package dev.banyan.overlay.net.link;
+
+import dev.banyan.overlay.base.threads.LibraryThreads;
+import io.netty.resolver.AddressResolver;
+import io.netty.resolver.AddressResolverGroup;
+import io.netty.resolver.DefaultNameResolver;
+import io.netty.util.concurrent.EventExecutor;
+import io.netty.util.concurrent.Promise;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Resolves the host names of outgoing connections on a separate thread pool, because the JDK's resolver blocks and must
+ * not run on an event loop.
+ */
+final class HostLookup extends AddressResolverGroup<InetSocketAddress> {
+    /** The default resolver, shared by all nodes of this JVM. */
+    static final HostLookup INSTANCE = new HostLookup(false);
+
+    /**
+     * A resolver that picks one of a name's addresses at random in each lookup. It is used for the name of a seed (a
+     * node through which others join), which may stand for several nodes of which some are down.
+     */
+    static final HostLookup ANY_ADDRESS = new HostLookup(true);
+
+    /** The size of the pool. An unresponsive name server delays other lookups only if it blocks this many threads. */
+    private static final int THREADS_MAX = 16;
+
+    private static final int IDLE_SECONDS = 1;
+    private static final Executor THREADS = threads();
+
+    private final boolean anyAddress;
+
+    private HostLookup(boolean anyAddress) {
+        this.anyAddress = anyAddress;
+    }
+
+    /**
+     * Picks a random address of the same family (IPv4 or IPv6) as the first address, because a node usually listens on
+     * only one family.
+     */
+    static InetAddress anyOf(InetAddress[] addresses) {
+        List<InetAddress> preferred = Arrays.stream(addresses)
+                .filter(address -> address.getClass() == addresses[0].getClass())
+                .toList();
+        return preferred.get(ThreadLocalRandom.current().nextInt(preferred.size()));
+    }
+
+    /**
+     * Creates the pool. Its queue has no limit, but in practice holds only the pending connection attempts of this
+     * JVM's nodes, each of which has a timeout.
+     */
+    private static Executor threads() {
+        ThreadPoolExecutor threads = new ThreadPoolExecutor(
+                THREADS_MAX,
+                THREADS_MAX,
+                IDLE_SECONDS,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(),
+                LibraryThreads.factory("banyan-lookup", true));
+        threads.allowCoreThreadTimeOut(true);
+        return LibraryThreads.drainedWithLastNode(threads);
+    }
+
+    @Override
+    protected AddressResolver<InetSocketAddress> newResolver(EventExecutor loop) {
+        return new DefaultNameResolver(loop) {
+            @Override
+            protected void doResolve(String host, Promise<InetAddress> found) {
+                THREADS.execute(() -> {
+                    try {
+                        found.setSuccess(
+                                anyAddress ? anyOf(InetAddress.getAllByName(host)) : InetAddress.getByName(host));
+                    } catch (UnknownHostException e) {
+                        found.setFailure(e);
+                    }
+                });
+            }
+        }.asAddressResolver();
+    }
+}

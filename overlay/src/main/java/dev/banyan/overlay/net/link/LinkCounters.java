@@ -1,0 +1,254 @@
+package dev.banyan.overlay.net.link;
+
+import dev.banyan.overlay.net.link.frame.LinkReason;
+import io.netty.channel.Channel;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Predicate;
+
+/**
+ * Statistics of one node's links (connections to its peers) since the node started. A <em>bulk link</em> carries the
+ * chunks of a file transfer; a <em>tree link</em> connects a parent and a child in the distribution tree. Readable from
+ * any thread; the counters are updated independently, so they do not form an atomic snapshot.
+ */
+public final class LinkCounters {
+    /**
+     * The bytes transferred over all links with one peer.
+     *
+     * @param bytesSent frame bytes accepted by the kernel, including headers and excluding TLS overhead
+     * @param bytesReceived bytes read from sockets, including handshakes and TLS overhead
+     */
+    public record PeerBytes(long bytesSent, long bytesReceived) {}
+
+    private final Map<LinkReason, LongAdder> ends = new EnumMap<>(LinkReason.class);
+    private final LongAdder accepted = new LongAdder();
+    private final LongAdder dialled = new LongAdder();
+    private final LongAdder opened = new LongAdder();
+    private final LongAdder bytesReceived = new LongAdder();
+    private final LongAdder treeBytesSent = new LongAdder();
+    private final LongAdder bulkBytesSent = new LongAdder();
+    private final LongAdder framesReceived = new LongAdder();
+    private final LongAdder framesSent = new LongAdder();
+    private final LongAdder framesDropped = new LongAdder();
+    private final LongAdder ignored = new LongAdder();
+    private final AtomicInteger sockets = new AtomicInteger();
+    private final AtomicInteger socketsMax = new AtomicInteger();
+    private final AtomicInteger lanLinks = new AtomicInteger();
+    private final AtomicInteger otherLinks = new AtomicInteger();
+    private final LoopStalls stalls = new LoopStalls();
+    private final PeerCounters peers;
+
+    /**
+     * @param peersMax the maximum number of peers with their own counters. Connected peers always keep their counters,
+     *     even if that exceeds the maximum.
+     */
+    LinkCounters(int peersMax) {
+        peers = new PeerCounters(peersMax);
+        for (LinkReason reason : LinkReason.values()) {
+            ends.put(reason, new LongAdder());
+        }
+    }
+
+    /** The number of links and connections, dialled or accepted, that were refused or ended for this reason. */
+    public long ended(LinkReason reason) {
+        return adder(reason).sum();
+    }
+
+    /** All reasons that occurred, with their counts, in the order of {@link LinkReason}. */
+    public Map<LinkReason, Long> ended() {
+        Map<LinkReason, Long> result = new EnumMap<>(LinkReason.class);
+        ends.forEach((reason, adder) -> {
+            long count = adder.sum();
+            if (count > 0) {
+                result.put(reason, count);
+            }
+        });
+        return result;
+    }
+
+    /** Links that this node ended because the peer broke the protocol. */
+    public long protocolErrors() {
+        return endedBy(LinkReason::isPeerAtFault);
+    }
+
+    /** Connections that ended because one end did not trust the other, or only one end uses TLS. */
+    public long distrusted() {
+        return endedBy(LinkReason::isDistrust);
+    }
+
+    private long endedBy(Predicate<LinkReason> kind) {
+        return ends.entrySet().stream()
+                .filter(end -> kind.test(end.getKey()))
+                .mapToLong(end -> end.getValue().sum())
+                .sum();
+    }
+
+    /** The statistics of the periods in which the links' event loops ran their timers late. */
+    public LoopStalls stalls() {
+        return stalls;
+    }
+
+    /** The sockets that are open now, in any state, including the listening one. */
+    public int sockets() {
+        return sockets.get();
+    }
+
+    /** The highest value of {@link #sockets} since the start. */
+    public int socketsMax() {
+        return socketsMax.get();
+    }
+
+    /** Counts a socket until it is closed. The channel must be registered with an event loop. */
+    void countSocket(Channel channel) {
+        socketOpened();
+        countUntilClosed(channel);
+    }
+
+    void socketOpened() {
+        socketsMax.accumulateAndGet(sockets.incrementAndGet(), Math::max);
+    }
+
+    /**
+     * Decrements the socket count when the channel closes. An accepted socket is first counted by {@link
+     * #socketOpened}, and passed to this method once it is registered with an event loop.
+     */
+    void countUntilClosed(Channel channel) {
+        channel.closeFuture().addListener(closed -> sockets.decrementAndGet());
+    }
+
+    /**
+     * Whether there are open tree links, and all of them stay within this node's LAN. A link is classified by the
+     * round-trip time that the kernel reports, so the result is false on systems that report none.
+     */
+    public boolean hasOnlyLanNeighbours() {
+        return lanLinks.get() > 0 && otherLinks.get() == 0;
+    }
+
+    /** Counts a tree link until its socket is closed. */
+    void countTreeLink(Channel channel, boolean isOnLan) {
+        AtomicInteger links = isOnLan ? lanLinks : otherLinks;
+        links.incrementAndGet();
+        channel.closeFuture().addListener(closed -> links.decrementAndGet());
+    }
+
+    /** Incoming connections. */
+    public long connectionsAccepted() {
+        return accepted.sum();
+    }
+
+    /** Outgoing connection attempts. */
+    public long dials() {
+        return dialled.sum();
+    }
+
+    /** The number of links that were established, both outgoing and incoming. */
+    public long linksOpened() {
+        return opened.sum();
+    }
+
+    /** Bytes read from sockets, including handshakes. */
+    public long bytesReceived() {
+        return bytesReceived.sum();
+    }
+
+    /** Frame bytes, including headers, that the kernel accepted on all links other than bulk links. */
+    public long treeBytesSent() {
+        return treeBytesSent.sum();
+    }
+
+    /** Frame bytes, including headers, that the kernel accepted on bulk links. */
+    public long bulkBytesSent() {
+        return bulkBytesSent.sum();
+    }
+
+    /** Frames handed to listeners. */
+    public long framesReceived() {
+        return framesReceived.sum();
+    }
+
+    /** Frames of higher layers that were accepted for sending. */
+    public long framesSent() {
+        return framesSent.sum();
+    }
+
+    /**
+     * Frames passed to {@link Link#send} that were dropped, because the link had ended or its unsent bytes would have
+     * exceeded the hard limit ({@code LinkSettings.unsentHardLimit}).
+     */
+    public long framesDropped() {
+        return framesDropped.sum();
+    }
+
+    /** Received messages that were ignored because this release does not know their type. */
+    public long messagesIgnored() {
+        return ignored.sum();
+    }
+
+    /**
+     * The byte counts by peer name, summed over all kinds of links and across restarts of the peer. If there are more
+     * than {@code LinkSettings.countedPeers} peers, disconnected peers are evicted; see {@link #peersForgotten}.
+     */
+    public SortedMap<String, PeerBytes> peers() {
+        return peers.snapshot();
+    }
+
+    /** The number of evictions from {@link #peers}. The counts of an evicted peer restart at zero if it reconnects. */
+    public long peersForgotten() {
+        return peers.forgotten();
+    }
+
+    PeerCounters ofPeers() {
+        return peers;
+    }
+
+    void countEnd(LinkReason reason) {
+        adder(reason).increment();
+    }
+
+    void countAccepted() {
+        accepted.increment();
+    }
+
+    void countDial() {
+        dialled.increment();
+    }
+
+    void countOpened() {
+        opened.increment();
+    }
+
+    void countReceived(int bytes) {
+        bytesReceived.add(bytes);
+    }
+
+    void countFrameReceived() {
+        framesReceived.increment();
+    }
+
+    void countFrameSent() {
+        framesSent.increment();
+    }
+
+    void countBytesSent(boolean bulk, long bytes) {
+        (bulk ? bulkBytesSent : treeBytesSent).add(bytes);
+    }
+
+    void countIgnored() {
+        ignored.increment();
+    }
+
+    void countFrameDropped() {
+        framesDropped.increment();
+    }
+
+    private LongAdder adder(LinkReason reason) {
+        LongAdder adder = ends.get(reason);
+        if (adder == null) {
+            throw new IllegalStateException("no counter for " + reason);
+        }
+        return adder;
+    }
+}

@@ -1,0 +1,361 @@
+package dev.banyan.overlay.net.link;
+
+import dev.banyan.tree.latency.FalseAlarms;
+import dev.banyan.tree.latency.RttEstimate;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+
+/**
+ * The failure detector of one end of a link (a connection to a peer): decides when to ping, when to suspect the peer
+ * and when to close. A state machine without I/O that takes the time with every call and returns actions. Its
+ * <em>host</em>, which calls it and performs the actions, is the socket's handler or the simulator. Not thread-safe.
+ *
+ * <p>The peer is suspected after it has been silent for {@code suspect-after}, and the link is closed after {@code
+ * dead-after} ({@link LivenessSettings}). Any received byte ends a silence, even within a frame, so a long frame on a
+ * slow link causes no suspicion. Pings only ensure that there is traffic. A link normally pings at the <em>full
+ * rate</em>: when it has sent nothing for {@code ping-after}, and at least once per {@code ping-every}. {@link #pace}
+ * can make the link <em>idle</em>. It then sends infrequent keep-alives instead, and has longer timeouts. A node that
+ * is short of CPU time is <em>starved</em>, which also lengthens the timeouts.
+ *
+ * <p>After a pause of this process (garbage collection, suspension), the peer's bytes are still unread in the kernel.
+ * The time by which {@link #due} is called late therefore does not count as the peer's silence.
+ *
+ * <p>Congestion does not postpone suspicion, but it postpones closing the link: see {@link #path} and {@link
+ * #heardElsewhere}.
+ *
+ * <p>Times are in nanoseconds of one monotonic clock and never decrease.
+ */
+public final class LinkLiveness {
+    /** An action that the host must perform. */
+    public enum Action {
+        /** Send a ping that carries the time given to {@link #due}, and report it with {@link #sent}. */
+        PING,
+        /** Send a pong that carries {@link #UNSOLICITED}, and report it with {@link #sent}. Only on an idle link. */
+        KEEP_ALIVE,
+        /** Notify the link's owner that the peer may have failed. */
+        SUSPECT,
+        /** Notify the link's owner that the peer is no longer suspect. */
+        RECOVER,
+        /** Close the link; the last action. */
+        GIVE_UP
+    }
+
+    /**
+     * The timestamp of a pong that answers no ping. Such a pong shows that the sender is alive, and needs no response.
+     */
+    public static final long UNSOLICITED = Long.MIN_VALUE;
+
+    /** The timestamp of a pong by which a node announces that it is short of CPU time. */
+    public static final long STARVED = UNSOLICITED + 1;
+
+    /** The timestamp of a pong by which a node announces that it is no longer {@link #STARVED}. */
+    public static final long RECOVERED = UNSOLICITED + 2;
+
+    /** An idle link replaces one in this many keep-alives with a ping, so that its round-trip time stays known. */
+    public static final int KEEP_ALIVES_PER_PING = 10;
+
+    /**
+     * A starved node pings this many times less often than at the full rate. It still answers the pings of its peer.
+     */
+    private static final int STARVED_PING_FACTOR = 16;
+
+    /** While either end is starved, both ends lengthen their timeouts by this multiple of {@code dead-after}. */
+    private static final int STARVED_TIMEOUTS = 4;
+
+    /**
+     * On a congested path, an <em>allowance for congestion</em> is added to {@code dead-after}. The allowance is at
+     * most this multiple of {@code dead-after}.
+     */
+    private static final int CONGESTED_TIMEOUTS = 4;
+
+    /** Delayed acknowledgements raise the round-trip time of a healthy link by up to this much. */
+    private static final long HEALTHY_QUEUE_NANOS = 50_000_000;
+
+    /**
+     * The allowance for congestion as a multiple of the queueing delay. The delay can grow by this factor if the link's
+     * rate collapses, or if a segment is retransmitted four times with exponential backoff.
+     */
+    private static final int QUEUE_FACTOR = 16;
+
+    /** Added to the allowance for congestion by each call of {@link #path} that reports new packet loss. */
+    private static final long LOSS_NANOS = 1_500_000_000;
+
+    private static final long PATH_INTERVAL_NANOS = 900_000_000;
+
+    /** The fraction of the allowance for congestion that each call of {@link #path} carries over. */
+    private static final double CONGESTION_DECAY = 0.93;
+
+    private final LivenessSettings settings;
+    private final RttEstimate rtt;
+    private long lastReceivedNanos;
+    private long lastSentNanos;
+    private long lastPingNanos;
+    private final FalseAlarms falseAlarms = new FalseAlarms();
+    private boolean suspect;
+    private boolean dead;
+    private boolean starved;
+    private boolean peerStarved;
+
+    /** The interval between keep-alives while the link is idle; 0 at the full rate. */
+    private long keepAliveNanos;
+
+    private long phaseNanos;
+    private long keepAlives;
+
+    /** The time added to the timeouts because the peer sends keep-alives instead of pings. */
+    private long slackNanos;
+
+    /** The time of the last rate change. No ping is due before it. */
+    private long pacedNanos;
+
+    private long pathDueNanos;
+    private long lossCount;
+    private long congestionNanos;
+    private long heardElsewhereNanos;
+
+    /**
+     * Creates the detector of a link that has just opened. The handshake counts as received bytes, and the first call
+     * of {@link #due} returns a ping.
+     */
+    public LinkLiveness(LivenessSettings settings, long nowNanos) {
+        this.settings = settings;
+        this.rtt = new RttEstimate(settings.rttWindow());
+        this.lastReceivedNanos = nowNanos;
+        this.lastSentNanos = nowNanos - settings.pingAfterNanos();
+        this.lastPingNanos = lastSentNanos;
+        this.pacedNanos = nowNanos;
+        this.pathDueNanos = nowNanos;
+        this.heardElsewhereNanos = nowNanos;
+    }
+
+    /**
+     * Changes the ping rate. Both ends must have agreed on the change. After a return to the full rate, the longer
+     * timeouts of the idle link still apply until the peer has answered a ping that was sent after the change.
+     *
+     * @param intervalNanos the interval between the keep-alives of an idle link; a value up to {@code ping-after}, such
+     *     as 0, selects the full rate
+     * @param newPhaseNanos any number; links with the same phase send their keep-alives at the same instants
+     */
+    public void pace(long nowNanos, long intervalNanos, long newPhaseNanos) {
+        keepAliveNanos = intervalNanos > settings.pingAfterNanos() ? intervalNanos : 0;
+        phaseNanos = newPhaseNanos;
+        pacedNanos = nowNanos;
+        if (keepAliveNanos > 0) {
+            if (keepAliveNanos - settings.pingAfterNanos() < slackNanos && !suspect) {
+                // The timeout is about to shrink. Measure the peer's silence from now, because the silence so far was
+                // acceptable under the longer timeout.
+                received(nowNanos);
+            }
+            slackNanos = keepAliveNanos - settings.pingAfterNanos();
+        }
+    }
+
+    /** Sets whether this node is short of CPU time. Returns whether that has changed; the host then sends {@link #STARVED} or {@link #RECOVERED}. */
+    public boolean starved(long nowNanos, boolean nowStarved) {
+        boolean changed = starved != nowStarved;
+        if (changed && starved && !suspect) {
+            // The timeout is about to shrink. Measure the peer's silence from now, because the silence so far was
+            // acceptable under the longer timeout.
+            resume(nowNanos);
+        }
+        starved = nowStarved;
+        return changed;
+    }
+
+    /** Whether the peer has announced that it is short of CPU time. */
+    public boolean isPeerStarved() {
+        return peerStarved;
+    }
+
+    /** The interval between keep-alives in nanoseconds; 0 at the full rate. */
+    public long keepAliveNanos() {
+        return keepAliveNanos;
+    }
+
+    /** Whether this end has returned to the full rate, and the peer has not yet answered a ping sent since then. */
+    public boolean isWaking() {
+        return keepAliveNanos == 0 && slackNanos > 0;
+    }
+
+    /**
+     * Restarts the silence and ping timers. The host calls this after it has deliberately skipped {@link #due} for a
+     * while, because it knew that the peer was alive.
+     */
+    public void resume(long nowNanos) {
+        received(nowNanos);
+        pacedNanos = nowNanos;
+    }
+
+    /**
+     * Records that bytes arrived from the peer.
+     *
+     * @param atNanos the time of arrival; ignored if a later time has been recorded
+     */
+    public void received(long atNanos) {
+        if (atNanos - lastReceivedNanos > 0) {
+            lastReceivedNanos = atNanos;
+        }
+    }
+
+    /** Whether the next call of {@link #path} is due. Calls are due about once a second. */
+    boolean isPathDue(long nowNanos) {
+        return nowNanos - pathDueNanos >= 0;
+    }
+
+    /**
+     * Reports the kernel's view of the path. Queueing and packet loss postpone {@link Action#GIVE_UP}.
+     *
+     * @param queueNanos the round-trip time above its minimum
+     * @param totalLossCount grows with packet loss in either direction
+     */
+    void path(long nowNanos, long queueNanos, long totalLossCount) {
+        long remainingNanos =
+                (long) (CONGESTION_DECAY * congestionNanos) + (totalLossCount > lossCount ? LOSS_NANOS : 0);
+        congestionNanos = Math.min(
+                congestionNanosMax(), Math.max(remainingNanos, QUEUE_FACTOR * (queueNanos - HEALTHY_QUEUE_NANOS)));
+        lossCount = totalLossCount;
+        pathDueNanos = nowNanos + PATH_INTERVAL_NANOS;
+    }
+
+    /**
+     * Records that bytes from the same peer arrived on another link. The peer is therefore alive, and its bytes for
+     * this link may be queued behind that traffic. Postpones {@link Action#GIVE_UP}.
+     */
+    void heardElsewhere(long atNanos) {
+        heardElsewhereNanos = later(heardElsewhereNanos, atNanos);
+    }
+
+    /** Records that bytes, such as a ping, were written to the socket. */
+    public void sent(long nowNanos) {
+        lastSentNanos = nowNanos;
+    }
+
+    /**
+     * Processes a pong.
+     *
+     * @param pingedNanos the ping's timestamp as echoed by the peer, or one of the special timestamps; an impossible
+     *     value is ignored
+     * @return the round-trip time; empty if the pong yields no sample
+     */
+    public OptionalLong ponged(long nowNanos, long pingedNanos) {
+        if (pingedNanos == STARVED || pingedNanos == RECOVERED) {
+            peerStarved = pingedNanos == STARVED;
+            return OptionalLong.empty();
+        }
+        long sample = nowNanos - pingedNanos;
+        if (pingedNanos == UNSOLICITED || sample <= 0 || pingedNanos - lastPingNanos > 0) {
+            return OptionalLong.empty();
+        }
+        if (isWaking() && pingedNanos - pacedNanos >= 0) {
+            received(nowNanos);
+            slackNanos = 0;
+        }
+        rtt.add(sample);
+        return OptionalLong.of(sample);
+    }
+
+    /** Smallest recent round trip time; empty before the first pong. */
+    public OptionalLong rttNanos() {
+        return rtt.isKnown() ? OptionalLong.of(rtt.minNanos()) : OptionalLong.empty();
+    }
+
+    /** Whether the link is suspect now. */
+    public boolean suspect() {
+        return suspect;
+    }
+
+    /**
+     * Returns the actions that are due, in order. Must be called at {@link #nextWakeNanos}, and may be called at any
+     * other time.
+     */
+    public List<Action> due(long nowNanos) {
+        if (dead) {
+            return List.of();
+        }
+        forgiveOwnStall(nowNanos);
+        long silence = nowNanos - lastReceivedNanos;
+        if (silence >= deadAfterNanos()) {
+            dead = true;
+            return List.of(Action.GIVE_UP);
+        }
+        List<Action> actions = new ArrayList<>(2);
+        boolean suspectNow = silence >= suspectAfterNanos();
+        falseAlarms.forget(nowNanos);
+        if (suspectNow != suspect) {
+            suspect = suspectNow;
+            if (!suspectNow) {
+                falseAlarms.add(nowNanos);
+            }
+            actions.add(suspectNow ? Action.SUSPECT : Action.RECOVER);
+        }
+        if (nowNanos - nextPingNanos() >= 0) {
+            lastPingNanos = nowNanos;
+            boolean keepAlive = keepAliveNanos > 0 && ++keepAlives % KEEP_ALIVES_PER_PING != 0;
+            actions.add(keepAlive ? Action.KEEP_ALIVE : Action.PING);
+        }
+        return actions;
+    }
+
+    /** The time at which {@link #due} next returns an action, unless bytes are received or sent first. */
+    public long nextWakeNanos() {
+        long silent = lastReceivedNanos + (suspect ? deadAfterNanos() : suspectAfterNanos());
+        long ping = nextPingNanos();
+        return silent - ping < 0 ? silent : ping;
+    }
+
+    private void forgiveOwnStall(long nowNanos) {
+        long lateNanos = nowNanos - nextWakeNanos();
+        if (lateNanos > settings.pingAfterNanos()) {
+            received(Math.min(nowNanos, lastReceivedNanos + lateNanos));
+        }
+        if (lateNanos > settings.suspectAfterNanos()) {
+            // This node was stalled for long enough to be suspected. On an overloaded machine or network, the peer is
+            // probably stalled too, so count a false alarm, which lengthens the silence needed for suspicion.
+            falseAlarms.add(nowNanos);
+        }
+    }
+
+    private long deadAfterNanos() {
+        long congestedNanos = congestionNanos + Math.max(0, heardElsewhereNanos - lastReceivedNanos);
+        return settings.deadAfterNanos() + allowanceNanos() + Math.min(congestionNanosMax(), congestedNanos);
+    }
+
+    private long congestionNanosMax() {
+        return CONGESTED_TIMEOUTS * settings.deadAfterNanos();
+    }
+
+    private long allowanceNanos() {
+        return slackNanos + (starved || peerStarved ? STARVED_TIMEOUTS * settings.deadAfterNanos() : 0);
+    }
+
+    /**
+     * Returns the length of the silence after which the link is suspect. It is capped at {@code dead-after}, plus the
+     * extra time for an idle link or a starved node. A link with a long round trip therefore becomes suspect no later
+     * than it is closed.
+     */
+    private long suspectAfterNanos() {
+        long byRoundTrips = rtt.minNanos() * settings.suspectRoundTrips();
+        long usual = Math.max(settings.suspectAfterNanos(), byRoundTrips);
+        return Math.min(settings.deadAfterNanos(), falseAlarms.factor() * usual) + allowanceNanos();
+    }
+
+    private long nextPingNanos() {
+        if (keepAliveNanos > 0) {
+            long last = later(lastPingNanos, pacedNanos);
+            if (starved) {
+                return last + STARVED_PING_FACTOR * settings.pingAfterNanos();
+            }
+            return last + keepAliveNanos - Math.floorMod(last - phaseNanos, keepAliveNanos);
+        }
+        long lastAny = later(lastSentNanos, lastPingNanos);
+        int factor = starved ? STARVED_PING_FACTOR : 1;
+        long idle = lastAny + factor * settings.pingAfterNanos();
+        long latest = lastPingNanos + factor * settings.pingEveryNanos();
+        return later(pacedNanos, idle - latest < 0 ? idle : latest);
+    }
+
+    private static long later(long oneNanos, long otherNanos) {
+        return oneNanos - otherNanos > 0 ? oneNanos : otherNanos;
+    }
+}

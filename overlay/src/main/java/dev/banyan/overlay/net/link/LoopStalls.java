@@ -1,0 +1,55 @@
+package dev.banyan.overlay.net.link;
+
+import io.netty.util.concurrent.EventExecutor;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+
+/**
+ * Counts the stalls of one node's event loops, and their duration. A stall is a period in which a loop could not run a
+ * timer that was due. Each connection reports when its ping timer fires late, so no extra timer is needed. Thread-safe.
+ */
+public final class LoopStalls {
+    /** The shortest delay that counts as a stall. Shorter delays are normal on a busy machine, and harmless. */
+    static final long LEAST_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private final LongAdder count = new LongAdder();
+    private final LongAdder nanos = new LongAdder();
+    /**
+     * The end of the last counted stall of each loop. Prevents double counting when several connections report the same
+     * stall.
+     */
+    private final Map<EventExecutor, Long> countedUntil = new ConcurrentHashMap<>();
+
+    LoopStalls() {}
+
+    /** The number of stalls of at least {@value #LEAST_NANOS} ns. */
+    public long count() {
+        return count.sum();
+    }
+
+    /**
+     * The total duration of all stalls, in nanoseconds. A lower bound, because a stall can begin before a timer is due.
+     */
+    public long nanos() {
+        return nanos.sum();
+    }
+
+    /**
+     * Reports how late a timer ran. Call on the given loop.
+     *
+     * @param lateNanos negative if the timer ran early
+     */
+    void late(EventExecutor loop, long nowNanos, long lateNanos) {
+        if (lateNanos < LEAST_NANOS) {
+            return;
+        }
+        Long until = countedUntil.put(loop, nowNanos);
+        boolean known = until != null && until - (nowNanos - lateNanos) > 0;
+        if (!known) {
+            count.increment();
+        }
+        nanos.add(known ? nowNanos - until : lateNanos);
+    }
+}

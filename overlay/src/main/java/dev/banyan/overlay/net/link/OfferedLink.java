@@ -1,0 +1,37 @@
+package dev.banyan.overlay.net.link;
+
+import dev.banyan.overlay.net.link.frame.LinkReason;
+import dev.banyan.overlay.net.link.handshake.HandshakeCodec;
+import dev.banyan.overlay.net.link.handshake.Hello;
+import dev.banyan.overlay.net.link.handshake.Redirect;
+import java.util.List;
+
+/**
+ * An incoming link (connection from a peer) that waits to be accepted or refused. Only the first decision takes effect.
+ * Thread-safe.
+ */
+public interface OfferedLink {
+    /**
+     * Returns the peer's handshake message. Its cluster, version and addressee have been validated; the caller must
+     * still check {@link Hello#group} and {@link Hello#kind}.
+     */
+    Hello hello();
+
+    /**
+     * Accepts the link. The listener receives {@code opened}, or only {@code closed} if the offer has expired or the
+     * peer has disconnected.
+     */
+    void accept(LinkListener listener);
+
+    /**
+     * Refuses the link, and increments this node's counter for {@code reason}.
+     *
+     * @param text a human-readable explanation; truncated to 500 characters
+     * @param redirects the nodes that the peer should try instead, nearest first; only the first {@value
+     *     #MAX_REDIRECTS} are sent
+     */
+    void refuse(LinkReason reason, String text, List<Redirect> redirects);
+
+    /** The maximum number of redirects in a refusal. */
+    int MAX_REDIRECTS = HandshakeCodec.MAX_REDIRECTS;
+}

@@ -1,0 +1,781 @@
+package dev.banyan.overlay.net.link;
+
+import dev.banyan.overlay.net.link.emulation.FrameTap;
+import dev.banyan.overlay.net.link.frame.Frame;
+import dev.banyan.overlay.net.link.frame.FrameEncoder;
+import dev.banyan.overlay.net.link.frame.FrameRules;
+import dev.banyan.overlay.net.link.frame.FrameTypes;
+import dev.banyan.overlay.net.link.frame.LinkKind;
+import dev.banyan.overlay.net.link.frame.LinkReason;
+import dev.banyan.overlay.net.link.handshake.HandshakeException;
+import dev.banyan.overlay.net.link.pacing.Alarm;
+import dev.banyan.overlay.net.link.pacing.DownLimit;
+import dev.banyan.overlay.net.link.pacing.Pacer;
+import dev.banyan.tree.protocol.NodeId;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.EventLoop;
+import io.netty.util.NetUtil;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.SplittableRandom;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A link (connection to a peer) whose handshake is complete. A <em>tree link</em> connects a parent and a child in the
+ * distribution tree, a <em>bulk link</em> carries the chunks of a file transfer, and a <em>mail link</em> carries
+ * control messages. Mutable fields are confined to the connection's event loop, unless they are volatile or atomic.
+ */
+final class OpenLink implements Link, Stage {
+    private static final Logger LOG = LoggerFactory.getLogger(LinkService.class);
+    /**
+     * Up to this payload size, copying the payload behind the frame header is cheaper than queueing the two as separate
+     * buffers.
+     */
+    private static final int COPY_BYTES = 512;
+
+    /** The result of the handshake. */
+    record Terms(NodeId peer, LinkKind kind, String group, int version, boolean dialled) {}
+
+    private final LinkRuntime runtime;
+    private final Connection connection;
+    private final Terms terms;
+    private final LinkListener listener;
+    private final FrameRules rules;
+    private final Outbound outbound;
+
+    /** Null unless this is a bulk link and the kernel provides {@link TcpInfo} with a count of the sent bytes. */
+    private final @Nullable BulkSocket socket;
+
+    private final LinkLiveness liveness;
+    private final boolean bulk;
+
+    /**
+     * The protocol that shares this link to replicate signed records, such as certificate revocations, between nodes.
+     * Null if the node does not run it, or if this is neither a tree link nor a mail link.
+     */
+    private final @Nullable SideChannel side;
+
+    private final PeerCounters.Counter peerBytes;
+    private final long hardLimitBytes;
+    /** The number of unsent bytes. Increased by {@link #send} on any thread, and decreased on the event loop. */
+    private final AtomicLong unsent = new AtomicLong();
+    /** A copy of the round-trip time for readers on other threads; -1 if unknown. */
+    private volatile long rttNanos = -1;
+
+    private volatile boolean ended;
+    /** Whether a write has failed. The connection then ends, but only in a later task of the event loop. */
+    private volatile boolean broken;
+
+    private volatile boolean owesDrained;
+    private final Alarm wake;
+
+    /**
+     * Whether this link is counted in {@link LinkRuntime#fullRateLinks}, because it sends frequent pings. A mail link
+     * does not, nor does a link that {@link #pace} has switched to infrequent keep-alives.
+     */
+    private boolean fullRate;
+
+    /**
+     * Whether this link is counted in {@link LinkRuntime#starvedNeighbours}, because its peer is a neighbour in the
+     * distribution tree and is short of CPU time.
+     */
+    private boolean starvedPeer;
+
+    /** Intercepts outgoing frames; null except in tests. Set before the listener is notified of the link. */
+    private FrameTap.@Nullable Sink tap;
+
+    private OpenLink(LinkRuntime runtime, Connection connection, Terms terms, LinkListener listener) {
+        this.runtime = runtime;
+        this.connection = connection;
+        this.terms = terms;
+        this.listener = listener;
+        this.bulk = terms.kind() instanceof LinkKind.Bulk;
+        boolean hasSide = terms.kind() instanceof LinkKind.Tree || terms.kind() instanceof LinkKind.Mail;
+        this.side = hasSide ? runtime.side() : null;
+        LinkSettings settings = runtime.settings();
+        this.rules = FrameRules.open(terms.kind(), settings);
+        this.outbound = bulk
+                ? Outbound.paced(connection.channel(), this::written, pacers(listener), listener.weight())
+                : Outbound.direct(connection.channel(), this::written);
+        if (bulk) {
+            connection
+                    .channel()
+                    .pipeline()
+                    .addFirst(new DownLimit(runtime.downLimit(), connection.channel(), listener.weight()));
+            connection.carryFiles();
+        }
+
+        if (terms.kind() instanceof LinkKind.Tree) {
+            runtime.counters().countTreeLink(connection.channel(), TcpOptions.isOnLan(connection.channel()));
+        }
+        TcpInfo info = bulk ? TcpOptions.info(connection.channel()) : null;
+        this.socket = info == null || info.sentBytes() == 0
+                ? null
+                : new BulkSocket(settings, connection.channel(), info, outbound.isLimited(), this::reportDrained);
+        if (bulk && socket == null) {
+            settings.congestionControl().ifPresent(name -> TcpOptions.congestionControl(connection.channel(), name));
+        }
+        this.liveness = new LinkLiveness(settings.liveness(), runtime.now());
+        this.wake = new Alarm(connection.loop(), runtime.nanoClock(), this::live);
+        this.peerBytes = connection.countFor(terms.peer().name());
+        this.hardLimitBytes = settings.unsentHardLimit() + (long) settings.dataFrameLimit(bulk) + Frame.HEADER_BYTES;
+    }
+
+    private List<Pacer> pacers(LinkListener of) {
+        List<Pacer> pacers = new ArrayList<>(of.pacers());
+        pacers.add(runtime.uplink());
+        return pacers;
+    }
+
+    /** Takes over a connection whose handshake is complete, and notifies the listener. On the event loop. */
+    static void open(LinkRuntime runtime, Connection connection, Terms terms, LinkListener listener) {
+        OpenLink link = new OpenLink(runtime, connection, terms, listener);
+        if (terms.kind() instanceof LinkKind.Tree) {
+            runtime.tap().ifPresent(link::install);
+        }
+        connection.become(link);
+        runtime.counters().countOpened();
+        runtime.revocationNotice(Optional.empty());
+        link.countFullRate(!link.isMail());
+        SideChannel side = link.side;
+        if (side != null) {
+            link.call(() -> side.opened(link));
+        }
+        link.call(() -> listener.opened(link));
+        if (!link.isMail()) {
+            link.live();
+        }
+        // The trusted certificates may have changed during the handshake.
+        link.trustChanged();
+    }
+
+    /**
+     * Closes the link if the peer's certificate is no longer trusted.
+     *
+     * <p>If the certificate was revoked, the socket is closed at once and the peer is reported as dead, so that nothing
+     * waits for it to return. If its CA was removed, the peer usually returns with a newer certificate. The link is
+     * then closed gracefully, because the peer would interpret a reset as the death of this process.
+     */
+    @Override
+    public void trustChanged() {
+        try {
+            if (!ended) {
+                connection.requireTrust();
+            }
+        } catch (HandshakeException e) {
+            String detail = String.valueOf(e.getMessage());
+            if (e.reason() != LinkReason.REVOKED) {
+                fault(e.reason(), detail);
+                return;
+            }
+            runtime.fault(terms.peer().toString(), e.reason(), detail);
+            end(LinkEnd.of(e.reason(), "link with " + terms.peer() + " closed: " + detail, true));
+            outbound.discard();
+            connection.drop(FrameEncoder.bye(connection.channel().alloc(), e.reason(), detail));
+        }
+    }
+
+    private void install(FrameTap installed) {
+        tap = installed.opened(peer().name(), (type, payload) -> {
+            ByteBuf buffer = Unpooled.wrappedBuffer(payload);
+            sendUntapped(type, buffer);
+            buffer.release();
+        });
+    }
+
+    private boolean isMail() {
+        return terms.kind() instanceof LinkKind.Mail;
+    }
+
+    @Override
+    public NodeId peer() {
+        return terms.peer();
+    }
+
+    @Override
+    public LinkKind kind() {
+        return terms.kind();
+    }
+
+    @Override
+    public String group() {
+        return terms.group();
+    }
+
+    @Override
+    public int version() {
+        return terms.version();
+    }
+
+    @Override
+    public boolean dialled() {
+        return terms.dialled();
+    }
+
+    @Override
+    public String localHost() {
+        return hostOf(connection.channel().localAddress());
+    }
+
+    @Override
+    public String remoteHost() {
+        return runtime.emulatedNatAddress(peer().name())
+                .orElseGet(() -> hostOf(connection.channel().remoteAddress()));
+    }
+
+    private static String hostOf(@Nullable SocketAddress address) {
+        return address instanceof InetSocketAddress inet && inet.getAddress() != null
+                ? NetUtil.toAddressString(inet.getAddress())
+                : "";
+    }
+
+    @Override
+    public EventLoop loop() {
+        return connection.loop();
+    }
+
+    @Override
+    public boolean writable() {
+        if (hasRoom()) {
+            return true;
+        }
+        // The caller now waits for a notification. Ask for one, and test again in case the link's loop has just made
+        // room without seeing the request.
+        owesDrained = true;
+        return hasRoom();
+    }
+
+    private boolean hasRoom() {
+        return !ended && !broken && unsent.get() < roomBytes();
+    }
+
+    private long roomBytes() {
+        return socket == null ? runtime.settings().unsentLimit() : socket.roomBytes();
+    }
+
+    @Override
+    public boolean isPathLimited() {
+        return !ended && (outbound.waitsForPacer() || (socket == null ? !writable() : socket.isPathLimited()));
+    }
+
+    @Override
+    public boolean isLossLimited() {
+        return socket != null && socket.isLossLimited();
+    }
+
+    @Override
+    public long unsentBytes() {
+        return unsent.get();
+    }
+
+    @Override
+    public OptionalLong rttNanos() {
+        long rtt = rttNanos;
+        return rtt < 0 ? OptionalLong.empty() : OptionalLong.of(rtt);
+    }
+
+    @Override
+    public String toString() {
+        return terms.kind() + " with " + terms.peer();
+    }
+
+    @Override
+    public void send(int type, ByteBuf payload) {
+        if (tap == null) {
+            sendUntapped(type, payload);
+        } else {
+            tap.send(type, ByteBufUtil.getBytes(payload));
+        }
+    }
+
+    private void sendUntapped(int type, ByteBuf payload) {
+        int payloadBytes = payload.readableBytes();
+        requireAllowed(type, payloadBytes);
+        long bytes = (long) Frame.HEADER_BYTES + payloadBytes;
+        if (admit(bytes)) {
+            ByteBuf mine = payload.retainedDuplicate();
+            onLoop(() -> enqueue(type, mine, bytes), () -> drop(List.of(mine), bytes));
+        }
+    }
+
+    @Override
+    public void send(int type, ByteBuf head, List<ByteBuf> rest) {
+        if (tap != null) {
+            ByteBuf whole = Unpooled.wrappedBuffer(head, Unpooled.wrappedBuffer(rest.toArray(ByteBuf[]::new)));
+            send(type, whole);
+            whole.release();
+            return;
+        }
+        int payloadBytes = head.readableBytes();
+        for (ByteBuf part : rest) {
+            payloadBytes += part.readableBytes();
+        }
+        long bytes = (long) Frame.HEADER_BYTES + payloadBytes;
+        boolean admitted = false;
+        try {
+            requireAllowed(type, payloadBytes);
+            requireRoomForHeader(head);
+            admitted = admit(bytes);
+        } finally {
+            if (!admitted) {
+                head.release();
+                rest.forEach(ByteBuf::release);
+            }
+        }
+        if (admitted) {
+            int total = payloadBytes;
+            onLoop(() -> enqueue(type, total, head, rest, bytes), () -> {
+                head.release();
+                drop(rest, bytes);
+            });
+        }
+    }
+
+    @Override
+    public void flush() {
+        outbound.flush();
+    }
+
+    private static void requireRoomForHeader(ByteBuf head) {
+        if (head.readerIndex() < Frame.HEADER_BYTES) {
+            throw new IllegalArgumentException("the payload's first buffer has no room for a frame header: " + head);
+        }
+    }
+
+    private void requireAllowed(int type, int payloadBytes) {
+        int limit = rules.payloadLimit(type);
+        if (limit == FrameRules.NOT_ALLOWED || payloadBytes > limit) {
+            throw new IllegalArgumentException(
+                    "cannot send a frame of type " + type + " with " + payloadBytes + " bytes on " + this
+                            + (limit < 0 ? ": the type is not allowed" : ": at most " + limit + " are allowed"));
+        }
+    }
+
+    /**
+     * Adds a frame's size to the unsent bytes, and returns whether the frame may be sent. Returns false if the link has
+     * ended. If the unsent bytes would exceed {@link #hardLimitBytes}, closes the link and returns false.
+     */
+    private boolean admit(long bytes) {
+        if (ended) {
+            runtime.counters().countFrameDropped();
+            return false;
+        }
+        long total = unsent.addAndGet(bytes);
+        if (total > hardLimitBytes) {
+            unsent.addAndGet(-bytes);
+            runtime.counters().countFrameDropped();
+            fail(LinkReason.PEER_DOES_NOT_READ, total + " bytes unsent; at most " + hardLimitBytes + " are allowed");
+            return false;
+        }
+        runtime.counters().countFrameSent();
+        if (total >= roomBytes()) {
+            owesDrained = true;
+        }
+        return true;
+    }
+
+    @Override
+    public void pace(long keepAliveNanos) {
+        if (!ended) {
+            // The phase (time offset) of the keep-alive timer depends only on this node's identity. All links of the
+            // node then send their keep-alives at the same instants, while different nodes send at different times.
+            long phase = new SplittableRandom(runtime.identity().node().digest()).nextInt();
+            liveness.received(connection.lastReadNanos());
+            liveness.pace(runtime.now(), keepAliveNanos, phase);
+            countFullRate(liveness.keepAliveNanos() == 0);
+            wake.at(liveness.nextWakeNanos());
+        }
+    }
+
+    private void countStarvedPeer(boolean now) {
+        if (now != starvedPeer) {
+            starvedPeer = now;
+            runtime.starvedNeighbours().addAndGet(now ? 1 : -1);
+        }
+    }
+
+    private void countFullRate(boolean now) {
+        if (now != fullRate) {
+            fullRate = now;
+            runtime.fullRateLinks().addAndGet(now ? 1 : -1);
+        }
+    }
+
+    @Override
+    public void ignored() {
+        runtime.counters().countIgnored();
+    }
+
+    @Override
+    public void close(String reason) {
+        onLoop(
+                () -> finish(
+                        LinkReason.CLOSED_HERE,
+                        LinkEnd.of(LinkReason.CLOSED_HERE, "closed by this node: " + reason, false),
+                        reason),
+                () -> {});
+    }
+
+    @Override
+    public void fail(LinkReason reason, String detail) {
+        if (reason == LinkReason.VERSION_MISMATCH) {
+            runtime.refusedPeers().add(terms.peer(), detail);
+        }
+        onLoop(() -> fault(reason, detail), () -> {});
+    }
+
+    @Override
+    public void abort() {
+        try {
+            // Deferred, because the decoder may still be processing the last read.
+            connection.loop().execute(connection::abort);
+        } catch (RejectedExecutionException e) {
+            LOG.debug("{} was closed when its node stopped", this);
+        }
+    }
+
+    private void onLoop(Runnable task, Runnable rejected) {
+        EventLoop loop = connection.loop();
+        if (loop.inEventLoop()) {
+            task.run();
+            return;
+        }
+        try {
+            loop.execute(task);
+        } catch (RejectedExecutionException e) {
+            // The node has stopped, so unsent frames are dropped as on any link that has ended.
+            rejected.run();
+        }
+    }
+
+    private void enqueue(int type, ByteBuf payload, long bytes) {
+        if (ended) {
+            drop(List.of(payload), bytes);
+            return;
+        }
+        ByteBufAllocator allocator = connection.channel().alloc();
+        int payloadBytes = payload.readableBytes();
+        if (payloadBytes <= COPY_BYTES) {
+            ByteBuf whole = FrameEncoder.small(allocator, type, payload);
+            payload.release();
+            outbound.write(whole);
+        } else {
+            if (bulk && payloadBytes > Connection.FILE_WRAP_BYTES) {
+                connection.encryptInBulk();
+            }
+            outbound.write(List.of(FrameEncoder.header(allocator, type, payloadBytes), payload));
+        }
+        liveness.sent(runtime.now());
+    }
+
+    private void enqueue(int type, int payloadBytes, ByteBuf head, List<ByteBuf> rest, long bytes) {
+        if (ended) {
+            head.release();
+            drop(rest, bytes);
+            return;
+        }
+        FrameEncoder.inFront(head, type, payloadBytes);
+        if (rest.isEmpty()) {
+            outbound.write(head);
+        } else {
+            List<ByteBuf> buffers = new ArrayList<>(1 + rest.size());
+            buffers.add(head);
+            buffers.addAll(rest);
+            outbound.write(buffers);
+        }
+        liveness.sent(runtime.now());
+    }
+
+    private void drop(List<ByteBuf> payload, long bytes) {
+        payload.forEach(ByteBuf::release);
+        unsent.addAndGet(-bytes);
+        runtime.counters().countFrameDropped();
+    }
+
+    private void written(long bytes, boolean sent) {
+        if (sent) {
+            runtime.counters().countBytesSent(bulk, bytes);
+            peerBytes.countSent(bytes);
+            if (socket != null) {
+                socket.written();
+            } else if (!bulk) {
+                runtime.uplink().passed(bytes);
+            }
+        } else {
+            // Make the link unwritable. Further writes fail at once and so never fill the queue; a sender that writes
+            // until the link is full would otherwise never yield the event loop.
+            broken = true;
+        }
+        if (unsent.getAndAdd(-bytes) >= roomBytes()) {
+            owesDrained = true;
+        }
+        reportDrained();
+    }
+
+    private void reportDrained() {
+        long left = unsent.get();
+        if (left >= roomBytes()) {
+            // The send queue's limit can shrink, so the link can become full without a send.
+            owesDrained = true;
+        } else if (owesDrained && left < runtime.settings().unsentLimit() / 2 && hasRoom()) {
+            owesDrained = false;
+            call(() -> listener.drained(this));
+        }
+    }
+
+    private void sendOwn(ByteBuf whole) {
+        long total = unsent.addAndGet(whole.readableBytes());
+        if (total >= roomBytes()) {
+            owesDrained = true;
+        }
+        outbound.write(whole);
+        if (total > hardLimitBytes) {
+            fault(LinkReason.PEER_DOES_NOT_READ, total + " bytes unsent; at most " + hardLimitBytes + " are allowed");
+        }
+    }
+
+    @Override
+    public void socketWritable() {
+        outbound.writable();
+    }
+
+    @Override
+    public void frame(Frame frame) {
+        if (ended) {
+            frame.release();
+            return;
+        }
+        switch (frame.type()) {
+            case FrameTypes.PING, FrameTypes.PONG, FrameTypes.BYE -> {
+                try {
+                    own(frame);
+                } finally {
+                    frame.release();
+                }
+            }
+            case FrameTypes.SIDE -> passToSide(frame);
+            default -> {
+                runtime.counters().countFrameReceived();
+                call(() -> listener.received(this, frame));
+            }
+        }
+        if (liveness.suspect() && !ended) {
+            live();
+        }
+    }
+
+    private void passToSide(Frame frame) {
+        byte[] payload = ByteBufUtil.getBytes(frame.payload());
+        frame.release();
+        SideChannel channel = side;
+        if (channel != null) {
+            call(() -> channel.received(this, payload));
+        }
+    }
+
+    private void own(Frame frame) {
+        ByteBuf payload = frame.payload();
+        if (frame.type() == FrameTypes.BYE) {
+            String cause = terms.peer() + " closed the link: " + FrameEncoder.byeText(payload);
+            runtime.end(LinkReason.CLOSED_BY_PEER);
+            end(LinkEnd.of(LinkReason.CLOSED_BY_PEER, cause, false));
+            outbound.discard();
+            connection.closeSocket();
+        } else if (payload.readableBytes() != FrameRules.PING_BYTES) {
+            fault(
+                    LinkReason.MALFORMED_FRAME,
+                    "invalid ping or pong of " + payload.readableBytes() + " bytes; expected " + FrameRules.PING_BYTES);
+        } else if (frame.type() == FrameTypes.PING) {
+            sendOwn(FrameEncoder.ping(connection.channel().alloc(), FrameTypes.PONG, payload.readLong()));
+            liveness.sent(runtime.now());
+        } else if (socket != null && OneWayDelay.isReceipt(payload.getLong(payload.readerIndex()))) {
+            socket.received(payload.readLong());
+            reportDrained();
+        } else {
+            observePath();
+            liveness.ponged(runtime.now(), payload.readLong()).ifPresent(sample -> {
+                rttNanos = liveness.rttNanos().orElse(-1);
+                call(() -> listener.rtt(this, sample));
+            });
+            countStarvedPeer(!ended && terms.kind() instanceof LinkKind.Tree && liveness.isPeerStarved());
+        }
+    }
+
+    /**
+     * Reports the path's queueing delay and packet loss to the failure detector. Called only just after a pong has
+     * shown that the peer is alive, because retransmissions to a dead peer would be mistaken for congestion.
+     */
+    private void observePath() {
+        TcpInfo info = liveness.isPathDue(runtime.now()) ? TcpOptions.info(connection.channel()) : null;
+        if (info != null) {
+            liveness.path(runtime.now(), info.queueNanos(), info.isLocal() ? 0 : info.lossCount());
+        }
+    }
+
+    private void live() {
+        if (ended) {
+            return;
+        }
+        long now = runtime.now();
+        runtime.counters().stalls().late(connection.loop(), now, now - liveness.nextWakeNanos());
+        boolean starved = runtime.isStarved();
+        if (liveness.starved(now, starved)) {
+            long notice = starved ? LinkLiveness.STARVED : LinkLiveness.RECOVERED;
+            sendOwn(FrameEncoder.ping(connection.channel().alloc(), FrameTypes.PONG, notice));
+        }
+        // While the receive rate limit pauses reading, this node cannot know whether the peer is silent, so the pause
+        // does not count as silence. A pause that emulates a network partition does count.
+        liveness.received(
+                connection.channel().config().isAutoRead() || connection.isPartitioned()
+                        ? connection.lastReadNanos()
+                        : now);
+        if (now - connection.lastReadNanos() >= runtime.settings().liveness().suspectAfterNanos()) {
+            liveness.heardElsewhere(connection.lastReadFromPeerNanos());
+        }
+        for (LinkLiveness.Action action : liveness.due(now)) {
+            if (!ended) {
+                perform(action, now);
+            }
+        }
+        if (socket != null && !ended) {
+            socket.nextReceipt()
+                    .ifPresent(receipt ->
+                            sendOwn(FrameEncoder.ping(connection.channel().alloc(), FrameTypes.PONG, receipt)));
+        }
+        wake.cancel();
+        if (!ended) {
+            wake.at(liveness.nextWakeNanos());
+        }
+    }
+
+    private void perform(LinkLiveness.Action action, long now) {
+        switch (action) {
+            case PING -> {
+                sendOwn(FrameEncoder.ping(connection.channel().alloc(), FrameTypes.PING, now));
+                liveness.sent(now);
+            }
+            case KEEP_ALIVE -> {
+                sendOwn(FrameEncoder.ping(connection.channel().alloc(), FrameTypes.PONG, LinkLiveness.UNSOLICITED));
+                liveness.sent(now);
+            }
+            case SUSPECT -> call(() -> listener.suspected(this));
+            case RECOVER -> call(() -> listener.recovered(this));
+            case GIVE_UP ->
+                fault(
+                        LinkReason.SILENT,
+                        "nothing received for " + TimeUnit.NANOSECONDS.toMillis(now - connection.lastReadNanos())
+                                + " ms");
+        }
+    }
+
+    @Override
+    public void fault(LinkReason reason, String detail) {
+        if (!ended) {
+            runtime.fault(terms.peer().toString(), reason, detail);
+            farewell(
+                    LinkEnd.of(reason, "link with " + terms.peer() + " closed: " + reason + ": " + detail, false),
+                    reason,
+                    detail);
+        }
+    }
+
+    private void finish(LinkReason reason, LinkEnd end, String text) {
+        if (!ended) {
+            runtime.end(reason);
+            farewell(end, reason, text);
+        }
+    }
+
+    /**
+     * Ends the link and sends a BYE frame. If the peer is silent or does not read, unsent data is discarded so that it
+     * holds no memory.
+     */
+    private void farewell(LinkEnd end, LinkReason reason, String text) {
+        boolean deaf = reason == LinkReason.PEER_DOES_NOT_READ || reason == LinkReason.SILENT;
+        ByteBuf bye = FrameEncoder.bye(connection.channel().alloc(), reason, text);
+        unsent.addAndGet(bye.readableBytes());
+        end(end);
+        if (isMail()) {
+            // Close the socket without waiting for the peer. Otherwise, sockets that are still closing would escape the
+            // limit on the number of mail links. Unsent control messages may be lost, which is acceptable because their
+            // delivery is at-most-once.
+            outbound.flush();
+            outbound.discard();
+            connection.drop(bye);
+            return;
+        }
+        connection.finish(outbound, bye);
+        if (deaf) {
+            outbound.discard();
+        }
+    }
+
+    @Override
+    public void ended(Loss loss) {
+        outbound.discard();
+        if (!ended) {
+            runtime.end(LinkReason.CONNECTION_LOST);
+            end(LinkEnd.of(
+                    LinkReason.CONNECTION_LOST,
+                    "link with " + terms.peer() + " lost: " + loss.detail()
+                            + (loss.midFrame() ? " (in the middle of a frame)" : ""),
+                    loss.reset()));
+        }
+    }
+
+    @Override
+    public void aborted() {
+        outbound.discard();
+        if (!ended) {
+            runtime.end(LinkReason.ABORTED);
+            end(LinkEnd.of(LinkReason.ABORTED, "aborted by this node", false));
+        }
+    }
+
+    @Override
+    public void stop() {
+        finish(
+                LinkReason.CLOSED_HERE,
+                LinkEnd.of(LinkReason.CLOSED_HERE, "this node is stopping", false),
+                "the node is stopping");
+    }
+
+    private void end(LinkEnd end) {
+        ended = true;
+        countFullRate(false);
+        countStarvedPeer(false);
+        if (socket != null) {
+            socket.close();
+        }
+        wake.cancel();
+        try {
+            if (side != null) {
+                side.closed(this);
+            }
+            listener.closed(end);
+        } catch (RuntimeException e) {
+            LOG.error("the listener of {} failed while the link was closing", this, e);
+        }
+    }
+
+    private void call(Runnable callback) {
+        try {
+            callback.run();
+        } catch (RuntimeException e) {
+            LOG.error("the listener of {} failed; the link is closed", this, e);
+            fault(LinkReason.INTERNAL_ERROR, "internal error");
+        }
+    }
+}

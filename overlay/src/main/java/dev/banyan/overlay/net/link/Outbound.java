@@ -1,0 +1,301 @@
+package dev.banyan.overlay.net.link;
+
+import dev.banyan.overlay.net.link.pacing.Pacer;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.EventLoop;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Writes frames to a socket in order. A direct writer writes them immediately; a paced writer waits until its rate
+ * limiters ({@link Pacer}s) grant the bytes. Writes are flushed together at the end of each turn (iteration) of the
+ * event loop; only {@link #flush} and {@link #whenWritten} flush sooner. Confined to the connection's event loop.
+ */
+abstract class Outbound {
+    /** A callback for bytes that the kernel has accepted ({@code sent}), or that were lost with the connection. */
+    interface Written {
+        void written(long bytes, boolean sent);
+    }
+
+    private final Channel channel;
+    private final Written written;
+    private boolean flushScheduled;
+
+    private Outbound(Channel channel, Written written) {
+        this.channel = channel;
+        this.written = written;
+    }
+
+    /** Creates a writer without rate limits. */
+    static Outbound direct(Channel channel, Written written) {
+        return new Direct(channel, written);
+    }
+
+    /**
+     * Creates a writer whose bytes must be granted by each pacer that has a limit.
+     *
+     * @param pacers in the order in which they are asked; at least one
+     * @param weight see {@link Pacer.Sender#weight}
+     */
+    static Outbound paced(Channel channel, Written written, List<Pacer> pacers, int weight) {
+        return new Paced(channel, written, pacers, weight);
+    }
+
+    /** Writes a buffer and takes ownership of it. */
+    final void write(ByteBuf buffer) {
+        write(List.of(buffer));
+    }
+
+    /** Writes one or more buffers in order and takes ownership of them. */
+    abstract void write(List<ByteBuf> buffers);
+
+    /** Flushes now instead of at the end of the turn. */
+    final void flush() {
+        channel.flush();
+    }
+
+    /** Runs the callback once all earlier writes have been accepted by the kernel or lost. */
+    abstract void whenWritten(Runnable then);
+
+    /** Called when the socket becomes writable again. */
+    abstract void writable();
+
+    /**
+     * Makes a paced writer discard its queued buffers and all later writes, and report their bytes as lost. A direct
+     * writer has no queue, and does nothing.
+     */
+    abstract void discard();
+
+    /** Whether any pacer has a limit. */
+    boolean isLimited() {
+        return false;
+    }
+
+    /** Whether bytes that the socket would accept are waiting for a pacer. Any thread. */
+    boolean waitsForPacer() {
+        return false;
+    }
+
+    final Channel channel() {
+        return channel;
+    }
+
+    final void lost(long bytes) {
+        written.written(bytes, false);
+    }
+
+    /** Writes buffers to the channel. Writes complete in order, so a listener on the last buffer covers all of them. */
+    @SuppressWarnings("FutureReturnValueIgnored") // a failed write surfaces as the end of the connection
+    final void toSocket(List<ByteBuf> buffers) {
+        long bytes = 0;
+        for (int i = 0; i < buffers.size() - 1; i++) {
+            bytes += buffers.get(i).readableBytes();
+            channel.write(buffers.get(i));
+        }
+        ByteBuf last = buffers.get(buffers.size() - 1);
+        long all = bytes + last.readableBytes();
+        channel.write(last).addListener((ChannelFutureListener) done -> written.written(all, done.isSuccess()));
+        if (!flushScheduled) {
+            flushScheduled = true;
+            LinkLoops.atEndOfTurn(channel.eventLoop(), () -> {
+                flushScheduled = false;
+                channel.flush();
+            });
+        }
+    }
+
+    final void afterSocket(Runnable then) {
+        channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener((ChannelFutureListener) done -> then.run());
+    }
+
+    private static final class Direct extends Outbound {
+        Direct(Channel channel, Written written) {
+            super(channel, written);
+        }
+
+        @Override
+        void write(List<ByteBuf> buffers) {
+            toSocket(buffers);
+        }
+
+        @Override
+        void whenWritten(Runnable then) {
+            afterSocket(then);
+        }
+
+        @Override
+        void writable() {}
+
+        @Override
+        void discard() {}
+    }
+
+    private static final class Paced extends Outbound {
+        private static final int AHEAD_BYTES = 262_144;
+
+        private final List<Turn> turns = new ArrayList<>();
+        private final ArrayDeque<ByteBuf> queue = new ArrayDeque<>();
+        private final ArrayDeque<Runnable> onEmpty = new ArrayDeque<>();
+        private final AtomicLong queuedBytes = new AtomicLong();
+        private final int weight;
+        private long requestedBytes;
+        private boolean discarded;
+
+        Paced(Channel channel, Written written, List<Pacer> pacers, int weight) {
+            super(channel, written);
+            this.weight = weight;
+            for (int i = 0; i < pacers.size(); i++) {
+                turns.add(new Turn(i, pacers.get(i)));
+            }
+        }
+
+        /** Represents this writer in the round-robin queue of one pacer. */
+        private final class Turn implements Pacer.Sender {
+            private final int place;
+            private final Pacer pacer;
+
+            Turn(int place, Pacer pacer) {
+                this.place = place;
+                this.pacer = pacer;
+            }
+
+            @Override
+            public EventLoop loop() {
+                return channel().eventLoop();
+            }
+
+            @Override
+            public void granted(int bytes) {
+                ask(place + 1, bytes);
+            }
+
+            @Override
+            public int weight() {
+                return weight;
+            }
+        }
+
+        /**
+         * Requests the bytes from the next pacer that has a limit, starting at index {@code from}. Sends them once no
+         * pacer remains.
+         */
+        private void ask(int from, int bytes) {
+            for (int place = from; place < turns.size(); place++) {
+                Turn turn = turns.get(place);
+                if (!discarded && turn.pacer.rate() > 0) {
+                    turn.pacer.request(turn, bytes);
+                    return;
+                }
+            }
+            send(bytes);
+        }
+
+        @Override
+        boolean waitsForPacer() {
+            return queuedBytes.get() > 0 && channel().isWritable();
+        }
+
+        @Override
+        boolean isLimited() {
+            for (Turn turn : turns) {
+                if (turn.pacer.rate() > 0) {
+                    return true;
+                }
+            }
+            return false;
+        }
+
+        @Override
+        void write(List<ByteBuf> buffers) {
+            if (queue.isEmpty() && !discarded && !isLimited()) {
+                toSocket(buffers);
+                return;
+            }
+            for (ByteBuf buffer : buffers) {
+                if (discarded) {
+                    lost(buffer.readableBytes());
+                    buffer.release();
+                } else {
+                    queue.add(buffer);
+                    queuedBytes.addAndGet(buffer.readableBytes());
+                }
+            }
+            if (!discarded) {
+                request();
+            }
+        }
+
+        @Override
+        void whenWritten(Runnable then) {
+            if (queue.isEmpty()) {
+                afterSocket(then);
+            } else {
+                onEmpty.add(then);
+            }
+        }
+
+        @Override
+        void writable() {
+            request();
+        }
+
+        private void send(int bytes) {
+            requestedBytes -= bytes;
+            int left = bytes;
+            while (left > 0 && !queue.isEmpty()) {
+                ByteBuf head = queue.element();
+                int part = Math.min(left, head.readableBytes());
+                if (part == head.readableBytes()) {
+                    queue.remove();
+                    toSocket(List.of(head));
+                } else {
+                    toSocket(List.of(head.readRetainedSlice(part)));
+                }
+                queuedBytes.addAndGet(-part);
+                left -= part;
+            }
+            if (queue.isEmpty()) {
+                runOnEmpty();
+            }
+            request();
+        }
+
+        @Override
+        void discard() {
+            discarded = true;
+            turns.forEach(turn -> turn.pacer.cancel(turn));
+            while (!queue.isEmpty()) {
+                ByteBuf buffer = queue.remove();
+                lost(buffer.readableBytes());
+                buffer.release();
+            }
+            queuedBytes.set(0);
+            runOnEmpty();
+        }
+
+        private void runOnEmpty() {
+            while (!onEmpty.isEmpty()) {
+                afterSocket(onEmpty.remove());
+            }
+        }
+
+        /**
+         * Requests the queued bytes from the pacers, up to {@link #AHEAD_BYTES} in advance. A pacer serves the waiting
+         * writers in rounds, and may run on another event loop. If this writer waited for each grant before it
+         * requested more, its request would arrive too late for the next round, and other writers would get more than
+         * their share.
+         */
+        private void request() {
+            long more = Math.min(queuedBytes.get(), AHEAD_BYTES) - requestedBytes;
+            if (more > 0 && !discarded && channel().isWritable()) {
+                requestedBytes += more;
+                ask(0, (int) more);
+            }
+        }
+    }
+}

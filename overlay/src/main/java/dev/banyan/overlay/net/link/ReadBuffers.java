@@ -1,0 +1,86 @@
+package dev.banyan.overlay.net.link;
+
+import dev.banyan.overlay.base.BufferPools;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
+import io.netty.channel.ChannelConfig;
+import io.netty.util.UncheckedBooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sizes the reads from a socket. They adapt to the traffic, as is usual in Netty. A link that carries a file and keeps
+ * filling the largest of those reads gets larger ones still, because each read has a fixed cost in TLS and framing.
+ */
+final class ReadBuffers extends AdaptiveRecvByteBufAllocator {
+    private static final int BYTES_MIN = 2048;
+    private static final int FIRST_BYTES = 16_384;
+    private static final int BYTES_MAX = 128 << 10;
+    private static final int FILE_BYTES_MAX = 1 << 20;
+
+    /** The maximum number of consecutive reads from one socket before the loop serves the others. */
+    private static final int READS_PER_TURN = 4;
+
+    ReadBuffers() {
+        super(BYTES_MIN, FIRST_BYTES, BYTES_MAX);
+        // Netty sets its default number of reads only on the allocator that it creates itself. Without this call, a
+        // custom allocator would read just once per iteration of the event loop.
+        maxMessagesPerRead(READS_PER_TURN);
+    }
+
+    @Override
+    @SuppressWarnings("deprecation") // the type that Netty's interface returns
+    public Handle newHandle() {
+        return new FileReads((ExtendedHandle) super.newHandle());
+    }
+
+    private static final class FileReads extends DelegatingHandle implements ExtendedHandle {
+        private final ExtendedHandle adaptive;
+        private @Nullable ChannelConfig config;
+
+        /** The size of the next read of a file, if that exceeds {@link #BYTES_MAX}. */
+        private int fileBytes;
+
+        private long turnBytes;
+
+        FileReads(ExtendedHandle adaptive) {
+            super(adaptive);
+            this.adaptive = adaptive;
+        }
+
+        @Override
+        public void reset(ChannelConfig current) {
+            config = current;
+            turnBytes = 0;
+            super.reset(current);
+        }
+
+        @Override
+        public ByteBuf allocate(ByteBufAllocator allocator) {
+            // The argument cannot be compared, because the epoll transport passes a wrapper.
+            return fileBytes > BYTES_MAX && config != null && config.getAllocator() == BufferPools.FILES
+                    ? allocator.ioBuffer(fileBytes)
+                    : super.allocate(allocator);
+        }
+
+        @Override
+        public void lastBytesRead(int bytes) {
+            turnBytes += Math.max(0, bytes);
+            super.lastBytesRead(bytes);
+        }
+
+        @Override
+        public void readComplete() {
+            // A receive limit pauses after a read for as long as its bytes take, so it needs small reads.
+            boolean paused = config == null || !config.isAutoRead();
+            fileBytes =
+                    paused ? 0 : (int) Math.min(FILE_BYTES_MAX, Math.max(Long.highestOneBit(turnBytes), fileBytes / 2));
+            super.readComplete();
+        }
+
+        @Override
+        public boolean continueReading(UncheckedBooleanSupplier mayHaveMore) {
+            return adaptive.continueReading(mayHaveMore);
+        }
+    }
+}

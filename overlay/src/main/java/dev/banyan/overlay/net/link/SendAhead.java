@@ -1,0 +1,61 @@
+package dev.banyan.overlay.net.link;
+
+/**
+ * Sizes the send queue of a bulk link (a connection that carries the chunks of a file). The queue holds the bytes that
+ * the link delivers in the time {@code banyan.link.ahead}, which keeps the network busy while this process waits for a
+ * CPU. A longer queue would delay control frames, and would tie chunks to this link that another link could send
+ * sooner. Performs no I/O; not thread-safe.
+ */
+final class SendAhead {
+    static final long BYTES_MIN = 8 << 10;
+
+    /** Linux's default maximum for a send buffer. */
+    static final long BYTES_MAX = 4 << 20;
+
+    private static final long WINDOW_NANOS = 200_000_000;
+
+    /** A measurement window at least this long includes a pause in sending, so it does not show the link's rate. */
+    private static final long PAUSE_NANOS = 1_000_000_000;
+
+    private final long aheadNanos;
+    private final long quickBytes;
+    private long limitBytes = BYTES_MIN;
+    private long beginNanos;
+    private long beginBytes;
+
+    /**
+     * Creates a limit that starts at {@link #BYTES_MIN}.
+     *
+     * @param aheadNanos the value of {@code banyan.link.ahead}; if it is 0, the limit is fixed at {@code quickBytes}
+     * @param quickBytes the queue size up to which the limit may grow with every call of {@link #acked}. Above this
+     *     size, the limit at most doubles in each measurement window.
+     */
+    SendAhead(long aheadNanos, long quickBytes, long nowNanos) {
+        this.aheadNanos = aheadNanos;
+        this.quickBytes = quickBytes;
+        this.beginNanos = nowNanos;
+    }
+
+    /** Raises the limit to {@code quickBytes} until the first window has been measured. For a link that is probably fast. */
+    void startQuickly() {
+        limitBytes = Math.max(BYTES_MIN, quickBytes);
+    }
+
+    long limitBytes() {
+        return aheadNanos == 0 ? quickBytes : limitBytes;
+    }
+
+    /** Reports the total bytes that the peer has acknowledged. */
+    void acked(long nowNanos, long totalBytes) {
+        long nanos = nowNanos - beginNanos;
+        long wanted = (long) ((double) (totalBytes - beginBytes) * aheadNanos / Math.max(nanos, WINDOW_NANOS));
+        if (nanos >= WINDOW_NANOS) {
+            if (nanos < PAUSE_NANOS) {
+                limitBytes = Math.max(BYTES_MIN, Math.min(wanted, Math.min(BYTES_MAX, 2 * limitBytes)));
+            }
+            beginNanos = nowNanos;
+            beginBytes = totalBytes;
+        }
+        limitBytes = Math.max(limitBytes, Math.min(wanted, quickBytes));
+    }
+}

@@ -1,0 +1,115 @@
+package dev.banyan.overlay.net.link.frame;
+
+import dev.banyan.tree.protocol.NodeId;
+
+/**
+ * The purpose of a link, which is a TCP connection between two nodes. Two nodes may be connected by several links at
+ * once, of the same kind or of different kinds.
+ */
+public sealed interface LinkKind {
+    /** Dispatches on the kind. */
+    <R> R accept(Visitor<R> visitor);
+
+    /**
+     * The link between a parent and its child in the distribution tree of a <em>group</em> (a named set of nodes). The
+     * child opens the connection. A parent has a limited number of <em>slots</em> for children. The child has either
+     * reserved a slot beforehand, or requests one in the handshake.
+     *
+     * @param reservation the number under which the parent reserved the child's slot; 0 if there is a request
+     * @param request a request for a slot, in printable ASCII that the tree protocol interprets; empty if there is a
+     *     reservation
+     */
+    record Tree(long reservation, String request) implements LinkKind {
+        /** Longest request in characters. */
+        public static final int MAX_REQUEST_CHARS = 2000;
+
+        /** Creates the kind for a reserved slot. */
+        public Tree(long reservation) {
+            this(reservation, "");
+        }
+
+        @Override
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.tree(this);
+        }
+    }
+
+    /**
+     * A <em>bulk link</em>, which carries the chunks of one file transfer between two nodes. Its send rate is limited
+     * by the node's {@code up-limit} setting, and by any additional rate limiters that {@code LinkListener.pacers}
+     * returns for the link.
+     *
+     * @param transferId identifies the transfer; 1 to {@value #MAX_TRANSFER_ID_CHARS} characters
+     */
+    record Bulk(String transferId) implements LinkKind {
+        /** Longest transfer id in characters. */
+        public static final int MAX_TRANSFER_ID_CHARS = 200;
+
+        public Bulk {
+            if (transferId.isBlank() || transferId.length() > MAX_TRANSFER_ID_CHARS) {
+                throw new IllegalArgumentException("a transfer ID must have 1 to " + MAX_TRANSFER_ID_CHARS
+                        + " characters and must not be blank, had " + transferId.length());
+            }
+        }
+
+        @Override
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.bulk(this);
+        }
+    }
+
+    /**
+     * A link that is reserved for fetching missing data from a peer that is not a tree neighbour. Nodes of this release
+     * refuse such links. Only {@code banyan doctor} dials one, to find out from the handshake whether the peer belongs
+     * to another cluster.
+     */
+    record Repair() implements LinkKind {
+        @Override
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.repair(this);
+        }
+    }
+
+    /**
+     * A <em>mail link</em>, which carries control messages in both directions and for all groups. At least one of its
+     * ends is an edge node, which is a node that does not run Artery, the actor transport. A mail link has no pings.
+     * Its handshake verifies the names of the nodes, but not their incarnations (the numbers that increase when a node
+     * restarts or rejoins), because a node can have a different incarnation in each group.
+     */
+    record Mail() implements LinkKind {
+        /**
+         * The group name in the handshake of a mail link, which belongs to no group. No real group can have this name.
+         */
+        public static final String NO_GROUP = "*";
+
+        /**
+         * The group name in the handshake of a <em>dial-back</em>. That is a connection to a joining node, opened by
+         * the first node that the joining node contacts. It tests whether the joining node is reachable or behind NAT.
+         */
+        public static final String DIAL_BACK = "*dial-back";
+
+        /** The peer to dial when only its address is known. Any node of the cluster may respond. */
+        public static final NodeId ANY_NODE = new NodeId("*", 0, "*");
+
+        /** Whether {@code actual} is an acceptable peer for a mail link that is addressed to {@code wanted}. */
+        public static boolean reaches(NodeId wanted, NodeId actual) {
+            return wanted.equals(ANY_NODE) || wanted.name().equals(actual.name());
+        }
+
+        @Override
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.mail(this);
+        }
+    }
+
+    /** One method per kind. */
+    interface Visitor<R> {
+        R tree(Tree kind);
+
+        R bulk(Bulk kind);
+
+        R repair(Repair kind);
+
+        R mail(Mail kind);
+    }
+}

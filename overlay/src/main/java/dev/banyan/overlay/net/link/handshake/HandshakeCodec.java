@@ -1,0 +1,244 @@
+package dev.banyan.overlay.net.link.handshake;
+
+import dev.banyan.overlay.net.link.frame.LinkKind;
+import dev.banyan.overlay.net.link.frame.LinkReason;
+import dev.banyan.overlay.net.link.frame.Texts;
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.WireVersions;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Encodes and decodes the handshake of a connection between two nodes. The <em>dialler</em> opens the connection and
+ * sends a HELLO. The other node, the <em>acceptor</em>, responds with a WELCOME or REFUSED. Each message is a CBOR map;
+ * in a HELLO, four magic bytes precede the map. Unknown fields are ignored, so that a newer version may add fields. If
+ * a required field is missing, invalid or oversized, the error names the field.
+ */
+public final class HandshakeCodec {
+    /** Longest name of a cluster, group or node, in characters. */
+    static final int MAX_NAME_CHARS = 200;
+
+    /** Maximum number of redirects (other nodes to try) in a refusal. */
+    public static final int MAX_REDIRECTS = 16;
+
+    private static final byte[] MAGIC = "BNYN".getBytes(StandardCharsets.US_ASCII);
+
+    private HandshakeCodec() {}
+
+    /** The response with which the acceptor accepts the connection. It carries the negotiated protocol version. */
+    public record Welcome(int version, NodeId from) {}
+
+    /**
+     * The acceptor's refusal.
+     *
+     * @param versions the protocol versions that the acceptor supports
+     */
+    public record Refused(
+            LinkReason reason, String text, NodeId from, WireVersions versions, List<Redirect> redirects) {}
+
+    public static byte[] encode(Hello hello) {
+        Map<String, Object> map = new LinkedHashMap<>();
+        map.put("min", hello.minVersion());
+        map.put("max", hello.maxVersion());
+        map.put("cluster", hello.cluster());
+        map.put("group", hello.group());
+        map.put("from", node(hello.from()));
+        map.put("to", node(hello.to()));
+        map.put("kind", hello.kind().accept(new KindName()));
+        if (hello.kind() instanceof LinkKind.Tree tree) {
+            map.put("reservation", tree.reservation());
+            if (!tree.request().isEmpty()) {
+                map.put("request", tree.request());
+            }
+        } else if (hello.kind() instanceof LinkKind.Bulk bulk) {
+            map.put("transfer", bulk.transferId());
+        }
+        byte[] body = CborMaps.encode(map);
+        byte[] payload = new byte[MAGIC.length + body.length];
+        System.arraycopy(MAGIC, 0, payload, 0, MAGIC.length);
+        System.arraycopy(body, 0, payload, MAGIC.length, body.length);
+        return payload;
+    }
+
+    public static byte[] encode(Welcome welcome) {
+        Map<String, Object> map = new LinkedHashMap<>();
+        map.put("version", welcome.version());
+        map.put("from", node(welcome.from()));
+        return CborMaps.encode(map);
+    }
+
+    public static byte[] encode(Refused refused) {
+        Map<String, Object> map = new LinkedHashMap<>();
+        map.put("reason", refused.reason().code());
+        map.put("min", refused.versions().oldest());
+        map.put("max", refused.versions().newest());
+        map.put("text", Texts.cut(refused.text()));
+        map.put("from", node(refused.from()));
+        List<Object> redirects = new ArrayList<>();
+        refused.redirects().stream().limit(MAX_REDIRECTS).forEach(redirect -> {
+            Map<String, Object> entry = new LinkedHashMap<>();
+            entry.put("node", node(redirect.node()));
+            entry.put("data", redirect.dataAddress());
+            redirects.add(entry);
+        });
+        map.put("redirects", redirects);
+        return CborMaps.encode(map);
+    }
+
+    public static Hello decodeHello(ByteBuf payload) throws HandshakeException {
+        int start = payload.readerIndex();
+        if (payload.readableBytes() < MAGIC.length
+                || !Arrays.equals(MAGIC, ByteBufUtil.getBytes(payload, start, MAGIC.length))) {
+            throw new HandshakeException(
+                    LinkReason.NOT_BANYAN, "the first frame does not start with Banyan's magic number");
+        }
+        Map<?, ?> map =
+                map(ByteBufUtil.getBytes(payload, start + MAGIC.length, payload.readableBytes() - MAGIC.length));
+        WireVersions versions = versions(map);
+        return new Hello(
+                versions.oldest(),
+                versions.newest(),
+                text(map, "cluster", MAX_NAME_CHARS),
+                text(map, "group", MAX_NAME_CHARS),
+                node(map, "from"),
+                node(map, "to"),
+                kind(map));
+    }
+
+    public static Welcome decodeWelcome(ByteBuf payload) throws HandshakeException {
+        Map<?, ?> map = map(ByteBufUtil.getBytes(payload));
+        return new Welcome(number(map, "version"), node(map, "from"));
+    }
+
+    public static Refused decodeRefused(ByteBuf payload) throws HandshakeException {
+        Map<?, ?> map = map(ByteBufUtil.getBytes(payload));
+        List<Redirect> redirects = new ArrayList<>();
+        List<?> array = map.get("redirects") instanceof List<?> list ? list : List.of();
+        if (array.size() > MAX_REDIRECTS) {
+            throw bad(array.size() + " redirects; at most " + MAX_REDIRECTS + " are allowed");
+        }
+        for (Object element : array) {
+            Map<?, ?> entry = fields(element);
+            redirects.add(new Redirect(node(entry, "node"), text(entry, "data", MAX_NAME_CHARS)));
+        }
+        String text = Texts.printable(map.get("text") instanceof String given ? given : "");
+        WireVersions versions = map.containsKey("min") ? versions(map) : WireVersions.UNTOLD;
+        return new Refused(LinkReason.ofCode(number(map, "reason")), text, node(map, "from"), versions, redirects);
+    }
+
+    private static WireVersions versions(Map<?, ?> map) throws HandshakeException {
+        int min = number(map, "min");
+        int max = number(map, "max");
+        if (min < 0 || max < min) {
+            throw bad("invalid version range " + min + " to " + max);
+        }
+        return new WireVersions(min, max);
+    }
+
+    private static Map<?, ?> map(byte[] bytes) throws HandshakeException {
+        Object value;
+        try {
+            value = CborMaps.decode(bytes);
+        } catch (IOException | RuntimeException e) {
+            // The third-party parser may throw any exception on hostile input. That is the peer's fault, not a local
+            // bug.
+            throw bad("invalid CBOR: " + Texts.printable(String.valueOf(e.getMessage())));
+        }
+        if (!(value instanceof Map<?, ?> map)) {
+            throw bad("not a CBOR map");
+        }
+        return map;
+    }
+
+    private static Map<?, ?> fields(@Nullable Object value) {
+        return value instanceof Map<?, ?> map ? map : Map.of();
+    }
+
+    private static Map<String, Object> node(NodeId id) {
+        Map<String, Object> map = new LinkedHashMap<>();
+        map.put("name", id.name());
+        map.put("incarnation", id.incarnation());
+        map.put("address", id.address());
+        return map;
+    }
+
+    private static NodeId node(Map<?, ?> map, String field) throws HandshakeException {
+        Map<?, ?> node = fields(map.get(field));
+        String name = text(node, "name", MAX_NAME_CHARS);
+        if (!(node.get("incarnation") instanceof Long incarnation) || incarnation < 0) {
+            throw bad("field '" + field + ".incarnation' is not a non-negative number");
+        }
+        return new NodeId(name, incarnation, text(node, "address", MAX_NAME_CHARS));
+    }
+
+    private static LinkKind kind(Map<?, ?> map) throws HandshakeException {
+        String kind = text(map, "kind", 16);
+        return switch (kind) {
+            case "tree" -> treeKind(map);
+            case "bulk" -> new LinkKind.Bulk(text(map, "transfer", LinkKind.Bulk.MAX_TRANSFER_ID_CHARS));
+            case "repair" -> new LinkKind.Repair();
+            case "mail" -> new LinkKind.Mail();
+            default -> throw bad("unknown link kind '" + Texts.printable(kind) + "'");
+        };
+    }
+
+    private static LinkKind treeKind(Map<?, ?> map) throws HandshakeException {
+        if (!(map.get("reservation") instanceof Long reservation)) {
+            throw bad("field 'reservation' is not a number");
+        }
+        return new LinkKind.Tree(
+                reservation, map.containsKey("request") ? text(map, "request", LinkKind.Tree.MAX_REQUEST_CHARS) : "");
+    }
+
+    private static int number(Map<?, ?> map, String field) throws HandshakeException {
+        if (!(map.get(field) instanceof Long value) || value != value.intValue()) {
+            throw bad("field '" + field + "' is not a number");
+        }
+        return value.intValue();
+    }
+
+    private static String text(Map<?, ?> map, String field, int maxChars) throws HandshakeException {
+        if (!(map.get(field) instanceof String value) || value.isBlank()) {
+            throw bad("field '" + field + "' is not a string");
+        }
+        if (value.length() > maxChars) {
+            throw bad("field '" + field + "' is longer than " + maxChars + " characters");
+        }
+        return Texts.printable(value);
+    }
+
+    private static HandshakeException bad(String message) {
+        return new HandshakeException(LinkReason.BAD_HANDSHAKE, message);
+    }
+
+    /** The wire name of a link kind. */
+    private record KindName() implements LinkKind.Visitor<String> {
+        @Override
+        public String tree(LinkKind.Tree kind) {
+            return "tree";
+        }
+
+        @Override
+        public String bulk(LinkKind.Bulk kind) {
+            return "bulk";
+        }
+
+        @Override
+        public String repair(LinkKind.Repair kind) {
+            return "repair";
+        }
+
+        @Override
+        public String mail(LinkKind.Mail kind) {
+            return "mail";
+        }
+    }
+}

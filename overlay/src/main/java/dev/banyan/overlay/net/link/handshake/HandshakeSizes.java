@@ -1,0 +1,36 @@
+package dev.banyan.overlay.net.link.handshake;
+
+import dev.banyan.overlay.net.link.frame.LinkKind;
+import dev.banyan.overlay.net.link.frame.LinkReason;
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.WireVersions;
+import java.util.List;
+
+/**
+ * Computes the sizes of handshake payloads, so that the simulator counts the same bytes as the codec writes. The size
+ * of a HELLO frame assumes the cluster name {@code banyan} and the group name {@code main}. Thread-safe.
+ */
+public final class HandshakeSizes {
+    private static final String CLUSTER = "banyan";
+    private static final String GROUP = "main";
+
+    private HandshakeSizes() {}
+
+    /** Returns the payload size in bytes of the HELLO frame, with which a node requests a connection. */
+    public static int hello(NodeId from, NodeId to, LinkKind kind) {
+        WireVersions own = WireVersions.OWN;
+        return HandshakeCodec.encode(new Hello(own.oldest(), own.newest(), CLUSTER, GROUP, from, to, kind)).length;
+    }
+
+    /** Returns the payload size in bytes of the WELCOME frame, with which a node accepts a connection. */
+    public static int welcome(NodeId from) {
+        return HandshakeCodec.encode(new HandshakeCodec.Welcome(WireVersions.OWN.newest(), from)).length;
+    }
+
+    /** Returns the payload size in bytes of a REFUSED frame that suggests no other nodes to try. */
+    public static int refusal(NodeId from, String reason) {
+        return HandshakeCodec.encode(
+                        new HandshakeCodec.Refused(LinkReason.OTHER, reason, from, WireVersions.OWN, List.of()))
+                .length;
+    }
+}

@@ -1,0 +1,76 @@
+package dev.banyan.overlay.net.link.pacing;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.EventLoop;
+
+/**
+ * Subjects one link (connection) to the limit on its node's receive rate. After a read, the link pauses until the
+ * {@link Pacer} has granted those bytes, and TCP flow control then slows the peer. A link thus waits only for its own
+ * bytes, however much the others read. Confined to the link's event loop.
+ */
+public final class DownLimit extends ChannelDuplexHandler implements Pacer.Sender {
+    /** A link may read this much of the limit ahead of its grants, so that a high limit does not pause it after every read. */
+    private static final int AHEAD_MILLIS = 5;
+
+    private final Pacer pacer;
+    private final Channel channel;
+    private final int weight;
+    private long owedBytes;
+    private boolean paused;
+
+    /** @param weight see {@link Pacer.Sender#weight} */
+    public DownLimit(Pacer pacer, Channel channel, int weight) {
+        this.pacer = pacer;
+        this.channel = channel;
+        this.weight = weight;
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object message) {
+        if (pacer.rate() > 0 && message instanceof ByteBuf bytes && bytes.isReadable()) {
+            // The request outlives the link, so that a series of short links cannot exceed the limit.
+            owedBytes += bytes.readableBytes();
+            pacer.request(this, bytes.readableBytes());
+            paused = isAhead();
+            if (paused) {
+                channel.config().setAutoRead(false);
+            }
+        }
+        context.fireChannelRead(message);
+    }
+
+    private boolean isAhead() {
+        return owedBytes > pacer.rate() / Byte.SIZE * AHEAD_MILLIS / 1000;
+    }
+
+    /** Decoders request another read while their frame is incomplete. */
+    @Override
+    public void read(ChannelHandlerContext context) {
+        if (!paused) {
+            context.read();
+        }
+    }
+
+    @Override
+    public void granted(int bytes) {
+        owedBytes -= bytes;
+        if (paused && !isAhead()) {
+            paused = false;
+            channel.config().setAutoRead(true);
+            channel.read();
+        }
+    }
+
+    @Override
+    public EventLoop loop() {
+        return channel.eventLoop();
+    }
+
+    @Override
+    public int weight() {
+        return weight;
+    }
+}

@@ -1,0 +1,125 @@
+package dev.banyan.overlay.net.link.pacing;
+
+import io.netty.channel.EventLoop;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+
+/**
+ * Limits the combined rate, in one direction, of several links (connections) that carry file transfers. A link requests a number of
+ * bytes, and sends them as the pacer <em>grants</em> them. The token bucket ({@link PacerCore}) runs on one event loop;
+ * the links may be on any loop. Requests and grants are passed between the loops as tasks, so no lock is needed. {@code
+ * LinkService.pacer} creates instances.
+ */
+public final class Pacer {
+    /** A link that requests permission to send. */
+    public interface Sender {
+        /** The loop on which {@link #granted} is called. */
+        EventLoop loop();
+
+        /** Permits the link to send this many bytes now. */
+        void granted(int bytes);
+
+        /** The link's share of the rate, relative to the others that wait; 1 to 16. */
+        int weight();
+    }
+
+    private final EventLoop loop;
+    private final LongSupplier nanoClock;
+    private final PacerCore<Sender> core;
+    private final Alarm wake;
+    private final AtomicLong passedBytes = new AtomicLong();
+    private volatile long bitsPerSecond;
+    private volatile boolean throttling;
+    private boolean granting;
+
+    public Pacer(EventLoop loop, LongSupplier nanoClock, long bitsPerSecond, long burstNanos) {
+        this.loop = loop;
+        this.nanoClock = nanoClock;
+        this.bitsPerSecond = bitsPerSecond;
+        this.core = new PacerCore<>(bitsPerSecond, burstNanos, Sender::weight, nanoClock.getAsLong());
+        this.wake = new Alarm(loop, nanoClock, this::grantDue);
+    }
+
+    /** Returns the limit in bits per second; 0 for no limit. */
+    public long rate() {
+        return bitsPerSecond;
+    }
+
+    /** Whether a link is waiting for a grant because of this limit. May be called from any thread. */
+    public boolean isThrottling() {
+        return throttling;
+    }
+
+    /**
+     * Changes the limit for all bytes not yet granted. May be called from any thread.
+     *
+     * @param newBitsPerSecond 0 for no limit
+     */
+    public void rate(long newBitsPerSecond) {
+        bitsPerSecond = newBitsPerSecond;
+        onLoop(loop, () -> {
+            core.rate(newBitsPerSecond, nanoClock.getAsLong());
+            wake.cancel();
+            grantDue();
+        });
+    }
+
+    /**
+     * Requests permission to send more bytes. They are granted in one or more calls of {@link Sender#granted}. May be
+     * called from any thread.
+     */
+    public void request(Sender sender, int bytes) {
+        onLoop(loop, () -> {
+            core.request(sender, bytes);
+            grantDue();
+        });
+    }
+
+    /**
+     * Reports bytes that were sent without a grant. They count against the limit, so the links that request grants
+     * share only the remainder. May be called from any thread.
+     */
+    public void passed(long bytes) {
+        if (bitsPerSecond > 0) {
+            passedBytes.addAndGet(bytes);
+        }
+    }
+
+    /**
+     * Cancels the sender's outstanding requests. A grant that is already in flight may still arrive. May be called from
+     * any thread.
+     */
+    public void cancel(Sender sender) {
+        onLoop(loop, () -> core.cancel(sender));
+    }
+
+    private void grantDue() {
+        if (granting) {
+            return;
+        }
+        granting = true;
+        core.passed(passedBytes.getAndSet(0), nanoClock.getAsLong());
+        PacerCore.Grant<Sender> grant = core.next(nanoClock.getAsLong());
+        while (grant != null) {
+            Sender sender = grant.sender();
+            int bytes = grant.bytes();
+            onLoop(sender.loop(), () -> sender.granted(bytes));
+            grant = core.next(nanoClock.getAsLong());
+        }
+        granting = false;
+        long now = nanoClock.getAsLong();
+        long wait = core.waitNanos(now);
+        throttling = wait >= 0;
+        if (wait >= 0) {
+            wake.at(now + wait);
+        }
+    }
+
+    private static void onLoop(EventLoop target, Runnable task) {
+        if (target.inEventLoop()) {
+            task.run();
+        } else if (!target.isShuttingDown()) {
+            target.execute(task);
+        }
+    }
+}

@@ -1,0 +1,51 @@
+package dev.banyan.overlay.net.proxy;
+
+import dev.banyan.overlay.net.url.HttpUrl;
+import io.netty.util.NetUtil;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+
+/**
+ * An HTTP proxy that opens tunnels with CONNECT.
+ *
+ * @param url has the scheme {@code http}, and may have a user and password
+ */
+public record HttpProxy(HttpUrl url) {
+    /**
+     * Parses {@code [http://][USER:PASSWORD@]HOST[:PORT]}. The default port is 80.
+     *
+     * @throws IllegalArgumentException whose message follows the name of a setting, option or variable, and does not quote the text
+     */
+    public static HttpProxy parse(String text) {
+        if (text.strip().matches("(?is)(https|socks\\w*)://.*")) {
+            throw new IllegalArgumentException(
+                    "must be an http:// proxy; HTTPS and SOCKS proxies are not supported for links");
+        }
+        try {
+            return new HttpProxy(ProxyUrls.parse(text.strip()));
+        } catch (IllegalArgumentException e) {
+            // Without the cause, because in a malformed URL any part may be the password.
+            throw new IllegalArgumentException(
+                    "must be a proxy URL such as \"http://proxy:3128\" or \"http://USER:PASSWORD@proxy:3128\"");
+        }
+    }
+
+    /** Where the proxy listens. A host name is not resolved. */
+    public InetSocketAddress address() {
+        InetAddress literal = NetUtil.createInetAddressFromIpAddressString(url.bareHost());
+        return literal == null
+                ? InetSocketAddress.createUnresolved(url.host(), url.port())
+                : new InetSocketAddress(literal, url.port());
+    }
+
+    /** The URL for {@link #parse}, including the password. */
+    public String secretUrl() {
+        return "http://" + (url.userInfo().isEmpty() ? "" : url.userInfo() + "@") + url.host() + ":" + url.port();
+    }
+
+    /** The URL without the user and password. */
+    @Override
+    public String toString() {
+        return "http://" + url.host() + ":" + url.port();
+    }
+}

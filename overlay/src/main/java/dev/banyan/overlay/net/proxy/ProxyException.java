@@ -1,0 +1,26 @@
+package dev.banyan.overlay.net.proxy;
+
+import java.io.IOException;
+
+/** A proxy has not opened a tunnel. The message names the proxy and the next step, and contains no password. */
+public final class ProxyException extends IOException {
+    private static final long serialVersionUID = 1;
+
+    private final boolean permanent;
+
+    ProxyException(HttpProxy proxy, String problem, boolean permanent) {
+        super("the proxy " + proxy + " " + problem);
+        this.permanent = permanent;
+    }
+
+    /** There is no connection to the proxy itself. */
+    public static ProxyException unreachable(HttpProxy proxy, String reason) {
+        return new ProxyException(
+                proxy, "cannot be reached (" + reason + "); check its address and that it is running", false);
+    }
+
+    /** Whether the proxy has rejected the request by its policy, so that a retry cannot succeed. */
+    public boolean isPermanent() {
+        return permanent;
+    }
+}

@@ -1,0 +1,89 @@
+package dev.banyan.overlay.net.route;
+
+import dev.banyan.tree.protocol.NodeId;
+import java.io.IOException;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The content of one frame. See {@code protocol.md} for the format.
+ *
+ * @param to the recipient of a packet that is routed by the roster
+ * @param ahead the remaining links of any other packet
+ * @param back the links that lead to its sender
+ */
+@SuppressWarnings("ArrayRecordComponent") // Never compared.
+record Packet(int kind, boolean bulk, @Nullable NodeId to, List<Integer> ahead, List<Integer> back, byte[] payload) {
+    /** The first frame on a link. Nodes of 0.3.0 route no packets to a neighbour that begins with another. */
+    static final int HELLO = 0;
+
+    static final int TO_MEMBER = 1;
+    static final int ALONG_PATH = 2;
+    static final int NOT_FOUND = 3;
+
+    /** Added to the kind of a packet that others overtake. */
+    static final int BULK = 0x40;
+
+    /** Ends the journey of a packet in a cycle. */
+    static final int HOPS_MAX = 255;
+
+    byte[] encode() {
+        byte[] name = to == null ? new byte[0] : to.name().getBytes(StandardCharsets.UTF_8);
+        byte[] address = to == null ? new byte[0] : to.address().getBytes(StandardCharsets.UTF_8);
+        int recipientBytes = to == null ? 0 : Long.BYTES + 2 * Short.BYTES + name.length + address.length;
+        ByteBuffer out =
+                ByteBuffer.allocate(3 + Integer.BYTES * (ahead.size() + back.size()) + recipientBytes + payload.length);
+        out.put((byte) (bulk ? kind | BULK : kind)).put((byte) ahead.size());
+        ahead.forEach(out::putInt);
+        out.put((byte) back.size());
+        back.forEach(out::putInt);
+        if (to != null) {
+            out.putLong(to.incarnation());
+            out.putShort((short) name.length).put(name);
+            out.putShort((short) address.length).put(address);
+        }
+        return out.put(payload).array();
+    }
+
+    /** Decodes a frame, and adds the link on which it arrived to the way back. */
+    static Packet decode(byte[] frame, int link) throws IOException {
+        try {
+            ByteBuffer in = ByteBuffer.wrap(frame);
+            int first = Byte.toUnsignedInt(in.get());
+            int kind = first & ~BULK;
+            List<Integer> ahead = links(in);
+            List<Integer> back = links(in);
+            back.add(0, link);
+            NodeId to = null;
+            if (kind == TO_MEMBER) {
+                long incarnation = in.getLong();
+                to = new NodeId(text(in), incarnation, text(in));
+            }
+            return new Packet(kind, first != kind, to, ahead, back, bytes(in, in.remaining()));
+        } catch (BufferUnderflowException | IllegalArgumentException e) {
+            throw new IOException("a routed packet of " + frame.length + " bytes is malformed", e);
+        }
+    }
+
+    private static List<Integer> links(ByteBuffer in) {
+        List<Integer> links = new ArrayList<>();
+        for (int left = Byte.toUnsignedInt(in.get()); left > 0; left--) {
+            links.add(in.getInt());
+        }
+        return links;
+    }
+
+    private static String text(ByteBuffer in) {
+        return new String(bytes(in, Short.toUnsignedInt(in.getShort())), StandardCharsets.UTF_8);
+    }
+
+    private static byte[] bytes(ByteBuffer in, int count) {
+        byte[] bytes = new byte[count];
+        in.get(bytes);
+        return bytes;
+    }
+}

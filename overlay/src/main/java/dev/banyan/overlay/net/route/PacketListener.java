@@ -1,0 +1,17 @@
+package dev.banyan.overlay.net.route;
+
+/** Receives the packets for this member. Called on the group's event loop; must not block. */
+public interface PacketListener {
+    /** How much of an undeliverable payload is returned. */
+    int RETURNED_BYTES = 32;
+
+    /** A packet has arrived. */
+    void received(Destination.Path from, byte[] payload);
+
+    /**
+     * A packet to a {@link Destination.Member} could not be delivered, because the member was not found.
+     *
+     * @param head the start of its payload
+     */
+    void returned(byte[] head);
+}

@@ -1,0 +1,228 @@
+package dev.banyan.overlay.net.route;
+
+import dev.banyan.tree.protocol.NodeId;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Forwards packets on one member. A packet to a member climbs the tree until a roster has that member, and then descends. It records its links, so
+ * a reply needs no roster. On the group's event loop only.
+ */
+public final class Router {
+    /** Of the packets that wait for one link. Beyond it, new ones are dropped. */
+    static final int QUEUED_BYTES_MAX = 16 << 20;
+
+    /** Written whenever a link has drained, before live streams fill it again. */
+    private static final int TURN_BYTES = 32 << 10;
+
+    /** This member's view of the tree. */
+    public interface Tree {
+        Optional<NodeId> parent();
+
+        /** The child in whose subtree a member is. */
+        Optional<NodeId> childTowards(NodeId member);
+
+        /** The current incarnation of a member. */
+        Optional<NodeId> member(String name);
+    }
+
+    /** An open tree link. */
+    public interface Wire {
+        /** Whether the link has room. After false, the host calls {@link Router#drained} when it has room again. */
+        boolean isWritable();
+
+        /** Writes a frame, whether or not the link has room. */
+        void write(byte[] frame);
+    }
+
+    private static final class Neighbour {
+
+        final NodeId peer;
+        final Wire wire;
+        /** These go first, so that an acknowledgement does not wait behind the replay of a subtree. */
+        final ArrayDeque<byte[]> urgent = new ArrayDeque<>(0);
+
+        final ArrayDeque<byte[]> bulk = new ArrayDeque<>(0);
+        int queuedBytes;
+        boolean greeted;
+
+        Neighbour(NodeId peer, Wire wire) {
+
+            this.peer = peer;
+            this.wire = wire;
+        }
+
+        void send(byte[] frame, boolean isBulk) {
+            if (queuedBytes + frame.length <= QUEUED_BYTES_MAX) {
+                (isBulk ? bulk : urgent).add(frame);
+                queuedBytes += frame.length;
+                resume();
+            }
+        }
+
+        void resume() {
+            while (queuedBytes > 0 && wire.isWritable()) {
+                writeNext();
+            }
+        }
+
+        void writeTurn() {
+            int leftBytes = Math.max(0, queuedBytes - TURN_BYTES);
+            while (queuedBytes > leftBytes) {
+                writeNext();
+            }
+        }
+
+        private void writeNext() {
+            byte[] frame = (urgent.isEmpty() ? bulk : urgent).remove();
+            queuedBytes -= frame.length;
+            wire.write(frame);
+        }
+    }
+
+    private final NodeId self;
+    private final int frameBytesMax;
+    private final Tree tree;
+    private final PacketListener listener;
+    private final Map<Integer, Neighbour> neighbours = new LinkedHashMap<>();
+
+    /** @param frameBytesMax the longest frame that a link carries */
+    public Router(NodeId self, int frameBytesMax, Tree tree, PacketListener listener) {
+        this.self = self;
+        this.frameBytesMax = frameBytesMax;
+        this.tree = tree;
+        this.listener = listener;
+    }
+
+    /** Greets a new neighbour. Call it before anything else is written to the link. */
+    public void linkOpened(int link, NodeId peer, Wire wire) {
+        neighbours.put(link, new Neighbour(peer, wire));
+        wire.write(new Packet(Packet.HELLO, false, null, List.of(), List.of(), new byte[0]).encode());
+    }
+
+    /** Drops the packets that wait for a link. */
+    public void linkClosed(int link) {
+        neighbours.remove(link);
+    }
+
+    /** Writes a few waiting packets, and returns whether {@link #resume} should follow after the other traffic has had its turn. */
+    public boolean drained(int link) {
+        Neighbour neighbour = neighbours.get(link);
+        if (neighbour == null) {
+            return false;
+        }
+        neighbour.writeTurn();
+        return neighbour.queuedBytes > 0;
+    }
+
+    /** Writes waiting packets while the link has room. */
+    public void resume(int link) {
+        Neighbour neighbour = neighbours.get(link);
+        if (neighbour != null) {
+            neighbour.resume();
+        }
+    }
+
+    /** Sends a packet of this member. */
+    public void send(Destination destination, byte[] payload, boolean bulk) {
+        if (destination instanceof Destination.Path path) {
+            follow(new Packet(Packet.ALONG_PATH, bulk, null, path.links(), List.of(), payload));
+        } else if (destination instanceof Destination.Member member) {
+            NodeId to = tree.member(member.name()).orElse(null);
+            Packet packet = new Packet(Packet.TO_MEMBER, bulk, to, List.of(), List.of(), payload);
+            if (to == null) {
+                giveBack(packet);
+            } else {
+                search(packet, to, null);
+            }
+        }
+    }
+
+    /**
+     * Delivers or forwards a frame.
+     *
+     * @return whether this version knows its kind
+     * @throws IOException if it is malformed
+     */
+    public boolean received(int link, byte[] frame) throws IOException {
+        if (frame.length > 0 && (Byte.toUnsignedInt(frame[0]) & ~Packet.BULK) > Packet.NOT_FOUND) {
+            return false;
+        }
+        Packet packet = Packet.decode(frame, link);
+        Neighbour from = neighbours.get(link);
+        if (from == null || packet.back().size() > Packet.HOPS_MAX) {
+            return true;
+        }
+        NodeId to = packet.to();
+        if (packet.kind() == Packet.HELLO) {
+            from.greeted = true;
+        } else if (to != null) {
+            search(packet, to, from);
+        } else {
+            follow(packet);
+        }
+        return true;
+    }
+
+    private void search(Packet packet, NodeId to, @Nullable Neighbour from) {
+        if (to.equals(self)) {
+            listener.received(new Destination.Path(packet.back()), packet.payload());
+            return;
+        }
+        Neighbour next = neighbour(Optional.of(to));
+        if (next == null) {
+            next = neighbour(tree.childTowards(to));
+        }
+        if (next == null || next == from) {
+            // A roster keeps a member that has moved away for a while.
+            next = neighbour(tree.parent());
+        }
+        if (next == null || next == from || !next.greeted) {
+            giveBack(packet);
+        } else {
+            forward(next, packet);
+        }
+    }
+
+    private @Nullable Neighbour neighbour(Optional<NodeId> peer) {
+        for (Neighbour neighbour : neighbours.values()) {
+            if (neighbour.peer.equals(peer.orElse(null))) {
+                return neighbour;
+            }
+        }
+        return null;
+    }
+
+    private void giveBack(Packet packet) {
+        byte[] head = Arrays.copyOf(packet.payload(), Math.min(packet.payload().length, PacketListener.RETURNED_BYTES));
+        follow(new Packet(Packet.NOT_FOUND, false, null, packet.back(), List.of(), head));
+    }
+
+    private void follow(Packet packet) {
+        List<Integer> ahead = packet.ahead();
+        if (!ahead.isEmpty()) {
+            Neighbour next = neighbours.get(ahead.get(0));
+            if (next != null) {
+                List<Integer> rest = ahead.subList(1, ahead.size());
+                forward(next, new Packet(packet.kind(), packet.bulk(), null, rest, packet.back(), packet.payload()));
+            }
+        } else if (packet.kind() == Packet.ALONG_PATH) {
+            listener.received(new Destination.Path(packet.back()), packet.payload());
+        } else {
+            listener.returned(packet.payload());
+        }
+    }
+
+    private void forward(Neighbour next, Packet packet) {
+        byte[] frame = packet.encode();
+        if (frame.length <= frameBytesMax) {
+            next.send(frame, packet.bulk());
+        }
+    }
+}

@@ -1,0 +1,93 @@
+package dev.banyan.overlay.net.security;
+
+import dev.banyan.overlay.base.digest.Sha256;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.math.BigInteger;
+import java.security.KeyPair;
+import java.security.SecureRandom;
+import java.security.interfaces.ECKey;
+import java.security.interfaces.ECPrivateKey;
+import java.security.interfaces.ECPublicKey;
+import java.security.spec.ECParameterSpec;
+import java.security.spec.ECPoint;
+import org.bouncycastle.asn1.x9.X9ECParameters;
+import org.bouncycastle.crypto.ec.CustomNamedCurves;
+import org.bouncycastle.crypto.params.ECDomainParameters;
+import org.bouncycastle.crypto.params.ECPrivateKeyParameters;
+import org.bouncycastle.crypto.params.ECPublicKeyParameters;
+import org.bouncycastle.crypto.params.ParametersWithRandom;
+import org.bouncycastle.crypto.signers.ECDSASigner;
+import org.bouncycastle.crypto.signers.StandardDSAEncoding;
+
+/** ECDSA with Bouncy Castle's lightweight API, which needs no security provider. No other class of the library may refer to that optional dependency. */
+final class BouncyCastleP256 implements FastEcdsa.Curve {
+    private static final int SIGNATURE_BYTES_MAX = 72;
+
+    private final ECParameterSpec specification;
+    private final ECDomainParameters domain;
+    private final SecureRandom random = new SecureRandom();
+
+    /** A key holds the multiples that its first verification has computed. */
+    private final BoundedCache<ECPoint, ECPublicKeyParameters> publicKeys = new BoundedCache<>();
+
+    private BouncyCastleP256(ECParameterSpec specification) {
+        X9ECParameters curve = CustomNamedCurves.getByName("secp256r1");
+        this.specification = specification;
+        this.domain = new ECDomainParameters(curve.getCurve(), curve.getG(), curve.getN(), curve.getH());
+    }
+
+    /** Returns an instance that has signed and verified once, because an application may supply any version of the library. */
+    static FastEcdsa.Curve tested() {
+        KeyPair keys = Certificates.newKeys();
+        ECPublicKey key = (ECPublicKey) keys.getPublic();
+        BouncyCastleP256 curve = new BouncyCastleP256(key.getParams());
+        byte[] statement = {1};
+        if (!curve.verifies(key, statement, curve.sign((ECPrivateKey) keys.getPrivate(), statement))) {
+            throw new IllegalStateException("it rejects its own signature");
+        }
+        return curve;
+    }
+
+    @Override
+    public boolean contains(ECKey key) {
+        ECParameterSpec other = key.getParams();
+        return other != null
+                && specification.getCurve().equals(other.getCurve())
+                && specification.getGenerator().equals(other.getGenerator())
+                && specification.getOrder().equals(other.getOrder());
+    }
+
+    @Override
+    public byte[] sign(ECPrivateKey key, byte[] statement) {
+        ECDSASigner signer = new ECDSASigner();
+        signer.init(true, new ParametersWithRandom(new ECPrivateKeyParameters(key.getS(), domain), random));
+        BigInteger[] signature = signer.generateSignature(Sha256.create().digest(statement));
+        try {
+            return StandardDSAEncoding.INSTANCE.encode(domain.getN(), signature[0], signature[1]);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public boolean verifies(ECPublicKey key, byte[] statement, byte[] signature) {
+        // The parser is recursive, so the length also bounds its depth.
+        if (signature.length > SIGNATURE_BYTES_MAX) {
+            return false;
+        }
+        try {
+            BigInteger[] parts = StandardDSAEncoding.INSTANCE.decode(domain.getN(), signature);
+            ECDSASigner verifier = new ECDSASigner();
+            verifier.init(false, publicKeys.get(key.getW(), this::publicKey));
+            return verifier.verifySignature(Sha256.create().digest(statement), parts[0], parts[1]);
+        } catch (IOException | RuntimeException e) {
+            return false; // a malformed signature, or a point that is not on the curve
+        }
+    }
+
+    private ECPublicKeyParameters publicKey(ECPoint point) {
+        return new ECPublicKeyParameters(
+                domain.getCurve().validatePoint(point.getAffineX(), point.getAffineY()), domain);
+    }
+}

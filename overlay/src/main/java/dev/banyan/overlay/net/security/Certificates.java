@@ -1,0 +1,198 @@
+package dev.banyan.overlay.net.security;
+
+import dev.banyan.overlay.base.digest.Sha256;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
+import java.security.KeyStore;
+import java.security.PublicKey;
+import java.security.cert.CertPathBuilder;
+import java.security.cert.CertStore;
+import java.security.cert.CertificateEncodingException;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.CollectionCertStoreParameters;
+import java.security.cert.PKIXBuilderParameters;
+import java.security.cert.TrustAnchor;
+import java.security.cert.X509CertSelector;
+import java.security.cert.X509Certificate;
+import java.security.spec.ECGenParameterSpec;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.Date;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import javax.naming.InvalidNameException;
+import javax.naming.ldap.LdapName;
+import javax.naming.ldap.Rdn;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509ExtendedTrustManager;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the facts that Banyan needs from certificates. */
+public final class Certificates {
+    /** The organizational unit in the subject of an edge node's certificate. A certificate without it is valid for both roles. */
+    public static final String EDGE_UNIT = "banyan-edge";
+
+    /** Larger certificates are parsed each time, so that a peer cannot fill the heap with them. */
+    private static final int CACHED_BYTES_MAX = 2048;
+
+    private static final String ECDSA_WITH_SHA256 = "1.2.840.10045.4.3.2";
+
+    /** Key usage, alternative names, basic constraints and extended key usage, none of which restricts the path of a node's certificate. */
+    private static final Set<String> PLAIN_EXTENSIONS = Set.of("2.5.29.15", "2.5.29.17", "2.5.29.19", "2.5.29.37");
+
+    private static final BoundedCache<ByteBuffer, X509Certificate> PARSED = new BoundedCache<>();
+
+    private Certificates() {}
+
+    /** Identifies a key: the SHA-256 of its SubjectPublicKeyInfo, in hexadecimal digits. */
+    public static String keyId(PublicKey key) {
+        return Sha256.hex(key.getEncoded());
+    }
+
+    /** Whether the certificate is restricted to the edge role. An unreadable subject counts as restricted. */
+    public static boolean isEdge(X509Certificate certificate) {
+        try {
+            for (Rdn part : new LdapName(certificate.getSubjectX500Principal().getName()).getRdns()) {
+                if (part.getType().equalsIgnoreCase("OU")
+                        && EDGE_UNIT.equalsIgnoreCase(String.valueOf(part.getValue()))) {
+                    return true;
+                }
+            }
+            return false;
+        } catch (InvalidNameException e) {
+            return true;
+        }
+    }
+
+    /** Returns the peer's certificate, followed by the others that it has presented; empty before the handshake. */
+    public static List<X509Certificate> ofPeer(SSLSession session) {
+        try {
+            return Stream.of(session.getPeerCertificates())
+                    .map(X509Certificate.class::cast)
+                    .toList();
+        } catch (SSLPeerUnverifiedException e) {
+            return List.of();
+        }
+    }
+
+    /** Returns the certificate in DER. */
+    public static byte[] encode(X509Certificate certificate) {
+        try {
+            return certificate.getEncoded();
+        } catch (CertificateEncodingException e) {
+            throw new IllegalStateException("a parsed certificate cannot be encoded", e);
+        }
+    }
+
+    /** Parses DER, or throws {@link IllegalArgumentException}. */
+    public static X509Certificate decode(byte[] der) {
+        return der.length > CACHED_BYTES_MAX ? parse(der) : PARSED.get(ByteBuffer.wrap(der.clone()), any -> parse(der));
+    }
+
+    /** Whether the certificate is small enough to be the key of a cache. */
+    static boolean isCacheable(X509Certificate certificate) {
+        return encode(certificate).length <= CACHED_BYTES_MAX;
+    }
+
+    private static X509Certificate parse(byte[] der) {
+        try {
+            return (X509Certificate)
+                    CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(der));
+        } catch (CertificateException | RuntimeException e) {
+            // The parser's message may quote the input.
+            throw new IllegalArgumentException("malformed certificate", e);
+        }
+    }
+
+    /** Generates a key pair on the curve P-256, which both TLS providers support. */
+    public static KeyPair newKeys() {
+        try {
+            KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
+            generator.initialize(new ECGenParameterSpec("secp256r1"));
+            return generator.generateKeyPair();
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("this JVM does not support the curve P-256", e);
+        }
+    }
+
+    /**
+     * Whether a chain leads to a trusted CA. Expiry is ignored, because open connections and signed records outlive their certificates.
+     *
+     * @param chain the certificate first, then any intermediate CAs; not empty
+     */
+    public static boolean isAnchored(List<X509Certificate> chain, List<X509Certificate> trusted) {
+        X509Certificate own = chain.get(0);
+        if (trusted.contains(own) || trusted.stream().anyMatch(ca -> isPlainlyIssued(own, ca))) {
+            return true;
+        }
+        Instant end = own.getNotAfter().toInstant();
+        Instant allValid = chain.stream()
+                .map(certificate -> certificate.getNotBefore().toInstant())
+                .filter(start -> !start.isAfter(end))
+                .max(Comparator.naturalOrder())
+                .orElse(end);
+        try {
+            X509CertSelector target = new X509CertSelector();
+            target.setCertificate(own);
+            PKIXBuilderParameters parameters = new PKIXBuilderParameters(
+                    trusted.stream().map(ca -> new TrustAnchor(ca, null)).collect(Collectors.toSet()), target);
+            parameters.setRevocationEnabled(false);
+            parameters.setDate(Date.from(allValid));
+            parameters.addCertStore(CertStore.getInstance("Collection", new CollectionCertStoreParameters(chain)));
+            CertPathBuilder.getInstance("PKIX").build(parameters);
+            return true;
+        } catch (GeneralSecurityException e) {
+            return false;
+        }
+    }
+
+    /** Recognises the usual certificate, whose path needs no check but its signature. The JDK's path builder takes ten times as long. */
+    private static boolean isPlainlyIssued(X509Certificate own, X509Certificate authority) {
+        Set<String> critical = own.getCriticalExtensionOIDs();
+        try {
+            return own.getSigAlgOID().equals(ECDSA_WITH_SHA256)
+                    && (critical == null || PLAIN_EXTENSIONS.containsAll(critical))
+                    && !own.getNotBefore().toInstant().isAfter(own.getNotAfter().toInstant())
+                    && authority.getBasicConstraints() >= 0
+                    && authority.getSubjectX500Principal().equals(own.getIssuerX500Principal())
+                    && FastEcdsa.of(own.getPublicKey()).isPresent()
+                    && FastEcdsa.of(authority.getPublicKey()).isPresent()
+                    && Signer.verifies(authority.getPublicKey(), own.getTBSCertificate(), own.getSignature());
+        } catch (CertificateEncodingException e) {
+            return false;
+        }
+    }
+
+    /**
+     * Returns the JDK's path validation for these trust anchors.
+     *
+     * @param anchors null for the CAs of the JVM
+     */
+    public static X509ExtendedTrustManager trusting(@Nullable List<X509Certificate> anchors)
+            throws CertificateException {
+        try {
+            KeyStore store = null;
+            if (anchors != null) {
+                store = KeyStore.getInstance(Credentials.KEY_STORE_TYPE);
+                store.load(null, null);
+                for (X509Certificate anchor : anchors) {
+                    store.setCertificateEntry("anchor-" + store.size(), anchor);
+                }
+            }
+            TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+            factory.init(store);
+            return (X509ExtendedTrustManager) factory.getTrustManagers()[0];
+        } catch (GeneralSecurityException | IOException e) {
+            throw new CertificateException("cannot load the trusted CAs", e);
+        }
+    }
+}

@@ -1,0 +1,67 @@
+package dev.banyan.overlay.net.security;
+
+import io.netty.buffer.UnpooledByteBufAllocator;
+import java.util.Optional;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
+import org.apache.pekko.remote.artery.tcp.SSLEngineProvider;
+import scala.Option;
+
+/** TLS of the control channel, which accepts any valid certificate of a core node. Unlike links, it does not bind messages to a name. */
+final class ControlTls implements SSLEngineProvider {
+    private final Supplier<TlsContexts> contexts;
+
+    private final PeerTrust trust;
+
+    private ControlTls(Supplier<TlsContexts> contexts, PeerTrust trust) {
+        this.trust = trust;
+        this.contexts = contexts;
+    }
+
+    /**
+     * Returns the interface type. If the caller converted to it, verifying the caller would load a class of Pekko Remote on edge nodes.
+     *
+     * @param contexts by the JDK; asked for each connection, since certificates are replaced while the node runs
+     */
+    static SSLEngineProvider of(Supplier<TlsContexts> contexts, PeerTrust trust) {
+        return new ControlTls(contexts, trust);
+    }
+
+    @Override
+    public SSLEngine createServerSSLEngine(String hostname, int port) {
+        return new GuardedEngine(contexts.get().accepting().newEngine(UnpooledByteBufAllocator.DEFAULT), trust);
+    }
+
+    @Override
+    public SSLEngine createClientSSLEngine(String hostname, int port) {
+        return new GuardedEngine(contexts.get().dialling().newEngine(UnpooledByteBufAllocator.DEFAULT), trust);
+    }
+
+    @Override
+    public Option<Throwable> verifyClientSession(String hostname, SSLSession session) {
+        return verify(session);
+    }
+
+    @Override
+    public Option<Throwable> verifyServerSession(String hostname, SSLSession session) {
+        return verify(session);
+    }
+
+    private Option<Throwable> verify(SSLSession session) {
+        return refusal(trust, session)
+                .map(text -> Option.<Throwable>apply(new SSLPeerUnverifiedException(text)))
+                .orElseGet(Option::empty);
+    }
+
+    /** Returns why the peer of a session may not use the control channel. */
+    static Optional<String> refusal(PeerTrust trust, SSLSession session) {
+        return trust.refusal(session)
+                .map(PeerTrust.Refusal::text)
+                .or(() -> Optional.of(Certificates.ofPeer(session).get(0))
+                        .filter(Certificates::isEdge)
+                        .map(edge -> CertificateNames.of(edge)
+                                + " has the certificate of an edge node, which cannot join the core"));
+    }
+}

@@ -1,0 +1,170 @@
+package dev.banyan.overlay.net.security;
+
+import com.typesafe.config.ConfigException;
+import dev.banyan.tree.config.Section;
+import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
+import io.netty.util.ReferenceCountUtil;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.KeyStore;
+import java.security.PrivateKey;
+import java.security.Security;
+import java.security.cert.X509Certificate;
+import java.security.interfaces.EdECPublicKey;
+import java.util.List;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
+
+/** By what a node proves who it is, as read from its files. */
+final class Credentials {
+    /**
+     * The key passes through a key store in memory, which has an empty password and is never written. PKCS #12 would spend 40,000
+     * iterations of PBKDF2 on it at each start and reload. A JVM with another default, such as one in FIPS mode, keeps that.
+     */
+    static final String KEY_STORE_TYPE = KeyStore.getDefaultType().equalsIgnoreCase("pkcs12")
+                    && Security.getAlgorithms("KeyStore").contains("JKS")
+            ? "JKS"
+            : KeyStore.getDefaultType();
+
+    private final Section security;
+    private final SecuritySettings.Files files;
+    private final PrivateKey key;
+    private final X509Certificate[] chain;
+    private final X509Certificate[] trusted;
+    private @Nullable TlsContexts jdkContexts;
+
+    private Credentials(
+            Section security,
+            SecuritySettings.Files files,
+            PrivateKey key,
+            List<X509Certificate> chain,
+            List<X509Certificate> trusted) {
+        this.security = security;
+        this.files = files;
+        this.key = key;
+        this.chain = chain.toArray(X509Certificate[]::new);
+        this.trusted = trusted.toArray(X509Certificate[]::new);
+    }
+
+    /** @throws ConfigException naming the file that is missing or wrong; it counts as unavailable, since an agent may be writing it */
+    static Credentials read(Section security, SecuritySettings.Files files) {
+        List<X509Certificate> own = certificates(security, "certificate", files.certificate());
+        PrivateKey key = key(security, files.key(), own);
+        List<X509Certificate> chain = CertificateChain.of(key, own)
+                .orElseThrow(() -> security.unavailable(
+                        "key",
+                        "must contain the private key of the certificate '" + files.certificate() + "', was '"
+                                + files.key()
+                                + "', which belongs to another certificate; use the key and certificate that were"
+                                + " issued together"));
+        return new Credentials(security, files, key, chain, certificates(security, "trusted", files.trusted()));
+    }
+
+    private static List<X509Certificate> certificates(Section security, String key, Path file) {
+        readable(security, key, file);
+        String reason;
+        try {
+            List<X509Certificate> found = PemFile.read(file).certificates();
+            if (!found.isEmpty()) {
+                return found;
+            }
+            reason = "no certificate found";
+        } catch (IOException e) {
+            reason = e.getMessage();
+        }
+        throw security.unavailable(key, "must contain PEM certificates, was '" + file + "': " + reason);
+    }
+
+    private static PrivateKey key(Section security, Path file, List<X509Certificate> own) {
+        readable(security, "key", file);
+        try {
+            return PemFile.read(file).keysFrom(own).get(0).key();
+        } catch (IOException e) {
+            throw security.unavailable(
+                    "key", "must contain an unencrypted PEM private key, was '" + file + "': " + e.getMessage());
+        }
+    }
+
+    private static void readable(Section security, String key, Path file) {
+        if (!Files.isRegularFile(file) || !Files.isReadable(file)) {
+            throw security.unavailable(key, "must be a PEM file that this user can read, was '" + file + "'");
+        }
+    }
+
+    /**
+     * Whether OpenSSL's code can use them. It neither signs with Ed25519 nor accepts it from a peer. An authority with such a key counts
+     * too, because its nodes mostly have the same kind.
+     */
+    boolean suitOpenSsl() {
+        return Stream.concat(Stream.of(chain), Stream.of(trusted))
+                .noneMatch(certificate -> certificate.getPublicKey() instanceof EdECPublicKey);
+    }
+
+    Signer signer() {
+        return new Signer(key, List.of(chain));
+    }
+
+    List<X509Certificate> trusted() {
+        return List.of(trusted);
+    }
+
+    NodeTls.Ends ends() {
+        return Expiry.ends(List.of(chain), List.of(trusted));
+    }
+
+    /** The caller releases them. */
+    TlsContexts contexts(SslProvider provider) {
+        return provider == SslProvider.JDK ? jdkContexts() : nativeContexts(provider);
+    }
+
+    /** Created on first use, because an edge node with the native library never needs them. They hold nothing to release. */
+    synchronized TlsContexts jdkContexts() {
+        if (jdkContexts == null) {
+            try {
+                jdkContexts = JdkTls.mutual(signer(), trusted());
+            } catch (SSLException e) {
+                throw unusable(e);
+            }
+        }
+        return jdkContexts;
+    }
+
+    private TlsContexts nativeContexts(SslProvider provider) {
+        SslContext accepting = null;
+        try {
+            accepting = common(SslContextBuilder.forServer(key, chain), provider)
+                    .clientAuth(ClientAuth.REQUIRE)
+                    .build();
+            SslContext dialling = common(SslContextBuilder.forClient().keyManager(key, chain), provider)
+                    .endpointIdentificationAlgorithm(null)
+                    .build();
+            return new TlsContexts(accepting, dialling);
+        } catch (SSLException | IllegalArgumentException e) {
+            ReferenceCountUtil.release(accepting);
+            throw unusable(e);
+        }
+    }
+
+    private ConfigException unusable(Exception cause) {
+        return security.bad(
+                "key",
+                "cannot be used for TLS with the certificate '" + files.certificate() + "', was '" + files.key() + "': "
+                        + NodeTls.reason(cause));
+    }
+
+    private SslContextBuilder common(SslContextBuilder builder, SslProvider provider) {
+        return builder.sslProvider(provider)
+                .keyStoreType(KEY_STORE_TYPE)
+                .trustManager(trusted)
+                .protocols(JdkTls.PROTOCOL);
+    }
+
+    Path trustedFile() {
+        return files.trusted();
+    }
+}

@@ -1,0 +1,172 @@
+package dev.banyan.overlay.net.security;
+
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLEngineResult;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSession;
+
+/**
+ * An engine that fails instead of passing data to or from a peer that is no longer accepted. Artery offers no way to close a connection, and it
+ * does not verify a resumed session in every case. Used by one thread at a time.
+ */
+final class GuardedEngine extends SSLEngine {
+    private final SSLEngine engine;
+    private final PeerTrust trust;
+    private long checkedVersion = -1;
+
+    GuardedEngine(SSLEngine engine, PeerTrust trust) {
+        this.engine = engine;
+        this.trust = trust;
+    }
+
+    @Override
+    public SSLEngineResult wrap(ByteBuffer[] sources, int offset, int length, ByteBuffer destination)
+            throws SSLException {
+        SSLEngineResult result = engine.wrap(sources, offset, length, destination);
+        if (result.bytesConsumed() > 0 && refusal().isPresent()) {
+            destination.position(destination.position() - result.bytesProduced());
+            throw close();
+        }
+        return result;
+    }
+
+    @Override
+    public SSLEngineResult unwrap(ByteBuffer source, ByteBuffer[] destinations, int offset, int length)
+            throws SSLException {
+        SSLEngineResult result = engine.unwrap(source, destinations, offset, length);
+        if (result.bytesProduced() > 0 && refusal().isPresent()) {
+            Stream.of(destinations).skip(offset).limit(length).forEach(ByteBuffer::clear);
+            throw close();
+        }
+        return result;
+    }
+
+    private Optional<String> refusal() {
+        long version = trust.version();
+        Optional<String> refusal =
+                version == checkedVersion ? Optional.empty() : ControlTls.refusal(trust, engine.getSession());
+        if (refusal.isEmpty()) {
+            checkedVersion = version;
+        }
+        return refusal;
+    }
+
+    private SSLException close() {
+        SSLException failure = new SSLException(refusal().orElse("the peer is no longer accepted"));
+        engine.closeOutbound();
+        return failure;
+    }
+
+    @Override
+    public Runnable getDelegatedTask() {
+        return engine.getDelegatedTask();
+    }
+
+    @Override
+    public void closeInbound() throws SSLException {
+        engine.closeInbound();
+    }
+
+    @Override
+    public boolean isInboundDone() {
+        return engine.isInboundDone();
+    }
+
+    @Override
+    public void closeOutbound() {
+        engine.closeOutbound();
+    }
+
+    @Override
+    public boolean isOutboundDone() {
+        return engine.isOutboundDone();
+    }
+
+    @Override
+    public String[] getSupportedCipherSuites() {
+        return engine.getSupportedCipherSuites();
+    }
+
+    @Override
+    public String[] getEnabledCipherSuites() {
+        return engine.getEnabledCipherSuites();
+    }
+
+    @Override
+    public void setEnabledCipherSuites(String[] suites) {
+        engine.setEnabledCipherSuites(suites);
+    }
+
+    @Override
+    public String[] getSupportedProtocols() {
+        return engine.getSupportedProtocols();
+    }
+
+    @Override
+    public String[] getEnabledProtocols() {
+        return engine.getEnabledProtocols();
+    }
+
+    @Override
+    public void setEnabledProtocols(String[] protocols) {
+        engine.setEnabledProtocols(protocols);
+    }
+
+    @Override
+    public SSLSession getSession() {
+        return engine.getSession();
+    }
+
+    @Override
+    public void beginHandshake() throws SSLException {
+        engine.beginHandshake();
+    }
+
+    @Override
+    public SSLEngineResult.HandshakeStatus getHandshakeStatus() {
+        return engine.getHandshakeStatus();
+    }
+
+    @Override
+    public void setUseClientMode(boolean mode) {
+        engine.setUseClientMode(mode);
+    }
+
+    @Override
+    public boolean getUseClientMode() {
+        return engine.getUseClientMode();
+    }
+
+    @Override
+    public void setNeedClientAuth(boolean need) {
+        engine.setNeedClientAuth(need);
+    }
+
+    @Override
+    public boolean getNeedClientAuth() {
+        return engine.getNeedClientAuth();
+    }
+
+    @Override
+    public void setWantClientAuth(boolean want) {
+        engine.setWantClientAuth(want);
+    }
+
+    @Override
+    public boolean getWantClientAuth() {
+        return engine.getWantClientAuth();
+    }
+
+    @Override
+    public void setEnableSessionCreation(boolean enabled) {
+        engine.setEnableSessionCreation(enabled);
+    }
+
+    @Override
+    public boolean getEnableSessionCreation() {
+        return engine.getEnableSessionCreation();
+    }
+}

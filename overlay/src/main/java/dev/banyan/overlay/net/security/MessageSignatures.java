@@ -1,0 +1,158 @@
+package dev.banyan.overlay.net.security;
+
+import dev.banyan.overlay.base.digest.FieldWriter;
+import dev.banyan.overlay.base.text.WarningBackoff;
+import java.time.Instant;
+import java.util.EnumMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Signs what a node sends through relays, verifies what other nodes have signed, and counts what the node rejects. A signature covers the kind of the
+ * message, the cluster, the group and the author, so it is valid nowhere else. Signing and verifying take up to 2 ms. Thread-safe.
+ */
+public final class MessageSignatures {
+    /** What is signed. The names are part of the signatures and of the metrics. */
+    public enum Kind {
+        /** A state value or a label, or its removal. */
+        STATE,
+        /** A query. */
+        QUERY,
+        /** A response to a query. */
+        RESPONSE,
+        /** A member's report on a deployment. */
+        REPORT,
+        /** Messages of a topic. */
+        TOPIC,
+        /** A request to a store of durable topics, or its response. */
+        STORE;
+
+        /** The name in metrics and logs. */
+        public String label() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /** The result of a verification. */
+    public enum Verdict {
+        /** The author has signed it. */
+        VALID("its signature is valid"),
+        /** The signature is malformed, is for other content, or is another node's. */
+        FORGED("its signature is invalid; a member has forged or altered it"),
+        /** The signature matches a certificate that no trusted CA has issued. */
+        UNTRUSTED("it is signed with a certificate from a CA that this node does not trust"),
+        /** The signature matches a certificate that has been revoked. */
+        REVOKED("it is signed with a revoked certificate"),
+        /** The signature matches a certificate that has expired. */
+        EXPIRED("it is signed with an expired certificate; renew that, or check this node's clock");
+
+        private final String reason;
+
+        Verdict(String reason) {
+            this.reason = reason;
+        }
+
+        /** The verdict as the end of a log line. */
+        public String reason() {
+            return reason;
+        }
+    }
+
+    private static final Logger LOG = LoggerFactory.getLogger(MessageSignatures.class);
+    private static final String FORMAT = "banyan message 1";
+
+    private final String cluster;
+    private final Optional<NodeTls> tls;
+    private final Optional<NodeNames> deployers;
+    private final Map<Kind, Long> rejections = new ConcurrentHashMap<>();
+    private final Map<Kind, WarningBackoff> warnings = new EnumMap<>(Kind.class);
+
+    /** @param deployers see {@link #deployers} */
+    public MessageSignatures(String cluster, Optional<NodeTls> tls, Optional<NodeNames> deployers) {
+        this.cluster = cluster;
+        this.tls = tls;
+        this.deployers = deployers;
+    }
+
+    /** Returns the signatures of a node without certificates. */
+    public static MessageSignatures none() {
+        return new MessageSignatures("", Optional.empty(), Optional.empty());
+    }
+
+    /** Whether this node has certificates, without which it can neither sign nor verify. */
+    public boolean canSign() {
+        return tls.isPresent();
+    }
+
+    /** The nodes whose signature authorizes a purge or a query for which no other nodes are listed; empty if these need no signature. */
+    public Optional<NodeNames> deployers() {
+        return deployers;
+    }
+
+    /** The node's credentials and trust. Call only if {@link #canSign}. */
+    public NodeTls tls() {
+        return tls.orElseThrow();
+    }
+
+    /** Signs content of this node, whose name is {@code author}. Call only if {@link #canSign}. */
+    public Proof sign(Kind kind, String group, String author, byte[] content) {
+        return tls().signer().sign(statement(kind, group, author, content));
+    }
+
+    /** Checks that a node has signed content. Its certificate must be valid now. Call only if {@link #canSign}. */
+    public Verdict verify(Kind kind, String group, String author, byte[] content, Proof proof) {
+        return verify(kind, group, author, content, proof, Instant.now());
+    }
+
+    /** As {@link #verify(Kind, String, String, byte[], Proof)}, for a certificate that must not have expired before {@code at}. */
+    public Verdict verify(Kind kind, String group, String author, byte[] content, Proof proof, Instant at) {
+        PeerTrust trust = tls().trust();
+        if (!CertificateNames.of(proof.signer()).contains(author)
+                || !proof.signs(statement(kind, group, author, content))) {
+            return Verdict.FORGED;
+        }
+        if (!trust.isAnchored(proof.chain())) {
+            return Verdict.UNTRUSTED;
+        }
+        if (!trust.covering(proof.signer()).isEmpty()) {
+            return Verdict.REVOKED;
+        }
+        return proof.expiry().isBefore(at) ? Verdict.EXPIRED : Verdict.VALID;
+    }
+
+    private byte[] statement(Kind kind, String group, String author, byte[] content) {
+        return new FieldWriter()
+                .text(FORMAT)
+                .text(kind.label())
+                .text(cluster)
+                .text(group)
+                .text(author)
+                .bytes(content)
+                .toBytes();
+    }
+
+    /**
+     * Counts rejected messages, and logs them at a limited rate.
+     *
+     * @param what such as "a value of web-1"
+     */
+    public void rejected(Kind kind, int count, String what, String reason) {
+        rejections.merge(kind, (long) count, Long::sum);
+        boolean isDue;
+        synchronized (warnings) {
+            isDue = warnings.computeIfAbsent(kind, any -> new WarningBackoff()).takeDue(System.nanoTime());
+        }
+        if (isDue) {
+            LOG.warn("rejected {}: {}", what, reason);
+        }
+    }
+
+    /** The number of messages of a kind that this node has rejected since it started. */
+    public long rejections(Kind kind) {
+        return rejections.getOrDefault(kind, 0L);
+    }
+}

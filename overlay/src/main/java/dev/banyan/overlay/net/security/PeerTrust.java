@@ -1,0 +1,153 @@
+package dev.banyan.overlay.net.security;
+
+import java.security.cert.X509Certificate;
+import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLSession;
+
+/** Decides which certificates and signatures a node accepts, from its trusted CAs and the known revocations. Thread-safe. */
+public final class PeerTrust {
+    /**
+     * Why a peer is not accepted.
+     *
+     * @param revoked false if its CA is no longer trusted
+     */
+    public record Refusal(boolean revoked, String text) {}
+
+    /**
+     * @param hasLostAuthority whether a CA was ever removed; until then, a completed handshake proves that a chain is anchored
+     * @param anchored certificates that are known to lead to one of these CAs
+     */
+    private record Authorities(
+            List<X509Certificate> trusted, boolean hasLostAuthority, BoundedCache<X509Certificate, Boolean> anchored) {}
+
+    private final Map<String, List<Revocation>> revocations = new ConcurrentHashMap<>();
+    private final AtomicLong version = new AtomicLong();
+    private final Set<Runnable> watchers = ConcurrentHashMap.newKeySet();
+    private volatile Authorities authorities;
+    private volatile Runnable listener = () -> {};
+
+    /** Trusts these CAs, and knows no revocation. */
+    public PeerTrust(List<X509Certificate> trusted) {
+        this.authorities = new Authorities(trusted, false, new BoundedCache<>());
+    }
+
+    /** Sets the listener that is called, on any thread, when open connections must be checked again. It must not block. */
+    public void onRestriction(Runnable recheck) {
+        listener = recheck;
+    }
+
+    /** Calls a watcher whenever the listener is called, until a stage completes. It must not block. */
+    public void watch(Runnable watcher, CompletionStage<?> until) {
+        watchers.add(watcher);
+        var unused = until.whenComplete((result, failure) -> watchers.remove(watcher));
+    }
+
+    /** Increases whenever fewer peers are accepted than before. */
+    long version() {
+        return version.get();
+    }
+
+    /** The trusted CAs. */
+    public List<X509Certificate> trusted() {
+        return authorities.trusted();
+    }
+
+    synchronized void trust(List<X509Certificate> next) {
+        boolean lost = !next.containsAll(authorities.trusted());
+        authorities = new Authorities(next, lost || authorities.hasLostAuthority(), new BoundedCache<>());
+        if (lost) {
+            restricted();
+        }
+    }
+
+    /** Adds a revocation whose signature has been verified. */
+    public void revoke(Revocation revocation) {
+        revocations.merge(
+                revocation.name(),
+                List.of(revocation),
+                (known, added) ->
+                        Stream.concat(known.stream(), added.stream()).distinct().toList());
+        restricted();
+    }
+
+    private void restricted() {
+        version.incrementAndGet();
+        listener.run();
+        watchers.forEach(Runnable::run);
+    }
+
+    /** All revocations, oldest first. */
+    public List<Revocation> revocations() {
+        return revocations.values().stream()
+                .flatMap(List::stream)
+                .sorted(Comparator.comparing(Revocation::at))
+                .toList();
+    }
+
+    /** The number of names that have been revoked. */
+    public int revocationCount() {
+        return revocations.size();
+    }
+
+    /** The revocations of a name. */
+    public List<Revocation> revocationsOf(String node) {
+        return revocations.getOrDefault(CertificateNames.normalized(node), List.of());
+    }
+
+    /** The revocations that cover a certificate. */
+    public List<Revocation> covering(X509Certificate certificate) {
+        return revocations.isEmpty()
+                ? List.of()
+                : CertificateNames.of(certificate).stream()
+                        .flatMap(name -> revocationsOf(name).stream())
+                        .filter(revocation -> revocation.covers(certificate))
+                        .toList();
+    }
+
+    /** Checks a peer that has completed a TLS handshake, possibly long ago or by resuming a session. */
+    public Optional<Refusal> refusal(SSLSession session) {
+        List<X509Certificate> chain = Certificates.ofPeer(session);
+        if (chain.isEmpty()) {
+            return Optional.of(new Refusal(false, "the peer has presented no certificate"));
+        }
+        Optional<Refusal> revoked = covering(chain.get(0)).stream()
+                .findFirst()
+                .map(revocation -> new Refusal(
+                        true,
+                        "the certificate of " + revocation.name() + " was revoked at "
+                                + revocation.at().truncatedTo(ChronoUnit.SECONDS)
+                                + (revocation.replaced() ? ", when another machine joined under that name" : "")));
+        if (revoked.isPresent() || !authorities.hasLostAuthority() || isAnchored(chain)) {
+            return revoked;
+        }
+        return Optional.of(new Refusal(
+                false, "the CA of " + CertificateNames.of(chain.get(0)) + " is no longer in banyan.security.trusted"));
+    }
+
+    /** Whether the statement was signed by a certificate of a trusted CA. Checks neither expiry nor revocation. */
+    public boolean verifies(Proof proof, byte[] statement) {
+        return proof.signs(statement) && isAnchored(proof.chain());
+    }
+
+    /** Whether a chain leads to a trusted CA. Checks neither expiry nor revocation. */
+    public boolean isAnchored(List<X509Certificate> chain) {
+        Authorities current = authorities;
+        if (current.anchored().find(chain.get(0)).isPresent()) {
+            return true;
+        }
+        boolean anchored = Certificates.isAnchored(chain, current.trusted());
+        if (anchored) {
+            current.anchored().put(chain.get(0), true);
+        }
+        return anchored;
+    }
+}

@@ -1,0 +1,207 @@
+package dev.banyan.overlay.net.security;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
+import java.security.KeyPair;
+import java.security.PrivateKey;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.security.spec.X509EncodedKeySpec;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+
+/**
+ * Certificates and keys in PEM (RFC 7468), with whatever stands between them: one file may hold both, in any order. Certificates may also
+ * be binary (DER) or in PKCS#7.
+ *
+ * @param file for errors
+ * @param blocks in the order of the file
+ */
+public record PemFile(Path file, List<Block> blocks) {
+    /**
+     * What stands between BEGIN and END.
+     *
+     * @param label such as CERTIFICATE
+     * @param body lines of Base64, perhaps below headers
+     */
+    record Block(String label, String body) {
+        boolean isCertificate() {
+            return CERTIFICATES.contains(label);
+        }
+
+        boolean isKey() {
+            return label.endsWith("PRIVATE KEY");
+        }
+
+        byte[] bytes() {
+            return Base64.getDecoder().decode(body.replaceAll("\\s", ""));
+        }
+    }
+
+    /** Many times all authorities that a system trusts. */
+    private static final int BYTES_MAX = 16 << 20;
+
+    private static final Pattern BLOCK =
+            Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----(.*?)-----END \\1-----", Pattern.DOTALL);
+    /** Of ASN.1; with it begin DER and PKCS#12. */
+    private static final char SEQUENCE = 0x30;
+    /** Label of the only block of a binary file. */
+    private static final String BINARY = "binary data";
+
+    private static final Set<String> CERTIFICATES = Set.of("CERTIFICATE", "X509 CERTIFICATE", "PKCS7", BINARY);
+
+    /**
+     * Reads a PEM file.
+     *
+     * @throws IOException if the file cannot be read, or has nothing in PEM; the reason says what to do
+     */
+    public static PemFile read(Path file) throws IOException {
+        byte[] bytes;
+        try (InputStream in = Files.newInputStream(file)) {
+            bytes = in.readNBytes(BYTES_MAX);
+        }
+        // PEM is ASCII, whatever code the remarks around it are in; in UTF-16 every other byte is 0.
+        String text = new String(bytes, StandardCharsets.ISO_8859_1).replace("\0", "");
+        if (text.isEmpty()) {
+            throw new IOException("the file is empty or contains only zeros; restore it, or obtain a new one");
+        }
+        List<Block> blocks = new ArrayList<>();
+        Matcher matcher = BLOCK.matcher(text);
+        while (matcher.find()) {
+            blocks.add(new Block(matcher.group(1), matcher.group(2)));
+        }
+        if (blocks.isEmpty()) {
+            if (bytes.length == 0 || bytes[0] != SEQUENCE) {
+                throw new IOException("no complete '-----BEGIN ...-----' block found");
+            }
+            blocks.add(new Block(BINARY, Base64.getEncoder().encodeToString(bytes)));
+        }
+        return new PemFile(file, List.copyOf(blocks));
+    }
+
+    /** Reads the certificates in a file, of which there must be at least one. The message of a failure names the file. */
+    public static List<X509Certificate> readCertificates(Path file) throws IOException {
+        try {
+            List<X509Certificate> found = read(file).certificates();
+            if (found.isEmpty()) {
+                throw new IOException("it contains no certificate");
+            }
+            return found;
+        } catch (IOException e) {
+            throw new IOException("cannot use " + file + ": " + SecretFiles.reason(e), e);
+        }
+    }
+
+    /** All certificates, perhaps none. */
+    public List<X509Certificate> certificates() throws IOException {
+        List<X509Certificate> certificates = new ArrayList<>();
+        for (Block block : blocks) {
+            if (!block.isCertificate()) {
+                continue;
+            }
+            try {
+                for (Certificate certificate : CertificateFactory.getInstance("X.509")
+                        .generateCertificates(new ByteArrayInputStream(block.bytes()))) {
+                    certificates.add((X509Certificate) certificate);
+                }
+            } catch (CertificateException | IllegalArgumentException e) {
+                throw new IOException(
+                        block.label().equals(BINARY)
+                                ? binary()
+                                : "certificate " + (certificates.size() + 1) + " cannot be read: " + NodeTls.reason(e),
+                        e);
+            }
+        }
+        return certificates;
+    }
+
+    /**
+     * Returns the private key in the file.
+     *
+     * @throws IOException if there is no key that can be read without a password; the reason says what to do
+     */
+    public PrivateKey key() throws IOException {
+        Block block = blocks.stream()
+                .filter(Block::isKey)
+                .findFirst()
+                .orElseThrow(() -> new IOException(
+                        blocks.get(0).label().equals(BINARY)
+                                ? binary()
+                                : "no private key found, only " + blocks.get(0).label()));
+        if (block.label().startsWith("ENCRYPTED") || block.body().contains("ENCRYPTED")) {
+            throw new IOException("the key is encrypted; write an unencrypted copy that only this user can read with:"
+                    + " (umask 077; openssl pkey -in " + file + " -out " + file + ".plain)");
+        }
+        if (block.label().startsWith("OPENSSH")) {
+            throw new IOException("the key is in OpenSSH format; convert a copy of an RSA or ECDSA key with: ssh-keygen"
+                    + " -p -N '' -m PKCS8 -f " + file + ".copy");
+        }
+        try {
+            return PrivateKeyForm.read(block.label(), block.bytes());
+        } catch (GeneralSecurityException | IllegalArgumentException e) {
+            throw new IOException(
+                    "the " + block.label() + " cannot be read: " + NodeTls.reason(e)
+                            + "; check it with: openssl pkey -noout -in " + file,
+                    e);
+        }
+    }
+
+    /** Returns the private key and the public key that {@link SecretFiles} has written; the private key is of type EC. */
+    public KeyPair keyPair() throws IOException {
+        Block block = blocks.stream()
+                .filter(one -> one.label().equals("PUBLIC KEY"))
+                .findFirst()
+                .orElseThrow(() -> new IOException("no public key found"));
+        try {
+            return new KeyPair(
+                    KeyFactory.getInstance("EC").generatePublic(new X509EncodedKeySpec(block.bytes())), key());
+        } catch (GeneralSecurityException | IllegalArgumentException e) {
+            throw new IOException("the public key cannot be read: " + NodeTls.reason(e), e);
+        }
+    }
+
+    /**
+     * Splits the file before each private key. While a renewal replaces the key, the file has the old and the new one.
+     *
+     * @return first the part with the key of one of the certificates, or else the first part; then all later parts
+     */
+    public List<PemFile> keysFrom(List<X509Certificate> certificates) throws IOException {
+        List<PemFile> parts = IntStream.range(0, blocks.size())
+                .filter(index -> blocks.get(index).isKey())
+                .mapToObj(index -> new PemFile(file, blocks.subList(index, blocks.size())))
+                .toList();
+        if (parts.size() < 2) {
+            return List.of(this);
+        }
+        for (int index = 0; index < parts.size(); index++) {
+            if (CertificateChain.of(parts.get(index).key(), certificates).isPresent()) {
+                return parts.subList(index, parts.size());
+            }
+        }
+        return parts;
+    }
+
+    /** Whether the file contains a private key. */
+    public boolean hasKey() {
+        return blocks.stream().anyMatch(Block::isKey);
+    }
+
+    private String binary() {
+        return "the file is binary; convert PKCS#12 with: (umask 077; openssl pkcs12 -nodes -in " + file + " -out "
+                + file + ".pem), or a DER key with: (umask 077; openssl pkey -inform DER -in " + file + " -out " + file
+                + ".pem)";
+    }
+}

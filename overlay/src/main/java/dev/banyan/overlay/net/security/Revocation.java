@@ -1,0 +1,63 @@
+package dev.banyan.overlay.net.security;
+
+import dev.banyan.overlay.base.digest.FieldReader;
+import dev.banyan.overlay.base.digest.FieldWriter;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.List;
+
+/**
+ * Invalidates the certificates that a node has had so far.
+ *
+ * @param name the node, {@linkplain CertificateNames#normalized normalized}
+ * @param at when it was revoked; informational
+ * @param cutoff covers the name's certificates whose validity starts at or before this time
+ * @param keys IDs of keys whose certificates are covered whenever they were issued
+ * @param keptRecords digests of the node's durable records that remain valid
+ * @param replaced whether a new machine has taken over the name
+ */
+public record Revocation(
+        String name, Instant at, Instant cutoff, List<String> keys, List<String> keptRecords, boolean replaced) {
+    private static final int LIST_MAX = 128;
+
+    public Revocation {
+        name = CertificateNames.normalized(name);
+        keys = List.copyOf(keys);
+        keptRecords = List.copyOf(keptRecords);
+    }
+
+    /** Parses the result of {@link #encode}, or throws {@link IllegalArgumentException}. */
+    public static Revocation decode(byte[] bytes) {
+        FieldReader in = new FieldReader(bytes);
+        return new Revocation(
+                in.text(),
+                Instant.ofEpochMilli(in.number()),
+                Instant.ofEpochMilli(in.number()),
+                in.texts(LIST_MAX),
+                in.texts(LIST_MAX),
+                in.flag());
+    }
+
+    public byte[] encode() {
+        return new FieldWriter()
+                .text(name)
+                .number(at.toEpochMilli())
+                .number(cutoff.toEpochMilli())
+                .texts(keys)
+                .texts(keptRecords)
+                .flag(replaced)
+                .toBytes();
+    }
+
+    /** Whether this covers a certificate that contains its name. */
+    boolean covers(X509Certificate certificate) {
+        return covers(
+                Certificates.keyId(certificate.getPublicKey()),
+                certificate.getNotBefore().toInstant());
+    }
+
+    /** Whether this covers a certificate for its name with that key and start of validity. */
+    public boolean covers(String keyId, Instant validFrom) {
+        return !validFrom.isAfter(cutoff) || keys.contains(keyId);
+    }
+}

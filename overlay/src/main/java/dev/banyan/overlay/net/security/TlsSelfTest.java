@@ -1,0 +1,88 @@
+package dev.banyan.overlay.net.security;
+
+import dev.banyan.tree.config.Section;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.ssl.SslHandler;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** A handshake of a node with itself, in memory: what fails in it would fail with every other node. */
+final class TlsSelfTest {
+    /** Flights of a handshake, with room for certificates that take several. */
+    private static final int TURNS_MAX = 100;
+
+    private TlsSelfTest() {}
+
+    static void of(Section security, SecuritySettings.Files files, TlsContexts tls, String node) {
+        SslHandler dialling = tls.dial(ByteBufAllocator.DEFAULT);
+        Throwable failure = failure(tls.accept(ByteBufAllocator.DEFAULT), dialling);
+        if (failure != null) {
+            throw security.unavailable(
+                    "certificate",
+                    "would be rejected by other nodes: " + NodeTls.reason(failure) + "; '" + files.certificate()
+                            + "' must be currently valid, match the key '" + files.key()
+                            + "', allow server and client authentication, and be issued by a CA in '" + files.trusted()
+                            + "'");
+        }
+        Set<String> names = CertificateNames.ofPeer(dialling.engine().getSession());
+        if (!names.contains(node)) {
+            throw security.bad(
+                    "certificate",
+                    "must name this node, '" + node + "', but '" + files.certificate() + "' names " + names + "; "
+                            + qualified(names, node)
+                                    .map(name -> "set banyan.name = \"" + name + "\", or ")
+                                    .orElse("") + "issue a certificate with the subject alternative name DNS:" + node);
+        }
+    }
+
+    /** Such a name does not prove the short one: web-1.test.example.com could pose as web-1.example.com. */
+    private static Optional<String> qualified(Set<String> names, String node) {
+        return names.stream()
+                .filter(name -> name.regionMatches(true, 0, node + ".", 0, node.length() + 1))
+                .findFirst();
+    }
+
+    /** Why two ends do not come together; null if they do. */
+    static @Nullable Throwable failure(SslHandler accepting, SslHandler dialling) {
+        EmbeddedChannel server = new EmbeddedChannel(accepting);
+        EmbeddedChannel client = new EmbeddedChannel(dialling);
+        try {
+            return play(server, client, accepting, dialling);
+        } finally {
+            server.finishAndReleaseAll();
+            client.finishAndReleaseAll();
+        }
+    }
+
+    private static @Nullable Throwable play(
+            EmbeddedChannel server, EmbeddedChannel client, SslHandler accepting, SslHandler dialling) {
+        try {
+            for (int turn = 0; turn < TURNS_MAX; turn++) {
+                boolean sent = pass(client, server);
+                boolean answered = pass(server, client);
+                boolean moved = sent || answered;
+                if (!moved
+                        && accepting.handshakeFuture().isDone()
+                        && dialling.handshakeFuture().isDone()) {
+                    break;
+                }
+            }
+        } catch (RuntimeException e) {
+            return e;
+        }
+        Throwable failure = accepting.handshakeFuture().cause();
+        return failure == null ? dialling.handshakeFuture().cause() : failure;
+    }
+
+    private static boolean pass(EmbeddedChannel from, EmbeddedChannel to) {
+        from.runPendingTasks();
+        boolean moved = false;
+        for (Object bytes = from.readOutbound(); bytes != null; bytes = from.readOutbound()) {
+            to.writeInbound(bytes);
+            moved = true;
+        }
+        return moved;
+    }
+}

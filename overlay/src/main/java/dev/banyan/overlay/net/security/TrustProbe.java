@@ -1,0 +1,51 @@
+package dev.banyan.overlay.net.security;
+
+import java.io.IOException;
+import java.net.Socket;
+import java.net.SocketException;
+import java.security.cert.CertificateException;
+import java.util.Optional;
+import java.util.function.Function;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSocket;
+
+/** Finds out which of two nodes rejects the certificate of the other. */
+final class TrustProbe {
+    private static final String REJECTED =
+            "it rejects this node's certificate, whose CA must be in banyan.security.trusted there; it must not be revoked or restricted to the edge role";
+
+    private TrustProbe() {}
+
+    static Optional<String> distrust(
+            SSLContext own, Socket connected, Function<Throwable, Optional<String>> foreignAuthority) {
+        boolean trusted = false;
+        try (connected;
+                SSLSocket socket =
+                        (SSLSocket) own.getSocketFactory().createSocket(connected, null, connected.getPort(), true)) {
+            socket.startHandshake();
+            trusted = true;
+            // In TLS 1.3 the server checks the client's certificate after the client has finished.
+            // Artery sends no data, so the read times out if the certificate is accepted.
+            return socket.getInputStream().read() < 0 ? Optional.of(REJECTED) : Optional.empty();
+        } catch (SSLException e) {
+            if (trusted) {
+                return Optional.of(REJECTED);
+            }
+            Optional<String> foreign = foreignAuthority.apply(e);
+            if (foreign.isPresent()) {
+                return foreign;
+            }
+            return e.getCause() instanceof CertificateException
+                    ? Optional.of(
+                            "its certificate has expired or was issued by a CA that is not in banyan.security.trusted here ("
+                                    + NodeTls.reason(e) + ")")
+                    : Optional.empty();
+        } catch (SocketException e) {
+            // A certificate that is valid but not accepted makes the server reset the connection.
+            return trusted ? Optional.of(REJECTED) : Optional.empty();
+        } catch (IOException e) {
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,62 @@
+package dev.banyan.overlay.net.security;
+
+import dev.banyan.overlay.base.platform.Libc;
+import dev.banyan.tree.config.Section;
+import io.netty.handler.ssl.OpenSsl;
+import io.netty.handler.ssl.SslProvider;
+
+/**
+ * TLS by one set of credentials, which has passed a handshake with itself.
+ *
+ * @param provider whose implementation links use
+ * @param links what links are made of
+ * @param credentials the contents of the files
+ * @param ends when the node's certificate and its authority end
+ * @param marks of their files before they were read
+ */
+record VerifiedTls(
+        SslProvider provider, TlsContexts links, Credentials credentials, NodeTls.Ends ends, FileStamps marks) {
+    /**
+     * Reads the credentials and tries them out with themselves: those that others would refuse are refused here. That also saves the first
+     * handshake the second that a fresh JVM takes for one.
+     *
+     * @param node whom the certificate must name
+     * @throws com.typesafe.config.ConfigException if they cannot be used
+     */
+    static VerifiedTls of(Section security, SecuritySettings settings, SecuritySettings.Files files, String node) {
+        FileStamps marks = FileStamps.of(files);
+        Credentials credentials = Credentials.read(security, files);
+        SslProvider provider = provider(security, settings.library(), credentials, Libc.isMusl());
+        TlsContexts links = credentials.contexts(provider);
+        try {
+            TlsSelfTest.of(security, files, links, node);
+            return new VerifiedTls(provider, links, credentials, credentials.ends(), marks);
+        } catch (RuntimeException e) {
+            links.release();
+            throw e;
+        }
+    }
+
+    static SslProvider provider(
+            Section security, SecuritySettings.Library library, Credentials credentials, boolean onMusl) {
+        // BoringSSL is built for glibc. On musl, the attempt to load it can crash the JVM.
+        if (library == SecuritySettings.Library.AUTO && onMusl) {
+            return SslProvider.JDK;
+        }
+        if (library == SecuritySettings.Library.OPENSSL) {
+            if (!OpenSsl.isAvailable()) {
+                throw security.bad(
+                        "tls-library",
+                        "is openssl, which cannot be loaded on this machine: " + OpenSsl.unavailabilityCause()
+                                + "; set it to auto or jdk, or add io.netty:netty-tcnative-boringssl-static");
+            }
+            if (!credentials.suitOpenSsl()) {
+                throw security.bad(
+                        "tls-library", "is openssl, which does not support Ed25519 keys; set it to auto or jdk");
+            }
+        }
+        return library != SecuritySettings.Library.JDK && OpenSsl.isAvailable() && credentials.suitOpenSsl()
+                ? SslProvider.OPENSSL_REFCNT
+                : SslProvider.JDK;
+    }
+}

@@ -1,0 +1,217 @@
+package dev.banyan.overlay.node.member;
+
+import dev.banyan.overlay.engine.bulk.TransferSample;
+import dev.banyan.overlay.engine.bulk.TransferSample.Peer;
+import dev.banyan.overlay.group.status.Bottleneck;
+import dev.banyan.overlay.group.status.Bottleneck.Cause;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * Infers the {@link Bottleneck} of one recipient from samples. It follows the data upstream from the recipient to the first place where it waits,
+ * and needs no knowledge of the plan. Pure; not thread-safe.
+ */
+final class BottleneckSearch {
+    /** The peers of one node that are sampled. */
+    static final int SUPPLIERS_MAX = 16;
+
+    /** A supplier is ahead if its lead exceeds this many chunks plus {@link #LEAD_SECONDS} of reception. */
+    private static final int LEAD_CHUNKS = 8;
+
+    /** Covers the time between two rounds of samples. */
+    private static final int LEAD_SECONDS = 3;
+
+    /** Rates within this factor of each other count as equal. */
+    private static final double SIMILAR = 1.5;
+
+    private final String member;
+    private final String source;
+    private final Map<String, TransferSample> samples;
+    private final Set<String> visited = new TreeSet<>();
+    private final Set<String> wanted = new TreeSet<>();
+
+    /**
+     * The result so far.
+     *
+     * @param wanted the nodes to sample next; if there are any, the cause is unknown
+     */
+    record Result(Bottleneck bottleneck, List<String> wanted) {}
+
+    /** A node, and its view of the link to the node under examination. */
+    private record Supply(String name, TransferSample sample, Peer link) {
+        /** If so, neither its uplink nor a limit explains the rate, because links share those equally. */
+        boolean servesOthersFaster() {
+            return sample.peers().stream()
+                    .anyMatch(other ->
+                            other.sentBytesPerSecond() > 2 * (link.sentBytesPerSecond() + sample.chunkBytes()));
+        }
+    }
+
+    private BottleneckSearch(String member, String source, Map<String, TransferSample> samples) {
+        this.member = member;
+        this.source = source;
+        this.samples = samples;
+    }
+
+    /** @param samples by node; {@link TransferSample#NONE} for one that was asked in vain */
+    static Result of(String member, String source, Map<String, TransferSample> samples) {
+        BottleneckSearch search = new BottleneckSearch(member, source, samples);
+        Bottleneck found = search.lacks(Stream.of(member, source)) ? search.unknown() : search.examine(member);
+        return new Result(search.orCopiesCap(found), List.copyOf(search.wanted));
+    }
+
+    /** Without its cap, the source would make up for the full uplink of a relay. */
+    private Bottleneck orCopiesCap(Bottleneck found) {
+        boolean isCapped = found.cause() == Cause.UPLINK
+                && !found.node().equals(source)
+                && sample(source).waitsFor().equals(TransferSample.COPIES_CAP);
+        return isCapped ? limit(source, TransferSample.COPIES_CAP) : found;
+    }
+
+    private boolean lacks(Stream<String> nodes) {
+        nodes.filter(node -> !samples.containsKey(node)).forEach(wanted::add);
+        return !wanted.isEmpty();
+    }
+
+    private TransferSample sample(String node) {
+        return samples.getOrDefault(node, TransferSample.NONE);
+    }
+
+    private Bottleneck examine(String node) {
+        TransferSample own = sample(node);
+        if (own.equals(TransferSample.NONE)) {
+            return at(Cause.UNKNOWN, node);
+        }
+        if (node.equals(source) || !visited.add(node)) {
+            return overload(node).orElseGet(this::unknown);
+        }
+        if (!own.receiveLimit().isEmpty()) {
+            return limit(node, own.receiveLimit());
+        }
+        if (received(own) == 0 && sample(source).equals(TransferSample.NONE)) {
+            return overload(node).orElseGet(() -> at(Cause.UNKNOWN, source));
+        }
+        return atSource(own).or(() -> overload(node)).orElseGet(() -> amongSuppliers(node, own));
+    }
+
+    private Optional<Bottleneck> overload(String node) {
+        return switch (sample(node).waitsFor()) {
+            case TransferSample.CPU -> Optional.of(at(Cause.CPU, node));
+            case TransferSample.DISK -> Optional.of(at(Cause.DISK, node));
+            default -> Optional.empty();
+        };
+    }
+
+    /** A node that receives as fast as the source sends is held back by the source, however many relays are in between. */
+    private Optional<Bottleneck> atSource(TransferSample own) {
+        TransferSample origin = sample(source);
+        if (origin.waitsFor().equals(TransferSample.INPUT) && !isAhead(origin, own) && backlogs(origin) == 0) {
+            return Optional.of(at(Cause.INPUT, source));
+        }
+        long sent = origin.sentBytesPerSecond();
+        if (sent == 0 || sent > SIMILAR * received(own) || received(own) > SIMILAR * sent) {
+            return Optional.empty();
+        }
+        return origin.peers().stream()
+                .filter(peer -> !peer.sendLimit().isEmpty())
+                .findFirst()
+                .map(peer -> limit(source, peer.sendLimit()))
+                .or(() -> isUplinkFull(origin) ? Optional.of(at(Cause.UPLINK, source)) : overload(source));
+    }
+
+    private Bottleneck amongSuppliers(String node, TransferSample own) {
+        List<Peer> peers = own.peers().stream().limit(SUPPLIERS_MAX).toList();
+        if (peers.isEmpty() || lacks(peers.stream().map(Peer::name))) {
+            return unknown();
+        }
+        List<Supply> delayed = new ArrayList<>();
+        for (Peer peer : peers) {
+            TransferSample theirs = sample(peer.name());
+            // A few requested chunks fit into the network's buffers, and leave no backlog. The source is always ahead.
+            boolean hasMore = peer.receivedBytesPerSecond() > 0
+                    && isAhead(theirs, own)
+                    && (!peer.name().equals(source) || peer.receivedBytesPerSecond() == received(own));
+            theirs.peers().stream()
+                    .filter(link -> link.name().equals(node) && (link.backlogged() || hasMore))
+                    .findFirst()
+                    .ifPresent(link -> delayed.add(new Supply(peer.name(), theirs, link)));
+        }
+        String largest = peers.get(0).name();
+        if (received(own) > 0 && (delayed.isEmpty() || sample(largest).equals(TransferSample.NONE))) {
+            return examine(largest);
+        }
+        return delayed.isEmpty() ? unknown() : explain(node, own, delayed);
+    }
+
+    /** @param delayed the suppliers that have more for the node than they deliver, the largest first */
+    private Bottleneck explain(String node, TransferSample own, List<Supply> delayed) {
+        List<Bottleneck> causes = new ArrayList<>();
+        int withSpareCapacity = 0;
+        for (Supply supply : delayed) {
+            Optional<Bottleneck> cause = atSupplier(supply);
+            cause.ifPresent(causes::add);
+            if (cause.isEmpty() && supply.sample().peakSentBytesPerSecond() > 2 * (received(own) + own.chunkBytes())) {
+                withSpareCapacity++;
+            }
+        }
+        if (withSpareCapacity > 1) {
+            return at(Cause.DOWNLINK, node);
+        }
+        return causes.isEmpty()
+                ? new Bottleneck(member, Cause.LINK, delayed.get(0).name(), node, "")
+                : causes.get(0);
+    }
+
+    private Optional<Bottleneck> atSupplier(Supply supply) {
+        if (supply.servesOthersFaster()) {
+            return Optional.empty();
+        }
+        if (!supply.link().sendLimit().isEmpty()) {
+            return Optional.of(limit(supply.name(), supply.link().sendLimit()));
+        }
+        if (isUplinkFull(supply.sample())) {
+            return Optional.of(at(Cause.UPLINK, supply.name()));
+        }
+        return supply.link().backlogged() ? Optional.empty() : overload(supply.name());
+    }
+
+    /** Whether most of its busy links, and at least two, are backlogged near its best rate. Far below it, only slow peers may be left. */
+    private static boolean isUplinkFull(TransferSample sample) {
+        long busy = sample.peers().stream()
+                .filter(peer -> peer.backlogged() || peer.sentBytesPerSecond() > 0)
+                .count();
+        return backlogs(sample) > Math.max(1, busy / 2)
+                && sample.peers().stream().allMatch(peer -> peer.sendLimit().isEmpty())
+                && 2 * (sample.sentBytesPerSecond() + sample.chunkBytes()) >= sample.peakSentBytesPerSecond();
+    }
+
+    private static long backlogs(TransferSample sample) {
+        return sample.peers().stream().filter(Peer::backlogged).count();
+    }
+
+    private static boolean isAhead(TransferSample supplier, TransferSample own) {
+        return supplier.heldBytes() - own.heldBytes()
+                > (long) LEAD_CHUNKS * own.chunkBytes() + LEAD_SECONDS * received(own);
+    }
+
+    private static long received(TransferSample sample) {
+        return sample.peers().stream().mapToLong(Peer::receivedBytesPerSecond).sum();
+    }
+
+    private Bottleneck limit(String node, String name) {
+        return new Bottleneck(member, Cause.LIMIT, node, "", name);
+    }
+
+    private Bottleneck at(Cause cause, String node) {
+        return new Bottleneck(member, cause, node, "", "");
+    }
+
+    private Bottleneck unknown() {
+        return at(Cause.UNKNOWN, "");
+    }
+}

@@ -1,0 +1,14 @@
+package dev.banyan.overlay.node.member;
+
+import dev.banyan.overlay.group.GroupSession;
+import dev.banyan.overlay.net.route.Destination;
+import dev.banyan.overlay.net.route.PacketSender;
+import java.util.function.Supplier;
+
+/** Sends packets through a group's current session, for durable topics, which outlive sessions. Any thread. */
+record CurrentPackets(Supplier<GroupSession<?>> current, int payloadBytesMax) implements PacketSender {
+    @Override
+    public void send(Destination to, byte[] payload, boolean bulk) {
+        current.get().send(to, payload, bulk);
+    }
+}

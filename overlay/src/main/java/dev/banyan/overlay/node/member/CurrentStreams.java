@@ -1,0 +1,37 @@
+package dev.banyan.overlay.node.member;
+
+import dev.banyan.overlay.engine.live.IncomingStreams;
+import dev.banyan.overlay.engine.live.LiveStreams;
+import dev.banyan.overlay.engine.live.OutgoingStream;
+import dev.banyan.overlay.engine.live.PublisherListener;
+import dev.banyan.overlay.engine.live.SubscriberListener;
+import dev.banyan.overlay.engine.live.core.LiveUse;
+import dev.banyan.overlay.engine.live.core.SlowPolicy;
+import dev.banyan.overlay.engine.live.core.StartAt;
+import dev.banyan.overlay.engine.live.core.TopicUse;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/** The message streams of a group's current session, for topics, which outlive sessions. Any thread. */
+record CurrentStreams(Supplier<LiveStreams> current) implements LiveStreams {
+    @Override
+    public OutgoingStream publish(String topic, PublisherListener listener) {
+        return current.get().publish(topic, listener);
+    }
+
+    @Override
+    public IncomingStreams subscribe(String topic, StartAt start, SlowPolicy policy, SubscriberListener listener) {
+        return current.get().subscribe(topic, start, policy, listener);
+    }
+
+    @Override
+    public CompletionStage<LiveUse> use() {
+        return current.get().use();
+    }
+
+    @Override
+    public CompletionStage<List<TopicUse>> topics() {
+        return current.get().topics();
+    }
+}

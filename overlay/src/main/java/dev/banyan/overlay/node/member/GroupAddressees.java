@@ -1,0 +1,64 @@
+package dev.banyan.overlay.node.member;
+
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.topic.RecipientResolver;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+
+/**
+ * Resolves the recipients of queries and messages. Any thread.
+ *
+ * @param self the name of this member
+ * @param members the names of all known members
+ * @param lost selects among the members that have failed
+ */
+record GroupAddressees(
+        String self,
+        MemberLabels labels,
+        Supplier<Collection<String>> members,
+        Supplier<Contact> contacts,
+        UnaryOperator<List<String>> lost)
+        implements RecipientResolver {
+    @Override
+    public List<String> named(List<String> namesAndLabels) {
+        if (namesAndLabels.isEmpty()) {
+            return List.of();
+        }
+        Set<String> known = new HashSet<>(members.get());
+        for (String name : namesAndLabels) {
+            if (name.indexOf('=') < 0 && !known.contains(name)) {
+                throw new OverlayException("no member is named " + name
+                        + "; 'banyan member list' lists the members, and 'banyan tree' also the unreachable ones");
+            }
+        }
+        return labels.named(namesAndLabels);
+    }
+
+    @Override
+    public List<String> failed(List<String> namesAndLabels) {
+        List<String> failed = lost.apply(namesAndLabels);
+        if (failed.isEmpty()) {
+            return failed;
+        }
+        // The list lags behind a member that has returned.
+        Set<String> live = labels.known().keySet();
+        Collection<String> present = members.get();
+        return failed.stream()
+                .filter(name -> !live.contains(name) || !present.contains(name))
+                .toList();
+    }
+
+    @Override
+    public boolean isThisMember(String nameOrLabel) {
+        return self.equals(nameOrLabel) || labels.isOwn(nameOrLabel);
+    }
+
+    @Override
+    public Contact contact() {
+        return contacts.get();
+    }
+}

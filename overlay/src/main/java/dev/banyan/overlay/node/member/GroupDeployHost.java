@@ -1,0 +1,88 @@
+package dev.banyan.overlay.node.member;
+
+import dev.banyan.overlay.deploy.DeployHost;
+import dev.banyan.overlay.engine.bulk.transfer.SavedBytes;
+import dev.banyan.overlay.files.release.ReleaseSender;
+import dev.banyan.overlay.group.GroupContext;
+import dev.banyan.tree.protocol.NodeId;
+import java.nio.channels.FileChannel;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+
+/** Gives deployments access to the current session of a group. Any thread. */
+record GroupDeployHost(MemberFeatures member) implements DeployHost {
+    @Override
+    public String group() {
+        return member.name;
+    }
+
+    @Override
+    public NodeId self() {
+        return member.context().host().self();
+    }
+
+    @Override
+    public long nowNanos() {
+        return member.context().host().nanoClock().getAsLong();
+    }
+
+    @Override
+    public long rootSinceNanos() {
+        return member.lifecycle.rootSinceNanos();
+    }
+
+    @Override
+    public Map<String, String> labels() {
+        return member.labels.own();
+    }
+
+    @Override
+    public Map<String, String> labelsOf(String other) {
+        return member.labels.of(other);
+    }
+
+    @Override
+    public Set<String> members() {
+        return member.members.names();
+    }
+
+    @Override
+    public List<String> unreachable() {
+        return member.unreachable.names();
+    }
+
+    @Override
+    public List<String> vanished() {
+        return member.members.vanished().stream().map(NodeId::name).toList();
+    }
+
+    @Override
+    public Map<String, String> sites() {
+        return member.sites.live();
+    }
+
+    @Override
+    public CompletionStage<Optional<String>> root() {
+        GroupContext session = member.context();
+        return session.ask(answer -> answer.complete(
+                session.core().attachment().root().map(root -> root.id().name())));
+    }
+
+    @Override
+    public ReleaseSender sender() {
+        return member.sender();
+    }
+
+    @Override
+    public FileChannel temporaryFile(String name) {
+        return member.sender().spoolFile(name);
+    }
+
+    @Override
+    public Optional<SavedBytes> saved(String transferName) {
+        return member.history.get().lastSaved(transferName);
+    }
+}

@@ -1,0 +1,133 @@
+package dev.banyan.overlay.node.member;
+
+import dev.banyan.overlay.base.threads.Lazy;
+import dev.banyan.overlay.engine.bulk.coordinator.CoordinatorEffect;
+import dev.banyan.overlay.engine.bulk.coordinator.TransferMessage;
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.engine.bulk.transfer.TransferId;
+import dev.banyan.overlay.group.TransferFeature;
+import dev.banyan.overlay.net.link.OfferedLink;
+import dev.banyan.tree.protocol.NodeId;
+
+/** Starts the transfers of a session when its group first has work for them. On the group's event loop. */
+final class LazyTransfers implements TransferFeature {
+    private final Lazy<SessionTransfers> session;
+    private volatile boolean knowsOffers;
+
+    LazyTransfers(Lazy<SessionTransfers> session) {
+        this.session = session;
+        session.whenStarted(started -> started.transfers().offersKnown(knowsOffers));
+    }
+
+    private TransferFeature transfers() {
+        return session.get().transfers();
+    }
+
+    private boolean hasStarted() {
+        return session.ifStarted().isPresent();
+    }
+
+    @Override
+    public void offersKnown(boolean known) {
+        knowsOffers = known;
+        if (hasStarted()) {
+            transfers().offersKnown(known);
+        }
+    }
+
+    @Override
+    public TransferMessage traced(TransferMessage message) {
+        return hasStarted() ? transfers().traced(message) : message;
+    }
+
+    @Override
+    public void close(String peerReason, String localReason, boolean keepPartial, Runnable done) {
+        if (hasStarted()) {
+            transfers().close(peerReason, localReason, keepPartial, done);
+        } else {
+            // Runners start only on this event loop, so there is none to wait for.
+            session.whenStarted(late -> late.transfers().close(peerReason, localReason, keepPartial, () -> {}));
+            done.run();
+        }
+    }
+
+    @Override
+    public void offered(OfferedLink offered, String transferId) {
+        transfers().offered(offered, transferId);
+    }
+
+    @Override
+    public void announced(TransferHeader header) {
+        transfers().announced(header);
+    }
+
+    @Override
+    public void openBulkLink(TransferId id, NodeId peer, String dataAddress) {
+        transfers().openBulkLink(id, peer, dataAddress);
+    }
+
+    @Override
+    public void start(CoordinatorEffect.Start effect) {
+        transfers().start(effect);
+    }
+
+    @Override
+    public void refused(CoordinatorEffect.Refused effect) {
+        transfers().refused(effect);
+    }
+
+    @Override
+    public void closeBulkLinks(CoordinatorEffect.CloseBulkLinks effect) {
+        transfers().closeBulkLinks(effect);
+    }
+
+    @Override
+    public void makePlan(CoordinatorEffect.MakePlan effect) {
+        transfers().makePlan(effect);
+    }
+
+    @Override
+    public void planned(CoordinatorEffect.Planned effect) {
+        transfers().planned(effect);
+    }
+
+    @Override
+    public void limited(CoordinatorEffect.Limited effect) {
+        transfers().limited(effect);
+    }
+
+    @Override
+    public void crossSiteLimited(CoordinatorEffect.CrossSiteLimited effect) {
+        transfers().crossSiteLimited(effect);
+    }
+
+    @Override
+    public void slotGranted(CoordinatorEffect.SlotGranted effect) {
+        transfers().slotGranted(effect);
+    }
+
+    @Override
+    public void signed(CoordinatorEffect.Signed effect) {
+        transfers().signed(effect);
+    }
+
+    @Override
+    public void end(CoordinatorEffect.End effect) {
+        transfers().end(effect);
+    }
+
+    @Override
+    public void resultsChanged(CoordinatorEffect.ResultsChanged effect) {
+        transfers().resultsChanged(effect);
+    }
+
+    @Override
+    public void fetchOrigin(CoordinatorEffect.FetchOrigin effect) {
+        transfers().fetchOrigin(effect);
+    }
+
+    @Override
+    public void lookInStore(CoordinatorEffect.LookInStore effect) {
+        transfers().lookInStore(effect);
+    }
+}

@@ -1,0 +1,100 @@
+package dev.banyan.overlay.node.member;
+
+import dev.banyan.overlay.ClusterView;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** Remembers the members of a group that became unreachable without leaving, also after the cluster has removed them. Any thread. */
+final class LostMembers {
+    private static final Duration KEEP = Duration.ofHours(24);
+    private static final int KEPT_MAX = 1000;
+    private static final Set<String> LEAVING = Set.of("Leaving", "Exiting");
+
+    /** Cluster members that have been in the group: the group can drop a failed member before the cluster does. */
+    private final Set<String> inGroup = new HashSet<>();
+    /** By name; oldest first. */
+    private final Map<String, LostMember> lost = new LinkedHashMap<>();
+
+    private final Function<String, Optional<Map<String, String>>> labels;
+
+    /**
+     * @param restored the members that were lost before this node started
+     * @param labels returns the labels of a member, which the group retains for a short time after its failure
+     */
+    LostMembers(List<LostMember> restored, Function<String, Optional<Map<String, String>>> labels) {
+        this.labels = labels;
+        restored.stream()
+                .sorted(Comparator.comparing(LostMember::since))
+                .forEach(member -> lost.put(member.name(), member));
+    }
+
+    /** Updates the list from the members of the cluster and the names of those in the group. */
+    synchronized void observe(Instant now, List<ClusterView.Member> cluster, Collection<String> group) {
+        inGroup.addAll(group);
+        inGroup.retainAll(cluster.stream().map(ClusterView.Member::name).collect(Collectors.toSet()));
+        cluster.stream()
+                .filter(member -> !member.reachable() && !LEAVING.contains(member.status()))
+                .map(ClusterView.Member::name)
+                .filter(inGroup::contains)
+                .forEach(name -> add(name, now));
+        // Last: a restarted node is listed twice until its old incarnation is removed.
+        cluster.stream()
+                .filter(member -> member.reachable() && !member.status().equals("Down"))
+                .forEach(member -> lost.remove(member.name()));
+        prune(now);
+    }
+
+    /**
+     * Updates the list from the member table, for the members that this node's cluster does not track.
+     *
+     * @param vanished the names of those that have failed recently
+     * @param present the names of those that are in the group
+     */
+    synchronized void observeTable(Instant now, Collection<String> vanished, Set<String> present) {
+        vanished.forEach(name -> add(name, now));
+        lost.keySet().removeIf(present::contains);
+        prune(now);
+    }
+
+    private void add(String name, Instant now) {
+        lost.computeIfAbsent(
+                name,
+                absent ->
+                        new LostMember(name, now.truncatedTo(ChronoUnit.SECONDS).toString(), labels.apply(name)));
+    }
+
+    private void prune(Instant now) {
+        lost.values()
+                .removeIf(member -> Instant.parse(member.since()).plus(KEEP).isBefore(now));
+        while (lost.size() > KEPT_MAX) {
+            lost.remove(lost.keySet().iterator().next());
+        }
+    }
+
+    synchronized boolean isEmpty() {
+        return lost.isEmpty();
+    }
+
+    /** Sorted. */
+    synchronized List<String> names() {
+        return lost.keySet().stream().sorted().toList();
+    }
+
+    /** By name. */
+    synchronized List<LostMember> all() {
+        return lost.values().stream()
+                .sorted(Comparator.comparing(LostMember::name))
+                .toList();
+    }
+}

@@ -1,0 +1,94 @@
+package dev.banyan.overlay.node.member;
+
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.tree.config.Durations;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
+import java.util.function.Supplier;
+import org.apache.pekko.Done;
+
+/**
+ * Waits until a group has a minimum number of members, by polling the root with one query at a time. Every member of a large group may be waiting,
+ * so the root is asked rarely while this node's own member list is far too short.
+ */
+final class MemberCountWait {
+    private static final Duration ASK_EVERY = Duration.ofMillis(500);
+    /** The member list lags behind the root's count, so a few missing members do not delay the query. */
+    private static final int LAG_MEMBERS = 16;
+    /** Polls that are skipped in a row. */
+    private static final int SKIPPED_MAX = 20;
+
+    private final String group;
+    private final int wanted;
+    private final IntSupplier known;
+    private final Supplier<CompletionStage<Integer>> members;
+    private final BooleanSupplier left;
+    private final Executor later = CompletableFuture.delayedExecutor(ASK_EVERY.toMillis(), TimeUnit.MILLISECONDS);
+    private final CompletableFuture<Done> enough = new CompletableFuture<>();
+    private volatile int present;
+    /** Only one poll runs at a time. */
+    private int skipped;
+
+    /**
+     * Creates a wait that has not started.
+     *
+     * @param known the length of this node's member list
+     * @param members queries the current number; may fail, for example while the root is being replaced
+     * @param left whether this node has left the group
+     */
+    MemberCountWait(
+            String group,
+            int wanted,
+            IntSupplier known,
+            Supplier<CompletionStage<Integer>> members,
+            BooleanSupplier left) {
+        this.group = group;
+        this.wanted = wanted;
+        this.known = known;
+        this.members = members;
+        this.left = left;
+    }
+
+    /** Starts polling; call once. The result fails with an {@link OverlayException} on a timeout. */
+    CompletableFuture<Done> await(Duration atMost) {
+        ask();
+        return enough.orTimeout(atMost.toNanos(), TimeUnit.NANOSECONDS).exceptionally(failure -> {
+            String found = "group " + group + " has " + present + " of " + wanted + " members";
+            throw new OverlayException(
+                    left.getAsBoolean()
+                            ? found + ", and this node has left it; join it again"
+                            : "timed out after " + Durations.text(atMost) + ": " + found
+                                    + "; check the logs of the missing nodes");
+        });
+    }
+
+    private CompletionStage<Integer> count() {
+        int listed = known.getAsInt();
+        if (listed + LAG_MEMBERS < wanted && skipped < SKIPPED_MAX) {
+            skipped++;
+            return CompletableFuture.completedStage(listed);
+        }
+        skipped = 0;
+        return members.get();
+    }
+
+    private void ask() {
+        count().whenComplete((number, failure) -> {
+            if (failure == null) {
+                present = number;
+            }
+            if (failure == null && number >= wanted) {
+                enough.complete(Done.getInstance());
+            } else if (left.getAsBoolean()) {
+                enough.cancel(false);
+            } else if (!enough.isDone()) {
+                later.execute(this::ask);
+            }
+        });
+    }
+}

@@ -1,0 +1,260 @@
+package dev.banyan.overlay.node.member;
+
+import dev.banyan.overlay.base.threads.Lazy;
+import dev.banyan.overlay.deploy.DeploymentService;
+import dev.banyan.overlay.engine.bulk.PatchMode;
+import dev.banyan.overlay.engine.state.QueryService;
+import dev.banyan.overlay.engine.state.QuerySignatures;
+import dev.banyan.overlay.engine.state.core.StateMessage;
+import dev.banyan.overlay.files.patch.Patches;
+import dev.banyan.overlay.files.release.Releases;
+import dev.banyan.overlay.files.release.receive.ReceiveStorage;
+import dev.banyan.overlay.files.transfers.FileSender;
+import dev.banyan.overlay.files.transfers.TransferHistory;
+import dev.banyan.overlay.group.GroupContext;
+import dev.banyan.overlay.group.GroupFeatures;
+import dev.banyan.overlay.group.GroupHost;
+import dev.banyan.overlay.group.GroupLifecycle;
+import dev.banyan.overlay.group.GroupSession;
+import dev.banyan.overlay.group.GroupSettings;
+import dev.banyan.overlay.group.SessionSource;
+import dev.banyan.overlay.group.events.GroupEvents;
+import dev.banyan.overlay.group.membership.ControlChannel;
+import dev.banyan.overlay.group.membership.ControlSystem;
+import dev.banyan.overlay.topic.TopicSettings;
+import dev.banyan.overlay.topic.Topics;
+import dev.banyan.overlay.topic.signing.SignedStreams;
+import dev.banyan.overlay.topic.store.DurableTopics;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Creates and connects the features of a {@link GroupMember}. They outlive a session; each session also has its own {@link SessionFeatures}. A
+ * {@link Lazy} feature must not be loaded before its first use, so refer to its methods in lambdas and not by method references. Any thread.
+ */
+final class MemberFeatures {
+    /** The query by which a member tells the others to sign the topics that it restricts. */
+    private static final String SIGNED_TOPICS = QueryService.RESERVED + "signed-topics";
+
+    private static final Duration ANNOUNCEMENT_TIMEOUT = Duration.ofSeconds(5);
+
+    final String name;
+    /** The name of this node. */
+    final String self;
+
+    final NodeServices services;
+    final GroupEvents events;
+    final Lazy<TransferHistory> history;
+    final Lazy<ReceiveStorage> storage;
+    final StateBinding state;
+    final Lazy<Releases> releases;
+    final GroupLifecycle<SessionFeatures> sessions;
+    final MemberList members;
+    final UnreachableMembers unreachable;
+    final MemberLabels labels;
+    final RoundTrips roundTrips;
+    final Surveys surveys;
+    final MemberSites sites;
+    final Lazy<TrafficSurvey> traffic;
+    final Lazy<BottleneckSurvey> bottlenecks;
+    final Lazy<StorageSurvey> usage;
+    final Lazy<PinSurvey> pins;
+    final Topics topics;
+    final InterruptionWatch interruptions;
+    final DurableTopics durableTopics;
+    final Lazy<DeploymentService> deployments;
+    final MemberLifecycle lifecycle;
+
+    private final GroupAddressees addressees;
+    private volatile Optional<Path> receiveDirectory;
+    private volatile long upLimitBitsPerSecond;
+    private volatile long crossSiteLimitBitsPerSecond;
+
+    MemberFeatures(
+            String name,
+            GroupHost host,
+            NodeServices services,
+            SessionSource source,
+            ControlChannel control,
+            ControlSystem system) {
+        GroupSettings settings = host.settings();
+        this.self = host.self().name();
+        int valueBytesMax = settings.state().valueBytesMax();
+        this.name = name;
+        this.services = services;
+        this.events = new GroupEvents(self, settings.eventBuffer(), settings.journalSize(), settings.slowNames());
+        this.receiveDirectory = settings.receiveDirectory();
+        this.lifecycle = new MemberLifecycle(this, host);
+        this.history = new Lazy<>(() -> new TransferHistory(self, name, settings, host.nanoClock()));
+        this.storage = new Lazy<>(() -> services.transfers().get().storage(this::receiveDirectory));
+        this.state = new StateBinding(this, name, valueBytesMax, new QuerySignatures(host.signatures(), name, self));
+        SignedStreams streams = signedStreams(host);
+        // Before the sessions, which would have to be stopped if the store cannot be opened.
+        this.durableTopics = new DurableTopics(new DurableTopics.Wiring(
+                self,
+                name,
+                services.stateDirectory()
+                        .map(directory -> directory.resolve("topics").resolve(name)),
+                settings.topic().durable(),
+                settings.topic().permissions(),
+                host.signatures(),
+                services.budget(),
+                streams,
+                streams.verifier(),
+                new CurrentPackets(this::session, settings.controlBytesMax() / 2),
+                state.tables(),
+                state.questions(),
+                settings.state().messageBytesMax() / 2,
+                host.nanoClock(),
+                lifecycle::awaitsContact));
+        this.releases = new Lazy<>(
+                () -> new Releases(self, state.questions(), valueBytesMax, storage.get(), this::sender, this::resolve));
+        this.sessions = new GroupLifecycle<>(
+                new GroupLifecycle.Wiring<>(name, control, source, events, this::createFeatures, lifecycle),
+                host,
+                system);
+        this.members = new MemberList(state.tables(), () -> session().known());
+        this.unreachable = new UnreachableMembers(
+                name, members, state.tables(), host.self().isEdge(), services);
+        this.labels = new MemberLabels(state.tables());
+        labels.write(settings.labels());
+        this.addressees = new GroupAddressees(
+                self,
+                labels,
+                members::names,
+                lifecycle::contact,
+                recipients -> unreachable.selectedBy(recipients, host.links()::revocationsOf));
+        this.roundTrips = new RoundTrips(state.questions(), this::context);
+        this.surveys = new Surveys(state.questions(), members, this::session);
+        this.sites = new MemberSites(state.tables(), settings.siteLabel());
+        this.traffic = new Lazy<>(() -> new TrafficSurvey(
+                state.questions(),
+                history.get(),
+                () -> members.all().size(),
+                () -> host.self().incarnation()));
+        this.bottlenecks = new Lazy<>(() -> new BottleneckSurvey(
+                host.self().name(),
+                state.questions(),
+                history.get(),
+                members::names,
+                id -> session().features().sample(id)));
+        this.usage = new Lazy<>(() -> new StorageSurvey(state.questions(), services.usage()));
+        this.pins = new Lazy<>(() -> new PinSurvey(
+                self, state.questions(), () -> services.fetch().get().store().map(cache -> cache.pins())));
+        this.interruptions = new InterruptionWatch(streams);
+        this.topics = new Topics(
+                name, streams, settings.topic(), host.nanoClock(), addressees, durableTopics, state.questions());
+        this.deployments = new Lazy<>(this::startDeployments);
+        events.onEvent(lifecycle::onEvent);
+    }
+
+    private SignedStreams signedStreams(GroupHost host) {
+        TopicSettings topic = host.settings().topic();
+        if (host.signatures().canSign()) {
+            state.questions().respondTo(SIGNED_TOPICS, patterns -> {
+                services.signing().require(patterns);
+                return CompletableFuture.completedFuture(new byte[0]);
+            });
+        }
+        return new SignedStreams(
+                new CurrentStreams(() -> session().streams()),
+                new SignedStreams.Wiring(
+                        name,
+                        topic.permissions(),
+                        host.signatures(),
+                        services.signing(),
+                        patterns -> state.questions()
+                                .poll(
+                                        SIGNED_TOPICS,
+                                        max -> patterns,
+                                        ANNOUNCEMENT_TIMEOUT,
+                                        Optional.empty(),
+                                        answer -> {}),
+                        stored -> durableTopics.isStored(stored),
+                        2 * topic.unfinishedLimitBytes(),
+                        topic.lostLimit()));
+    }
+
+    /** Starts the first session. Call once. */
+    void start(ControlSystem system) {
+        startFeaturesOnDemand();
+        sessions.start(system);
+        durableTopics.start();
+    }
+
+    private DeploymentService startDeployments() {
+        DeploymentService service = new DeploymentService(new DeploymentService.Wiring(
+                new GroupDeployHost(this),
+                services.deployments().records(),
+                state.questions(),
+                storage.get(),
+                releases.get().supply(),
+                services.stateDirectory(),
+                services.transfers().get().patchMode() != PatchMode.NEVER));
+        service.start(sessions.placed());
+        return service;
+    }
+
+    /** Lets the records and queries of other members start the features that they concern. */
+    private void startFeaturesOnDemand() {
+        services.deployments().startOnRecord(deployments);
+        QueryService queries = state.questions();
+        queries.startOnQuery(QueryService.RESERVED + "deploy-", deployments);
+        queries.startOnQuery(StateMessage.Asked.TO_ROOT + "deploy-", deployments);
+        queries.startOnQuery(QueryService.RESERVED + "image-", deployments);
+        queries.startOnQuery(QueryService.RESERVED + "release", releases);
+        queries.startOnQuery(TrafficSurvey.TOPIC, traffic);
+        queries.startOnQuery(StorageSurvey.TOPIC, usage);
+        queries.startOnQuery(PinSurvey.PREFIX, pins);
+        queries.startOnQuery(BottleneckSurvey.TOPIC, bottlenecks);
+        queries.respondTo(Patches.OFFER, query -> session().features().patches().offered(query));
+        queries.respondTo(
+                Patches.REPEAT, query -> session().features().patches().repeat(query));
+    }
+
+    private SessionFeatures createFeatures(GroupContext group, GroupFeatures.StateLinks links) {
+        Lazy<SessionTransfers> transfers = new Lazy<>(() -> new SessionTransfers(
+                group, services, new SessionTransfers.Wiring(this, storage.get(), releases.get())));
+        SessionFeatures features = new SessionFeatures(group, transfers, state.actions(group, links), durableTopics);
+        features.applyLimits(() -> upLimitBitsPerSecond, () -> crossSiteLimitBitsPerSecond);
+        return features;
+    }
+
+    GroupSession<SessionFeatures> session() {
+        return sessions.session();
+    }
+
+    GroupContext context() {
+        return session().context();
+    }
+
+    FileSender sender() {
+        return session().features().sender();
+    }
+
+    void limited(long upBitsPerSecond, long crossSiteBitsPerSecond) {
+        upLimitBitsPerSecond = upBitsPerSecond;
+        crossSiteLimitBitsPerSecond = crossSiteBitsPerSecond;
+        session().features().applyLimits(() -> upLimitBitsPerSecond, () -> crossSiteLimitBitsPerSecond);
+    }
+
+    Optional<Path> receiveDirectory() {
+        return receiveDirectory;
+    }
+
+    void receiveInto(Path directory) {
+        receiveDirectory = Optional.of(directory);
+        deployments.ifStarted().ifPresent(started -> started.memberChanged());
+    }
+
+    List<String> resolve(List<String> recipients) {
+        return addressees.named(recipients);
+    }
+
+    List<String> failed(List<String> recipients) {
+        return addressees.failed(recipients);
+    }
+}

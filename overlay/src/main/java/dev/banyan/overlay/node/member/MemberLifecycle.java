@@ -1,0 +1,115 @@
+package dev.banyan.overlay.node.member;
+
+import dev.banyan.overlay.OverlayEvent;
+import dev.banyan.overlay.TopicStats;
+import dev.banyan.overlay.deploy.DeploymentService;
+import dev.banyan.overlay.group.GroupContext;
+import dev.banyan.overlay.group.GroupHost;
+import dev.banyan.overlay.group.GroupLifecycle;
+import dev.banyan.overlay.topic.RecipientResolver;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.LongSupplier;
+
+/** Applies the events of a member's lifecycle to its features: its first position in the tree, the replacement of a session, and its end. Any thread. */
+final class MemberLifecycle implements GroupLifecycle.Listener {
+    private final MemberFeatures features;
+    private final LongSupplier nanoClock;
+
+    private volatile long rootSinceNanos;
+    private volatile boolean awaitsContact;
+    /** Joining waits for it, so that the first subscription knows whether its topic is stored. */
+    private volatile CompletionStage<Boolean> storesDiscovered = CompletableFuture.completedFuture(false);
+    /** The first acknowledgement waits for it, so that a publisher knows whether its topic is stored. */
+    private volatile CompletableFuture<Boolean> firstDiscovery = CompletableFuture.completedFuture(false);
+    /** The topic counters of earlier sessions. */
+    private volatile Optional<TopicStats> earlierTopics = Optional.empty();
+
+    /** @param features is not used during construction */
+    MemberLifecycle(MemberFeatures features, GroupHost host) {
+        this.features = features;
+        this.nanoClock = host.nanoClock();
+        this.rootSinceNanos = nanoClock.getAsLong();
+        this.awaitsContact = host.seeded();
+    }
+
+    void onEvent(OverlayEvent event) {
+        if (event instanceof OverlayEvent.ParentChanged moved) {
+            moved.to().ifPresent(parent -> storesDiscovered = features.durableTopics.discover(parent));
+            if (awaitsContact) {
+                firstDiscovery = storesDiscovered.toCompletableFuture();
+            }
+        }
+        if (event instanceof OverlayEvent.ParentChanged changed && changed.to().isEmpty()) {
+            rootSinceNanos = nanoClock.getAsLong();
+        } else if (event instanceof OverlayEvent.ParentChanged || event instanceof OverlayEvent.ChildAttached) {
+            awaitsContact = false;
+        }
+    }
+
+    /** Completes when this node has a position in the tree and knows the topic stores. */
+    CompletionStage<?> joined() {
+        return features.sessions.placed().thenCompose(done -> storesDiscovered);
+    }
+
+    /** When this node last became the root or, if it never has, when it joined the group. */
+    long rootSinceNanos() {
+        return rootSinceNanos;
+    }
+
+    /** Whether this node has seeds, but has not had a parent or a child yet. */
+    boolean awaitsContact() {
+        return awaitsContact;
+    }
+
+    RecipientResolver.Contact contact() {
+        if (!awaitsContact && firstDiscovery.isDone()) {
+            return RecipientResolver.Contact.ESTABLISHED;
+        }
+        return features.sessions.isLeft() ? RecipientResolver.Contact.MISSED : RecipientResolver.Contact.AWAITED;
+    }
+
+    TopicStats withEarlierTopics(TopicStats now) {
+        return earlierTopics.map(earlier -> TopicTotals.sum(earlier, now)).orElse(now);
+    }
+
+    @Override
+    public void failing() {
+        features.topics.stats().thenAccept(last -> earlierTopics = Optional.of(withEarlierTopics(last)));
+    }
+
+    @Override
+    public void failed() {
+        features.history.ifStarted().ifPresent(started -> started.interrupted(GroupContext.INTERRUPTED));
+    }
+
+    @Override
+    public void replaced() {
+        features.state.tables().begunAnew();
+    }
+
+    @Override
+    public void stable() {
+        features.history.ifStarted().ifPresent(started -> started.interruptionOver());
+    }
+
+    @Override
+    public void ended() {
+        features.state.tables().close();
+        closeStreams();
+    }
+
+    void closeStreams() {
+        stopDeployments();
+        CompletableFuture<Void> unused = features.durableTopics.stop();
+        features.history.whenStarted(started -> started.close());
+        features.events.close();
+    }
+
+    /** See {@link DeploymentService#stop}. */
+    void stopDeployments() {
+        features.services.deployments().forget(features.deployments);
+        features.deployments.whenStarted(started -> started.stop());
+    }
+}

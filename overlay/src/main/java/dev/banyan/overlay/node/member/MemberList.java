@@ -1,0 +1,151 @@
+package dev.banyan.overlay.node.member;
+
+import dev.banyan.overlay.TopicCodec;
+import dev.banyan.overlay.engine.state.Tables;
+import dev.banyan.overlay.engine.state.core.Value;
+import dev.banyan.overlay.group.LabelText;
+import dev.banyan.overlay.group.core.MemberEntry;
+import dev.banyan.overlay.group.core.SiteSettings;
+import dev.banyan.tree.protocol.Connectivity;
+import dev.banyan.tree.protocol.NodeId;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The members of a group: the live entries of the member table and, on a core node, the core nodes of its cluster. Neither source is complete.
+ * The entry of a new member takes time to arrive, and the cluster omits a node as soon as any other fails to reach it, even while the tree does.
+ * The list is rebuilt when it is read after a change. Thread-safe.
+ */
+final class MemberList {
+    private record Snapshot(
+            long revision, List<NodeId> cluster, List<NodeId> members, Set<String> names, List<NodeId> vanished) {}
+
+    private final Tables tables;
+    private final LongSupplier revision;
+    private final Supplier<List<NodeId>> cluster;
+    private volatile @Nullable Snapshot snapshot;
+
+    /** @param cluster the core nodes of the group according to the cluster, or this node alone if it is an edge node */
+    MemberList(Tables tables, Supplier<List<NodeId>> cluster) {
+        this.tables = tables;
+        this.revision = tables.revisionOf(MemberEntry.TABLE);
+        this.cluster = cluster;
+    }
+
+    /** The members, including this node, sorted by name. */
+    List<NodeId> all() {
+        return current().members();
+    }
+
+    /** The names of {@link #all}, in the same order. */
+    Set<String> names() {
+        return current().names();
+    }
+
+    /** The members that failed or were cut off within {@code banyan.state.grace}, sorted by name; not those that left the group. */
+    List<NodeId> vanished() {
+        return current().vanished();
+    }
+
+    /** Whether any member has {@link #vanished}. Does not build the list, which is costly in a large group. */
+    boolean hasVanished() {
+        AtomicBoolean found = new AtomicBoolean();
+        tables.forEach(MemberEntry.TABLE, (entry, alive) -> {
+            if (!alive) {
+                found.set(true);
+            }
+        });
+        return found.get();
+    }
+
+    /** By name, the version of Banyan that each member runs. Omits a member unless the entry of its listed incarnation has arrived. */
+    Map<String, String> versions() {
+        Map<NodeId, String> stated = new HashMap<>();
+        tables.forEach(
+                MemberEntry.TABLE,
+                (entry, alive) -> entry.value()
+                        .flatMap(value -> MemberEntry.decode(entry.owner(), value))
+                        .ifPresent(member -> stated.put(member.id(), member.buildVersion())));
+        Map<String, String> versions = new HashMap<>();
+        // Sorted, so that the newest incarnation decides while the cluster lists two.
+        all().forEach(member -> versions.compute(member.name(), (name, earlier) -> stated.get(member)));
+        return versions;
+    }
+
+    /** The labels of a member that is in the group or has {@link #vanished}; empty if they have not arrived. */
+    Optional<Map<String, String>> lastLabels(String member) {
+        return tables.reserved(SiteSettings.TABLE, TopicCodec.text())
+                .get(member)
+                .map(entry -> LabelText.decode(entry.value()));
+    }
+
+    /** The link address of that incarnation of a member, according to the member table. */
+    Optional<String> linkAddressOf(NodeId member) {
+        return entryOf(member).map(MemberEntry::linkAddress);
+    }
+
+    /** How that incarnation of a member is connected; {@link Connectivity#DIRECT} if its entry does not say. */
+    Connectivity connectivityOf(NodeId member) {
+        return entryOf(member).map(MemberEntry::connectivity).orElse(Connectivity.DIRECT);
+    }
+
+    private Optional<MemberEntry> entryOf(NodeId member) {
+        return tables.reserved(MemberEntry.TABLE, TopicCodec.bytes())
+                .get(member.name())
+                .flatMap(entry -> MemberEntry.decode(member.name(), new Value(entry.value())))
+                .filter(entry -> entry.id().equals(member));
+    }
+
+    private Snapshot current() {
+        // Read before the table, so that a concurrent change causes another rebuild.
+        long now = revision.getAsLong();
+        List<NodeId> listed = cluster.get();
+        Snapshot last = snapshot;
+        if (last == null || last.revision() != now || !last.cluster().equals(listed)) {
+            last = build(now, listed);
+            snapshot = last;
+        }
+        return last;
+    }
+
+    private Snapshot build(long now, List<NodeId> listed) {
+        boolean selfIsEdge = listed.stream().anyMatch(NodeId::isEdge);
+        Map<String, NodeId> registered = new TreeMap<>();
+        List<NodeId> vanished = new ArrayList<>();
+        tables.forEach(
+                MemberEntry.TABLE,
+                (entry, alive) -> MemberEntry.idOf(entry).ifPresent(member -> {
+                    if (alive) {
+                        registered.put(member.name(), member);
+                    } else {
+                        vanished.add(member);
+                    }
+                }));
+        List<NodeId> members = new ArrayList<>();
+        for (NodeId member : listed) {
+            // The cluster keeps listing a core node for a while after it has been restarted as an edge node.
+            NodeId sameName = registered.get(member.name());
+            if (selfIsEdge || sameName == null || !sameName.isEdge() || sameName.incarnation() < member.incarnation()) {
+                registered.remove(member.name());
+                members.add(member);
+            }
+        }
+        members.addAll(registered.values());
+        Collections.sort(members);
+        Set<String> names = new LinkedHashSet<>();
+        members.forEach(member -> names.add(member.name()));
+        return new Snapshot(
+                now, listed, List.copyOf(members), Collections.unmodifiableSet(names), List.copyOf(vanished));
+    }
+}

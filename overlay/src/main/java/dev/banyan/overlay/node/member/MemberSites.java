@@ -1,0 +1,59 @@
+package dev.banyan.overlay.node.member;
+
+import dev.banyan.overlay.engine.state.Tables;
+import dev.banyan.overlay.group.core.MemberEntry;
+import dev.banyan.overlay.group.core.SiteSettings;
+import java.util.Collections;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** The sites of the members, according to the shared tables. The map is rebuilt when it is read after a change. Any thread. */
+final class MemberSites {
+    private record Snapshot(long revision, SortedMap<String, String> sites) {}
+
+    private final Tables tables;
+    private final SiteSettings label;
+    private final LongSupplier memberRevision;
+    private final LongSupplier labelRevision;
+    private volatile @Nullable Snapshot snapshot;
+
+    MemberSites(Tables tables, SiteSettings label) {
+        this.tables = tables;
+        this.label = label;
+        this.memberRevision = tables.revisionOf(MemberEntry.TABLE);
+        this.labelRevision = tables.revisionOf(SiteSettings.TABLE);
+    }
+
+    /** By name, the site of each live member whose entries have arrived; an empty string if it has none. */
+    SortedMap<String, String> live() {
+        // Read before the tables, so that a concurrent change causes another rebuild.
+        long revision = memberRevision.getAsLong() + labelRevision.getAsLong();
+        Snapshot last = snapshot;
+        if (last == null || last.revision() != revision) {
+            last = new Snapshot(revision, Collections.unmodifiableSortedMap(read()));
+            snapshot = last;
+        }
+        return last.sites();
+    }
+
+    private SortedMap<String, String> read() {
+        SortedMap<String, String> sites = new TreeMap<>();
+        // A member of an earlier release has labels, but no entry in the member table.
+        tables.forEach(
+                SiteSettings.TABLE,
+                (entry, alive) -> entry.value()
+                        .filter(value -> alive)
+                        .ifPresent(value ->
+                                sites.put(entry.owner(), label.of(value).path())));
+        tables.forEach(
+                MemberEntry.TABLE,
+                (entry, alive) -> entry.value()
+                        .filter(value -> alive)
+                        .flatMap(value -> MemberEntry.decode(entry.owner(), value))
+                        .ifPresent(
+                                member -> sites.put(entry.owner(), member.site().path())));
+        return sites;
+    }
+}

@@ -1,0 +1,202 @@
+package dev.banyan.overlay.node.member;
+
+import dev.banyan.overlay.GatheredAnswers;
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.Questions;
+import dev.banyan.overlay.TopicCodec;
+import dev.banyan.overlay.engine.state.QueryService;
+import dev.banyan.overlay.files.fetch.cache.Pins;
+import dev.banyan.overlay.files.fetch.cache.Pins.Listing;
+import dev.banyan.overlay.files.fetch.cache.Pins.Pin;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Changes and lists the {@link Pins} of members, and responds for this one. Like a preload, that is open to all members. Thread-safe; no method blocks. */
+public final class PinSurvey {
+    static final String PREFIX = QueryService.RESERVED + "pin-";
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(15);
+
+    /** These keep a query and a response within the default {@code banyan.state.value-limit}. */
+    private static final int PAGE_ENTRIES = 128;
+
+    private static final int LISTING_BYTES = 12_000;
+    private static final int SUMMARY_BYTES = 80;
+
+    /** Of sets whose pages are arriving. The oldest is dropped, and then refused, also if together they exceed the entries of a node. */
+    private static final int ARRIVING_MAX = 16;
+
+    /** Consecutive entries of a set of {@code count}. */
+    record Page(String source, long id, int offset, int count, Pin part, boolean extend, boolean dryRun) {}
+
+    /** A refusal is a value, because relays of the previous release drop the reason of a failed response. */
+    record Reply(String refusal, int percent) {}
+
+    private final String self;
+    private final Supplier<Optional<Pins>> own;
+    private final Questions<Page, Reply> pinning;
+    private final Questions<String, Boolean> unpinning;
+    private final Questions<String, Listing> listing;
+    private final Map<Long, Map<String, Long>> arriving = new LinkedHashMap<>();
+
+    /** @param own empty if this node has no cache; may block */
+    PinSurvey(String self, QueryService queries, Supplier<Optional<Pins>> own) {
+        this.self = self;
+        this.own = own;
+        this.pinning = queries.reserved(PREFIX + "add", TopicCodec.cbor(Page.class), TopicCodec.cbor(Reply.class));
+        this.unpinning = queries.reserved(PREFIX + "remove", TopicCodec.text(), TopicCodec.cbor(Boolean.class));
+        this.listing = queries.reserved(PREFIX + "list", TopicCodec.text(), TopicCodec.cbor(Listing.class));
+        pinning.answer(this::receive);
+        unpinning.answer(this::unpinOwn);
+        listing.answer(this::listOwn);
+    }
+
+    /**
+     * Pins a set on the selected members other than this node, after all of them have confirmed that it fits. See {@link Pins#pin}.
+     *
+     * @param to names and labels; empty for all members
+     * @return the percentage of each member's cache that is pinned now. Fails with an {@link OverlayException} if a member refuses
+     */
+    public CompletionStage<GatheredAnswers<Integer>> pin(Pin pin, boolean extend, List<String> to) {
+        List<Map.Entry<String, Long>> entries = List.copyOf(pin.entries().entrySet());
+        long id = ThreadLocalRandom.current().nextLong();
+        List<Page> pages = new ArrayList<>();
+        for (boolean dryRun : List.of(true, false)) {
+            for (int offset = 0; offset < entries.size(); offset += PAGE_ENTRIES) {
+                Map<String, Long> part =
+                        entries.subList(offset, Math.min(entries.size(), offset + PAGE_ENTRIES)).stream()
+                                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
+                pages.add(new Page(
+                        self, id, offset, entries.size(), new Pin(pin.name(), pin.version(), part), extend, dryRun));
+            }
+        }
+        return send(pages.iterator(), to, new GatheredAnswers<>(new TreeMap<>(), List.of(), List.of()));
+    }
+
+    private CompletionStage<GatheredAnswers<Integer>> send(
+            Iterator<Page> pages, List<String> to, GatheredAnswers<Integer> before) {
+        if (!pages.hasNext()) {
+            return CompletableFuture.completedFuture(before);
+        }
+        Page page = pages.next();
+        return ask(pinning, page, to).thenCompose(answers -> {
+            requireNoRefusal(page, answers.byMember());
+            SortedMap<String, Integer> percents = new TreeMap<>();
+            answers.byMember().forEach((member, reply) -> percents.put(member, reply.percent()));
+            percents.remove(self);
+            GatheredAnswers<Integer> after = new GatheredAnswers<>(
+                    percents, union(before.without(), answers.without()), union(before.silent(), answers.silent()));
+            // A silent member would delay every further page.
+            return percents.isEmpty()
+                    ? CompletableFuture.completedFuture(after)
+                    : send(pages, answers.silent().isEmpty() ? to : List.copyOf(percents.keySet()), after);
+        });
+    }
+
+    private static void requireNoRefusal(Page page, SortedMap<String, Reply> replies) {
+        List<Map.Entry<String, Reply>> refusals = replies.entrySet().stream()
+                .filter(reply -> !reply.getValue().refusal().isEmpty())
+                .toList();
+        if (!refusals.isEmpty()) {
+            throw new OverlayException("cannot pin " + page.part().name() + " on "
+                    + refusals.get(0).getKey()
+                    + (refusals.size() > 1 ? " and " + (refusals.size() - 1) + " more" : "") + ": "
+                    + refusals.get(0).getValue().refusal().replaceAll("\\p{Cc}", " "));
+        }
+    }
+
+    private static List<String> union(List<String> first, List<String> second) {
+        return Stream.concat(first.stream(), second.stream())
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    /** Removes a pin from the selected members, or from all. Each reports whether it had it; one that fails counts as silent. */
+    public CompletionStage<GatheredAnswers<Boolean>> unpin(String name, List<String> to) {
+        return ask(unpinning, name, to);
+    }
+
+    /** Asks the selected members, or all, for the pins whose names have a prefix. */
+    public CompletionStage<GatheredAnswers<Listing>> list(String prefix, List<String> to) {
+        return ask(listing, prefix, to);
+    }
+
+    /** Leaves only the members of earlier releases in {@link GatheredAnswers#without}. */
+    private static <Q, A> CompletionStage<GatheredAnswers<A>> ask(Questions<Q, A> questions, Q query, List<String> to) {
+        return questions
+                .query(query, TIMEOUT, to)
+                .thenApply(result -> new GatheredAnswers<>(
+                        result.answers().byMember(),
+                        result.answers().without().stream()
+                                .filter(member -> !result.failures().containsKey(member))
+                                .toList(),
+                        union(
+                                result.answers().silent(),
+                                List.copyOf(result.failures().keySet()))));
+    }
+
+    private synchronized Reply receive(Page page) {
+        // A member without a cache fails the transfer, which says so.
+        Optional<Pins> pins = own.get().filter(any -> !page.source().equals(self));
+        if (pins.isEmpty()) {
+            return new Reply("", 0);
+        }
+        Map<String, Long> entries = Objects.requireNonNullElseGet(arriving.remove(page.id()), HashMap::new);
+        if (entries.size() != page.offset() || page.count() > Pins.ENTRIES_MAX) {
+            return new Reply("a part of the request was lost; repeat the command", 0);
+        }
+        entries.putAll(page.part().entries());
+        if (entries.size() < page.count()) {
+            arriving.put(page.id(), entries);
+            while (arriving.size() > ARRIVING_MAX
+                    || arriving.values().stream().mapToInt(Map::size).sum() > Pins.ENTRIES_MAX) {
+                arriving.remove(arriving.keySet().iterator().next());
+            }
+            return new Reply("", 0);
+        }
+        try {
+            Pin whole = new Pin(page.part().name(), page.part().version(), entries);
+            return new Reply("", pins.get().pin(whole, page.extend(), page.dryRun()));
+        } catch (IOException e) {
+            return new Reply(e instanceof FileSystemException ? e.toString() : String.valueOf(e.getMessage()), 0);
+        }
+    }
+
+    private boolean unpinOwn(String name) {
+        Optional<Pins> pins = own.get();
+        try {
+            return pins.isPresent() && pins.get().unpin(name);
+        } catch (IOException e) {
+            throw new OverlayException("cannot remove the pin: " + e, e);
+        }
+    }
+
+    private Listing listOwn(String prefix) {
+        List<Pins.Summary> all = own.get().map(pins -> pins.list(prefix)).orElse(List.of());
+        int count = 0;
+        for (int bytes = 0; count < all.size() && bytes < LISTING_BYTES; count++) {
+            bytes += SUMMARY_BYTES
+                    + (all.get(count).name() + all.get(count).version()).getBytes(StandardCharsets.UTF_8).length;
+        }
+        return new Listing(all.subList(0, count), all.size() - count);
+    }
+}

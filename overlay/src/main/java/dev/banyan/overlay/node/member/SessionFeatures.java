@@ -1,0 +1,74 @@
+package dev.banyan.overlay.node.member;
+
+import dev.banyan.overlay.base.threads.Lazy;
+import dev.banyan.overlay.engine.bulk.TransferSample;
+import dev.banyan.overlay.engine.bulk.transfer.TransferId;
+import dev.banyan.overlay.engine.state.core.StateActions;
+import dev.banyan.overlay.files.fetch.Fetches;
+import dev.banyan.overlay.files.patch.Patches;
+import dev.banyan.overlay.files.transfers.FileSender;
+import dev.banyan.overlay.group.GroupContext;
+import dev.banyan.overlay.group.GroupFeatures;
+import dev.banyan.overlay.group.TransferFeature;
+import dev.banyan.overlay.net.route.PacketListener;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.LongSupplier;
+
+/** The features that are created anew for each session of a group. */
+public final class SessionFeatures implements GroupFeatures {
+    private final GroupContext group;
+    private final Lazy<SessionTransfers> parts;
+    private final TransferFeature transfers;
+    private final StateActions state;
+    private final PacketListener packets;
+
+    SessionFeatures(GroupContext group, Lazy<SessionTransfers> parts, StateActions state, PacketListener packets) {
+        this.packets = packets;
+        this.group = group;
+        this.parts = parts;
+        this.transfers = new LazyTransfers(parts);
+        this.state = state;
+    }
+
+    @Override
+    public TransferFeature transfers() {
+        return transfers;
+    }
+
+    @Override
+    public StateActions state() {
+        return state;
+    }
+
+    @Override
+    public PacketListener packets() {
+        return packets;
+    }
+
+    FileSender sender() {
+        return parts.get().sender();
+    }
+
+    Patches patches() {
+        return parts.get().patches();
+    }
+
+    Fetches fetches() {
+        return parts.get().fetches();
+    }
+
+    /** Passes the node's limits to the group's core. The values are read on the event loop, so the latest ones win. */
+    void applyLimits(LongSupplier upBitsPerSecond, LongSupplier crossSiteBitsPerSecond) {
+        group.enqueue(() -> group.tell((core, now) -> {
+            core.upLimited(now, upBitsPerSecond.getAsLong());
+            core.crossSiteLimited(now, crossSiteBitsPerSecond.getAsLong());
+        }));
+    }
+
+    CompletionStage<TransferSample> sample(TransferId id) {
+        return parts.ifStarted()
+                .map(started -> started.transfers().sample(id))
+                .orElseGet(() -> CompletableFuture.completedStage(TransferSample.NONE));
+    }
+}

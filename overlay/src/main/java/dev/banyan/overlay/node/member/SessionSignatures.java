@@ -1,0 +1,129 @@
+package dev.banyan.overlay.node.member;
+
+import dev.banyan.overlay.engine.state.EntrySeals;
+import dev.banyan.overlay.engine.state.core.Author;
+import dev.banyan.overlay.engine.state.core.Entry;
+import dev.banyan.overlay.engine.state.core.Seal;
+import dev.banyan.overlay.engine.state.core.StateSignatures;
+import dev.banyan.overlay.group.Callbacks;
+import dev.banyan.overlay.group.GroupContext;
+import dev.banyan.overlay.net.security.MessageSignatures;
+import dev.banyan.overlay.net.security.MessageSignatures.Kind;
+import dev.banyan.overlay.net.security.MessageSignatures.Verdict;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/** Signs the state of one session, verifies that of others on another thread, and tells the core when certificates change. On the event loop. */
+final class SessionSignatures implements StateSignatures {
+    private final GroupContext group;
+    private final MessageSignatures signatures;
+    private final EntrySeals seals;
+    private final UnsignedMembers unsigned;
+    /** Counts the changes of the credentials and revocations. Any thread. */
+    private final AtomicLong changes = new AtomicLong();
+
+    private List<X509Certificate> chain;
+    private List<X509Certificate> trusted;
+    private boolean reviewing;
+
+    SessionSignatures(GroupContext group, UnsignedMembers unsigned) {
+        this.group = group;
+        this.signatures = group.host().signatures();
+        this.seals = new EntrySeals(group.name(), signatures);
+        this.unsigned = unsigned;
+        this.chain = signatures.tls().signer().chain();
+        this.trusted = signatures.tls().trust().trusted();
+        Runnable changed = () -> {
+            changes.incrementAndGet();
+            group.later(this::review);
+        };
+        signatures.tls().watch(changed, group.ended());
+        signatures.tls().trust().watch(changed, group.ended());
+    }
+
+    @Override
+    public long nowMillis() {
+        return System.currentTimeMillis();
+    }
+
+    @Override
+    public Seal sign(List<Entry> own) {
+        return seals.sign(own);
+    }
+
+    @Override
+    public void verify(List<Entry> signed) {
+        long before = changes.get();
+        offLoop(() -> seals.verify(signed), verdicts -> {
+            if (changes.get() != before) {
+                verify(signed);
+                return;
+            }
+            for (int i = 0; i < signed.size(); i++) {
+                if (verdicts.get(i) != Verdict.VALID) {
+                    rejected(signed.get(i).owner(), verdicts.get(i).reason());
+                }
+            }
+            List<Boolean> valid = verdicts.stream().map(Verdict.VALID::equals).toList();
+            group.tell((core, now) -> core.signatures(now, state -> state.verified(now, valid)));
+        });
+    }
+
+    @Override
+    public void rejectedUnsigned(Entry entry) {
+        unsigned.rejected(entry);
+        rejected(entry.owner(), "it is not signed; a relay has removed the signature");
+    }
+
+    @Override
+    public void rejected(String owner, String reason) {
+        signatures.rejected(
+                Kind.STATE, 1, "state of " + UnsignedMembers.printable(owner) + " in group " + group.name(), reason);
+    }
+
+    /** Signs again after a renewal, and drops the entries of certificates that are no longer accepted. */
+    private void review() {
+        if (reviewing) {
+            return;
+        }
+        reviewing = true;
+        long before = changes.get();
+        List<X509Certificate> nowChain = signatures.tls().signer().chain();
+        List<X509Certificate> nowTrusted = signatures.tls().trust().trusted();
+        boolean isRenewed = !nowChain.equals(chain);
+        boolean hasLostAuthority = !nowTrusted.containsAll(trusted);
+        chain = nowChain;
+        trusted = nowTrusted;
+        group.tell((core, now) -> core.signatures(now, state -> {
+            if (isRenewed) {
+                state.certificateChanged(now);
+            }
+            Set<Author> authors = state.authors();
+            offLoop(
+                    () -> authors.stream()
+                            .filter(author -> seals.isDistrusted(author, hasLostAuthority))
+                            .collect(Collectors.toSet()),
+                    distrusted -> reviewed(distrusted, before));
+        }));
+    }
+
+    private void reviewed(Set<Author> distrusted, long before) {
+        group.tell((core, now) -> core.signatures(now, state -> state.trustChanged(now, distrusted)));
+        reviewing = false;
+        if (changes.get() != before) {
+            review();
+        }
+    }
+
+    /** A failure of the work fails the session. */
+    private <T> void offLoop(Supplier<T> work, Consumer<T> then) {
+        CompletableFuture<T> result = CompletableFuture.supplyAsync(work, Callbacks.POOL);
+        var unused = result.whenComplete((value, failure) -> group.later(() -> then.accept(result.join())));
+    }
+}

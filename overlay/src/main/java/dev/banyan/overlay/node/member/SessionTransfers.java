@@ -1,0 +1,97 @@
+package dev.banyan.overlay.node.member;
+
+import dev.banyan.overlay.base.threads.Lazy;
+import dev.banyan.overlay.files.fetch.Fetches;
+import dev.banyan.overlay.files.patch.Patches;
+import dev.banyan.overlay.files.release.Releases;
+import dev.banyan.overlay.files.release.receive.ReceiveStorage;
+import dev.banyan.overlay.files.transfers.FileSender;
+import dev.banyan.overlay.files.transfers.GroupTransfers;
+import dev.banyan.overlay.files.transfers.TransferWiring;
+import dev.banyan.overlay.group.GroupContext;
+import dev.banyan.overlay.group.GroupHost;
+import java.util.List;
+
+/** The transfers of one session, and the features that build on them, each of which starts on its own first use. Any thread. */
+final class SessionTransfers {
+    /** The parts of the member, which outlive the session. */
+    record Wiring(MemberFeatures member, ReceiveStorage storage, Releases releases) {}
+
+    private final GroupTransfers transfers;
+    private final Patches patches;
+    private final Lazy<FileSender> sender;
+    private final Lazy<Fetches> fetches;
+
+    SessionTransfers(GroupContext group, NodeServices node, Wiring parts) {
+        TransferServices services = node.transfers().get();
+        TransferWiring wiring = new TransferWiring(
+                group,
+                services.factory(),
+                services.sendSettings(),
+                services.numbers(),
+                parts.member().history.get(),
+                services.sources(),
+                parts.member().members::all);
+        this.fetches = new Lazy<>(() ->
+                new Fetches(wiring, transfers(), node.fetch().get(), patches().offers()));
+        this.patches = new Patches(
+                wiring,
+                services.patchMode(),
+                () -> new Patches.Wiring(
+                        wiring,
+                        transfers(),
+                        node.patches().get(),
+                        parts.member().state.questions(),
+                        parts.member().sites::live,
+                        () -> parts.member().session().features().fetches().requests(),
+                        parts.storage()::directory,
+                        () -> node.fetch().get().store()));
+        this.transfers = new GroupTransfers(wiring, parts.storage(), parts.releases(), fetches, patches);
+        this.sender = new Lazy<>(() -> new FileSender(
+                wiring,
+                transfers,
+                new KnownMembers(parts.member(), group.host()),
+                parts.releases().stamps(),
+                parts.releases().retention(),
+                patches.offers()));
+    }
+
+    GroupTransfers transfers() {
+        return transfers;
+    }
+
+    Patches patches() {
+        return patches;
+    }
+
+    FileSender sender() {
+        return sender.get();
+    }
+
+    Fetches fetches() {
+        return fetches.get();
+    }
+
+    private record KnownMembers(MemberFeatures member, GroupHost host) implements FileSender.Members {
+        @Override
+        public boolean areOnLan() {
+            return host.settings().siteLabel().of(host.settings().labels()).isNone()
+                    && host.links().counters().hasOnlyLanNeighbours();
+        }
+
+        @Override
+        public int count() {
+            return member.members.all().size();
+        }
+
+        @Override
+        public List<String> resolve(List<String> recipients) {
+            return member.labels.named(recipients);
+        }
+
+        @Override
+        public List<String> unreachable(List<String> recipients) {
+            return member.failed(recipients);
+        }
+    }
+}

@@ -1,0 +1,172 @@
+package dev.banyan.overlay.node.member;
+
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.engine.state.QueryService;
+import dev.banyan.overlay.engine.state.QuerySignatures;
+import dev.banyan.overlay.engine.state.Tables;
+import dev.banyan.overlay.engine.state.core.Entry;
+import dev.banyan.overlay.engine.state.core.StateActions;
+import dev.banyan.overlay.engine.state.core.StateMessage;
+import dev.banyan.overlay.engine.state.core.StateSignatures;
+import dev.banyan.overlay.engine.state.core.Value;
+import dev.banyan.overlay.group.Callbacks;
+import dev.banyan.overlay.group.GroupContext;
+import dev.banyan.overlay.group.GroupFeatures;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import org.apache.pekko.Done;
+
+/** Connects a group's state tables and queries, which outlive its sessions, to the current session. Any thread. */
+final class StateBinding implements QueryService.Group {
+    private final MemberFeatures member;
+    private final Tables tables;
+    private final QueryService questions;
+    private final UnsignedMembers unsigned = new UnsignedMembers();
+
+    /** @param member is not used during construction */
+    StateBinding(MemberFeatures member, String group, int valueBytesMax, QuerySignatures signatures) {
+        this.member = member;
+        this.tables = new Tables(group, valueBytesMax, (table, value) -> Callbacks.handOver(put(table, value)));
+        this.questions = new QueryService(valueBytesMax, this, signatures);
+    }
+
+    Tables tables() {
+        return tables;
+    }
+
+    QueryService questions() {
+        return questions;
+    }
+
+    /** Executes the effects of one session's state core. */
+    StateActions actions(GroupContext group, GroupFeatures.StateLinks links) {
+        return new Actions(group, links);
+    }
+
+    /** See {@link UnsignedMembers#among}. */
+    List<String> unsignedMembers() {
+        return unsigned.among(member.members.names(), member.self, tables);
+    }
+
+    private CompletionStage<Done> put(String table, Optional<Value> value) {
+        GroupContext group = member.context();
+        long millis = Instant.now().toEpochMilli();
+        return group.ask(written -> {
+            group.tell((core, now) -> core.put(now, table, millis, value)
+                    .ifPresentOrElse(
+                            reason -> written.completeExceptionally(new OverlayException(
+                                    "cannot write to table " + table + " of group " + group.name() + ": " + reason)),
+                            () -> written.complete(Done.getInstance())));
+            if (!written.isDone()) {
+                // The session is over, so the core did not run.
+                written.completeExceptionally(
+                        new OverlayException(member.sessions.isLeft() ? GroupContext.LEFT : GroupContext.INTERRUPTED));
+            }
+        });
+    }
+
+    private void tell(GroupContext.CoreInput input) {
+        GroupContext group = member.context();
+        group.later(() -> group.tell(input));
+    }
+
+    @Override
+    public void ask(StateMessage.Asked question, Collection<String> members) {
+        if (member.sessions.isLeft()) {
+            throw new OverlayException("this node has left group " + member.name + "; join it again");
+        }
+        tell((core, now) -> core.ask(now, question, members));
+    }
+
+    @Override
+    public void answered(long id, Optional<Value> answer) {
+        tell((core, now) -> core.answered(now, id, answer));
+    }
+
+    @Override
+    public void failed(long id, String reason) {
+        tell((core, now) -> core.answerFailed(now, id, reason));
+    }
+
+    @Override
+    public void verified(long id, List<StateMessage.Answer> answers, boolean waveOver) {
+        tell((core, now) -> core.answersVerified(now, id, answers, waveOver));
+    }
+
+    @Override
+    public Collection<String> members() {
+        return member.members.names();
+    }
+
+    @Override
+    public List<String> named(List<String> namesAndLabels) {
+        return member.resolve(namesAndLabels);
+    }
+
+    @Override
+    public List<String> unreachable(List<String> namesAndLabels) {
+        return member.failed(namesAndLabels);
+    }
+
+    @Override
+    public Executor callbacks() {
+        return Callbacks.POOL;
+    }
+
+    private final class Actions implements StateActions {
+        private final GroupFeatures.StateLinks links;
+
+        private final GroupContext group;
+
+        Actions(GroupContext group, GroupFeatures.StateLinks links) {
+            this.group = group;
+            this.links = links;
+        }
+
+        @Override
+        public Optional<StateSignatures> signatures() {
+            return group.host().signatures().canSign()
+                    ? Optional.of(new SessionSignatures(group, unsigned))
+                    : Optional.empty();
+        }
+
+        @Override
+        public void send(int link, StateMessage message) {
+            links.send(link, message);
+        }
+
+        @Override
+        public void valueChanged(Entry entry, boolean alive) {
+            tables.changed(entry, alive);
+        }
+
+        @Override
+        public void valueForgotten(Entry entry) {
+            tables.forgotten(entry);
+        }
+
+        @Override
+        public void valueRefused(Entry entry) {
+            tables.refused(entry);
+        }
+
+        @Override
+        public void questionAsked(StateMessage.Asked question) {
+            questions.asked(question);
+        }
+
+        @Override
+        public void verifyAnswers(long id, List<StateMessage.Answer> answers, boolean waveOver) {
+            questions.unverified(id, answers, waveOver);
+        }
+
+        @Override
+        public void questionAnswered(long id, List<StateMessage.Answer> answers, boolean last) {
+            questions.answers(id, answers, last);
+        }
+    }
+}

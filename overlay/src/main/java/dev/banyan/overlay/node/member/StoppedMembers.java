@@ -1,0 +1,60 @@
+package dev.banyan.overlay.node.member;
+
+import dev.banyan.overlay.TopicCodec;
+import dev.banyan.overlay.engine.state.Tables;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Remembers the members that a signal has stopped, as in a reboot. Such a member leaves the group like one that is retired, so it first writes a
+ * value, which the others retain for {@code banyan.state.grace}. Thread-safe.
+ */
+final class StoppedMembers {
+    /** Enough for a reboot. Machines that an autoscaler removes stop in the same way, and must not fail sends for long. */
+    static final Duration KEEP = Duration.ofMinutes(15);
+
+    private static final String TABLE = Tables.RESERVED + "stopping";
+    private static final int KEPT_MAX = 1000;
+
+    private final Tables tables;
+    private final Supplier<Set<String>> present;
+    private final Function<String, Optional<Map<String, String>>> labels;
+    private final Map<String, LostMember> stopped = new TreeMap<>();
+
+    /**
+     * @param present returns the names of the members of the group
+     * @param labels returns the last labels of a member
+     */
+    StoppedMembers(
+            Tables tables, Supplier<Set<String>> present, Function<String, Optional<Map<String, String>>> labels) {
+        this.tables = tables;
+        this.present = present;
+        this.labels = labels;
+    }
+
+    /** Announces that this node stops. */
+    void announce() {
+        var unused = tables.reserved(TABLE, TopicCodec.text()).put("signal");
+    }
+
+    /** Updates the list and returns it, sorted by name. */
+    synchronized List<LostMember> observe(Instant now) {
+        tables.forEach(TABLE, (entry, alive) -> {
+            if (stopped.size() < KEPT_MAX) {
+                stopped.computeIfAbsent(
+                        entry.owner(), name -> new LostMember(name, now.toString(), labels.apply(name)));
+            }
+        });
+        stopped.values()
+                .removeIf(member -> present.get().contains(member.name())
+                        || Instant.parse(member.since()).plus(KEEP).isBefore(now));
+        return List.copyOf(stopped.values());
+    }
+}

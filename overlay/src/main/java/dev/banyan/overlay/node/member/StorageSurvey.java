@@ -1,0 +1,56 @@
+package dev.banyan.overlay.node.member;
+
+import dev.banyan.overlay.GatheredAnswers;
+import dev.banyan.overlay.Questions;
+import dev.banyan.overlay.Selector;
+import dev.banyan.overlay.TopicCodec;
+import dev.banyan.overlay.base.storage.StorageUsage;
+import dev.banyan.overlay.engine.state.QueryService;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Asks members for their disk usage, and responds for this one. The query is not signed, so it changes nothing. Thread-safe. */
+public final class StorageSurvey {
+    static final String TOPIC = QueryService.RESERVED + "storage-usage";
+
+    /** A member walks all its files. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
+
+    private static final int ENTRIES_MAX = 20;
+
+    /** Repeated queries keep a member measuring for at most a tenth of the time. */
+    private static final int REUSE_FACTOR = 10;
+
+    private final Questions<String, StorageUsage> questions;
+    private final Supplier<StorageUsage> usage;
+    private @Nullable StorageUsage last;
+    private long expiryNanos;
+
+    /** @param usage may block */
+    StorageSurvey(QueryService queries, Supplier<StorageUsage> usage) {
+        this.usage = usage;
+        this.questions = queries.reserved(TOPIC, TopicCodec.text(), TopicCodec.cbor(StorageUsage.class));
+        questions.answer(query -> own());
+    }
+
+    private synchronized StorageUsage own() {
+        long startNanos = System.nanoTime();
+        if (last == null || startNanos - expiryNanos >= 0) {
+            last = usage.get().abbreviated(ENTRIES_MAX);
+            expiryNanos = startNanos + REUSE_FACTOR * (System.nanoTime() - startNanos);
+        }
+        return last;
+    }
+
+    /** Asks the members that match a selector, or all. Does not block. */
+    public CompletionStage<GatheredAnswers<StorageUsage>> ask(Optional<Selector> members) {
+        return questions.ask(
+                "",
+                TIMEOUT,
+                members.map(selector -> selector.restrict(List.of())).orElse(List.of()));
+    }
+}

@@ -1,0 +1,125 @@
+package dev.banyan.overlay.node.member;
+
+import dev.banyan.tree.protocol.NodeId;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/**
+ * Collects the responses to one survey. They arrive along the tree; members that the tree does not reach are asked directly where that is possible,
+ * a bounded number at a time. Has no timers of its own. Any thread.
+ *
+ * @param <A> the type of a response
+ */
+final class SurveyRound<A> {
+    /** Each direct request may open a connection. */
+    static final int DIRECT_AT_ONCE_MAX = 32;
+
+    /** The responses by member name, and the sorted names of the expected members that did not respond. */
+    record Result<A>(SortedMap<String, A> responses, List<String> silent) {}
+
+    private final Function<NodeId, CompletionStage<A>> askDirectly;
+    private final TreeSet<String> missing;
+    /** The members that can be asked directly, and have not been queued for it. */
+    private final Map<String, NodeId> reachable = new HashMap<>();
+
+    private final ArrayDeque<NodeId> queued = new ArrayDeque<>();
+    private final SortedMap<String, A> responses = new TreeMap<>();
+    private final CompletableFuture<Result<A>> result = new CompletableFuture<>();
+    private int inFlight;
+    private boolean treeOver;
+    private boolean respondedDirectly;
+
+    /**
+     * Creates a round that waits for the tree.
+     *
+     * @param expected the names of the members that should respond; others may respond too
+     * @param reachable those of them that {@code askDirectly} can reach
+     * @param askDirectly must not block
+     */
+    SurveyRound(
+            Collection<String> expected,
+            Collection<NodeId> reachable,
+            Function<NodeId, CompletionStage<A>> askDirectly) {
+        this.missing = new TreeSet<>(expected);
+        this.askDirectly = askDirectly;
+        reachable.forEach(member -> this.reachable.put(member.name(), member));
+    }
+
+    /** Completes on the thread of the last input, while that holds this object's lock. */
+    CompletableFuture<Result<A>> result() {
+        return result;
+    }
+
+    /** A member has responded along the tree. */
+    synchronized void responded(String member, A response) {
+        responses.put(member, response);
+        missing.remove(member);
+        advance();
+    }
+
+    /** The query has reached a member that cannot respond to it. */
+    synchronized void declined(String member) {
+        queue(member);
+        advance();
+    }
+
+    /** The tree is slow or has not reached everybody: asks the missing members directly. */
+    synchronized void askMissing() {
+        missing.forEach(this::queue);
+        advance();
+    }
+
+    /** No more responses will arrive along the tree. */
+    synchronized void treeOver() {
+        treeOver = true;
+        askMissing();
+    }
+
+    /** Ends the round with the responses so far. */
+    synchronized void end() {
+        if (!result.isDone()) {
+            result.complete(new Result<>(new TreeMap<>(responses), List.copyOf(missing)));
+        }
+    }
+
+    private void queue(String name) {
+        NodeId member = reachable.remove(name);
+        if (member != null) {
+            queued.add(member);
+        }
+    }
+
+    private void advance() {
+        while (!result.isDone() && inFlight < DIRECT_AT_ONCE_MAX && !queued.isEmpty()) {
+            NodeId member = queued.remove();
+            if (missing.contains(member.name())) {
+                inFlight++;
+                askDirectly.apply(member).whenComplete((response, failure) -> {
+                    synchronized (this) {
+                        inFlight--;
+                        if (failure == null && missing.remove(member.name())) {
+                            responses.put(member.name(), response);
+                            respondedDirectly = true;
+                        }
+                        advance();
+                    }
+                });
+            }
+        }
+        // The tree may bring members that this node has not heard of yet, but it waits until the timeout for one that
+        // it cannot reach.
+        boolean complete = missing.isEmpty() && (treeOver || respondedDirectly);
+        if (complete || (treeOver && inFlight == 0)) {
+            end();
+        }
+    }
+}

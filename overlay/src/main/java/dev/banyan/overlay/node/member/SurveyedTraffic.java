@@ -1,0 +1,17 @@
+package dev.banyan.overlay.node.member;
+
+import dev.banyan.overlay.TransferTraffic;
+import java.util.Collections;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The links of a transfer, with the sites that they lead to.
+ *
+ * @param sites by name, the sites of the live members and of the recipients that have failed
+ */
+public record SurveyedTraffic(TransferTraffic traffic, SortedMap<String, String> sites) {
+    public SurveyedTraffic {
+        sites = Collections.unmodifiableSortedMap(new TreeMap<>(sites));
+    }
+}

@@ -1,0 +1,25 @@
+package dev.banyan.overlay.node.member;
+
+import dev.banyan.overlay.TopicStats;
+
+/** Carries the counters of topics over from one session to the next. */
+final class TopicTotals {
+    private TopicTotals() {}
+
+    /** The gauges of the current session, with the counters of both. */
+    static TopicStats sum(TopicStats former, TopicStats now) {
+        return new TopicStats(
+                now.topics(),
+                now.streams(),
+                now.publishers(),
+                now.subscriptions(),
+                now.memoryBytes(),
+                now.memoryLimitBytes(),
+                former.demotions() + now.demotions(),
+                former.refused() + now.refused(),
+                former.duplicateBytes() + now.duplicateBytes(),
+                former.strayBytes() + now.strayBytes(),
+                former.protocolErrors() + now.protocolErrors(),
+                former.upstreamChanges() + now.upstreamChanges());
+    }
+}

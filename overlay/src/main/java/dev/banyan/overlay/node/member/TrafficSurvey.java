@@ -1,0 +1,145 @@
+package dev.banyan.overlay.node.member;
+
+import dev.banyan.overlay.GatheredAnswers;
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.Questions;
+import dev.banyan.overlay.TopicCodec;
+import dev.banyan.overlay.TransferTraffic;
+import dev.banyan.overlay.engine.bulk.TransferSnapshot;
+import dev.banyan.overlay.engine.bulk.transfer.TransferId;
+import dev.banyan.overlay.engine.state.QueryService;
+import dev.banyan.overlay.files.transfers.TransferHistory;
+import dev.banyan.tree.protocol.NodeId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Asks all members from whom they have received the content of a transfer, and responds to such queries. Members also report what they have sent to
+ * other sites, which stands in for the report of a recipient that has failed or restarted. Any thread.
+ */
+final class TrafficSurvey {
+    static final String TOPIC = QueryService.RESERVED + "transfer-links";
+    private static final Duration TIMEOUT_MIN = Duration.ofSeconds(2);
+
+    /** Within the default timeout of an admin request. */
+    private static final Duration TIMEOUT_MAX = Duration.ofSeconds(8);
+
+    private static final Duration TIME_PER_MEMBER = Duration.ofMillis(8);
+
+    /** A response lists this many senders and this many recipients, those with most bytes. */
+    private static final int PEERS_MAX = 64;
+
+    /** A line of a response: the bytes, the sender, and whether that was in another site. */
+    private static final Pattern LINE = Pattern.compile("(\\d{1,15}) (\\S+) (true|false).*");
+
+    /** A line of a response: the bytes, and the name, incarnation and site of a recipient in another site. */
+    private static final Pattern SENT = Pattern.compile("sent (\\d{1,15}) (\\S+) (\\S+) (.*)");
+
+    /** Begins the first line of a response. */
+    private static final String INCARNATION = "incarnation ";
+
+    private final Questions<String, String> questions;
+    private final IntSupplier members;
+
+    TrafficSurvey(QueryService queries, TransferHistory history, IntSupplier members, LongSupplier incarnation) {
+        this.questions = queries.reserved(TOPIC, TopicCodec.text(), TopicCodec.text());
+        this.members = members;
+        questions.answerLater(id -> CompletableFuture.completedStage(id)
+                .thenApply(TransferId::parse)
+                .thenApply(parsed -> encode(
+                        incarnation.getAsLong(), history.receivedByPeer(parsed), history.exportedByPeer(parsed))));
+    }
+
+    static String encode(
+            long incarnation,
+            Map<String, TransferSnapshot.Received> received,
+            Map<NodeId, TransferSnapshot.Exported> exported) {
+        Stream<String> senders = received.entrySet().stream()
+                .sorted(Map.Entry.comparingByValue(Comparator.comparingLong(TransferSnapshot.Received::bytes)
+                        .reversed()))
+                .limit(PEERS_MAX)
+                .map(sender -> sender.getValue().bytes() + " " + sender.getKey() + " "
+                        + sender.getValue().crossSite());
+        Stream<String> recipients = exported.entrySet().stream()
+                .sorted(Map.Entry.comparingByValue(Comparator.comparingLong(TransferSnapshot.Exported::bytes)
+                        .reversed()))
+                .limit(PEERS_MAX)
+                .map(peer -> "sent " + peer.getValue().bytes() + " "
+                        + peer.getKey().name() + " " + peer.getKey().incarnation() + " "
+                        + peer.getValue().site().path());
+        return Stream.concat(Stream.of(INCARNATION + incarnation), Stream.concat(senders, recipients))
+                .collect(Collectors.joining("\n"));
+    }
+
+    /** See {@link dev.banyan.overlay.Group#traffic}. */
+    CompletionStage<SurveyedTraffic> ask(String transferId, SortedMap<String, String> liveSites) {
+        TransferId id = parse(transferId);
+        Duration bySize = TIME_PER_MEMBER.multipliedBy(members.getAsInt());
+        Duration timeout = Collections.min(List.of(TIMEOUT_MAX, Collections.max(List.of(TIMEOUT_MIN, bySize))));
+        return questions.ask(id.toString(), timeout).thenApply(answers -> traffic(answers, liveSites));
+    }
+
+    /** Parses an ID that an application has given. */
+    static TransferId parse(String transferId) {
+        try {
+            return TransferId.parse(transferId);
+        } catch (IllegalArgumentException e) {
+            throw new OverlayException(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    static SurveyedTraffic traffic(GatheredAnswers<String> answers, SortedMap<String, String> liveSites) {
+        SortedMap<TransferTraffic.Link, Long> bytes = new TreeMap<>(Comparator.comparing(TransferTraffic.Link::to)
+                .thenComparing(TransferTraffic.Link::from)
+                .thenComparing(TransferTraffic.Link::crossesSites));
+        SortedMap<String, String> sites = new TreeMap<>(liveSites);
+        answers.byMember().forEach((member, response) -> {
+            lines(response, LINE)
+                    .forEach(line -> bytes.merge(
+                            new TransferTraffic.Link(line.group(2), member, 0, Boolean.parseBoolean(line.group(3))),
+                            Long.parseLong(line.group(1)),
+                            Long::sum));
+            lines(response, SENT)
+                    .filter(line -> !hasResponded(answers, line.group(2), line.group(3)))
+                    .forEach(line -> {
+                        bytes.merge(
+                                new TransferTraffic.Link(member, line.group(2), 0, true),
+                                Long.parseLong(line.group(1)),
+                                Long::sum);
+                        sites.putIfAbsent(line.group(2), line.group(4));
+                    });
+        });
+        List<TransferTraffic.Link> links = new ArrayList<>();
+        bytes.forEach(
+                (link, sum) -> links.add(new TransferTraffic.Link(link.from(), link.to(), sum, link.crossesSites())));
+        List<String> unreported = Stream.concat(answers.silent().stream(), answers.without().stream())
+                .sorted()
+                .toList();
+        return new SurveyedTraffic(new TransferTraffic(links, unreported), sites);
+    }
+
+    private static Stream<Matcher> lines(String response, Pattern pattern) {
+        return response.lines().map(pattern::matcher).filter(Matcher::matches);
+    }
+
+    private static boolean hasResponded(GatheredAnswers<String> answers, String member, String incarnation) {
+        String response = answers.byMember().get(member);
+        return response != null
+                && (!response.startsWith(INCARNATION)
+                        || response.lines().limit(1).anyMatch((INCARNATION + incarnation)::equals));
+    }
+}

@@ -1,0 +1,145 @@
+package dev.banyan.overlay.node.member;
+
+import dev.banyan.overlay.ClusterView;
+import dev.banyan.overlay.engine.bulk.disk.DiskPool;
+import dev.banyan.overlay.engine.state.Tables;
+import dev.banyan.overlay.group.Recipients;
+import dev.banyan.overlay.net.security.Revocation;
+import dev.banyan.tree.protocol.NodeId;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Tracks and stores a group's {@link LostMembers}, for the results of transfers and the warnings of deployments and pushed images. The cluster and the member table
+ * forget a failed member after about a minute, so the node polls both. Thread-safe; only the constructor, {@link #close} and
+ * {@link #abandon} block.
+ */
+public final class UnreachableMembers {
+    /** A revoked member is disconnected, and noticed as lost, within this time. */
+    private static final Duration REVOCATION_DELAY = Duration.ofMinutes(5);
+
+    private final MemberList members;
+    private final boolean isEdge;
+    private final DiskPool disk;
+    /** Empty without a state directory. */
+    private final Optional<LostMembersFile> file;
+
+    private final LostMembers lost;
+    private final StoppedMembers stopped;
+    /** Limits the queued and running writes to one, which also keeps them in order. */
+    private final AtomicBoolean saving = new AtomicBoolean();
+
+    UnreachableMembers(String group, MemberList members, Tables tables, boolean isEdge, NodeServices services) {
+        this.stopped = new StoppedMembers(tables, members::names, members::lastLabels);
+        this.members = members;
+        this.isEdge = isEdge;
+        this.disk = services.disk();
+        this.file =
+                services.stateDirectory().map(directory -> new LostMembersFile(directory, group, services.mainGroup()));
+        this.lost = new LostMembers(file.map(LostMembersFile::read).orElse(List.of()), members::lastLabels);
+    }
+
+    /** The sorted names of the members that failed in the last 24 hours and are no longer in the group. */
+    public List<String> names() {
+        return lost.names().stream()
+                .filter(name -> !members.names().contains(name))
+                .toList();
+    }
+
+    /**
+     * The sorted names of the failed members that these recipients would select, by their last labels. Includes those that
+     * failed since the last poll and the {@link StoppedMembers}, and omits revoked ones, which will not return.
+     */
+    List<String> selectedBy(List<String> recipients, Function<String, List<Revocation>> revocations) {
+        Stream<LostMember> recent = members.hasVanished()
+                ? members.vanished().stream()
+                        .map(node ->
+                                new LostMember(node.name(), Instant.now().toString(), members.lastLabels(node.name())))
+                : Stream.empty();
+        return Stream.of(lost.all().stream(), recent, stopped.observe(Instant.now()).stream())
+                .flatMap(Function.identity())
+                .filter(member -> Recipients.maySelect(recipients, member.name(), member.labels()))
+                .filter(member -> !isRevoked(member, revocations.apply(member.name())))
+                .map(LostMember::name)
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    private static boolean isRevoked(LostMember member, List<Revocation> revocations) {
+        Instant earliest = Instant.parse(member.since()).minus(REVOCATION_DELAY);
+        return revocations.stream()
+                .anyMatch(
+                        revocation -> !revocation.replaced() && revocation.at().isAfter(earliest));
+    }
+
+    /** The members that failed in the last 24 hours, sorted by name. Unlike {@link #names}, includes those that the group still lists. */
+    public List<LostMember> all() {
+        return lost.all();
+    }
+
+    /** Tells the other members that this node is about to stop, and may return soon. Call before it leaves. */
+    public void announceStop() {
+        stopped.announce();
+    }
+
+    /** Records failed and returned core nodes. Only for a core node. */
+    public void observeCluster(ClusterView cluster) {
+        lost.observe(Instant.now(), cluster.members(), members.names());
+        save();
+    }
+
+    /** Records the failed and returned members that are not in this node's cluster. */
+    public void observeTable() {
+        var unused = stopped.observe(Instant.now());
+        if (!lost.isEmpty() || members.hasVanished()) {
+            lost.observeTable(Instant.now(), outsideCluster(members.vanished()), outsideCluster(members.all()));
+        }
+        save();
+    }
+
+    private Set<String> outsideCluster(List<NodeId> nodes) {
+        return nodes.stream()
+                .filter(member -> isEdge || member.isEdge())
+                .map(NodeId::name)
+                .collect(Collectors.toCollection(LinkedHashSet::new));
+    }
+
+    /** The next observation repeats a write that is skipped or fails. */
+    private void save() {
+        if (file.isEmpty() || file.get().contains(lost.all()) || !saving.compareAndSet(false, true)) {
+            return;
+        }
+        boolean accepted = disk.offer(() -> {
+            try {
+                file.get().write(lost.all());
+            } finally {
+                saving.set(false);
+            }
+        });
+        if (!accepted) {
+            saving.set(false);
+        }
+    }
+
+    /** Stores the list for the last time. Call before the node closes its links, which makes all members unreachable. */
+    public void close() {
+        file.ifPresent(stored -> {
+            observeTable();
+            stored.close(lost.all());
+        });
+    }
+
+    /** Stops storing the list, without a last write. */
+    public void abandon() {
+        file.ifPresent(LostMembersFile::abandon);
+    }
+}

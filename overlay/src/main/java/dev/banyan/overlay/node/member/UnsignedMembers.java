@@ -1,0 +1,51 @@
+package dev.banyan.overlay.node.member;
+
+import dev.banyan.overlay.engine.state.Tables;
+import dev.banyan.overlay.engine.state.core.Entry;
+import dev.banyan.overlay.engine.state.core.StateCore;
+import dev.banyan.tree.config.Names;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** Finds the members whose entries in the member table reach this node without a signature. Thread-safe. */
+final class UnsignedMembers {
+    private static final int REJECTED_MAX = 64;
+
+    /** Owners that the member table lacks because their entries were unsigned, oldest first. */
+    private final Set<String> rejected = new LinkedHashSet<>();
+
+    /** Returns a name that a neighbour has claimed, in a form that is safe to log. */
+    static String printable(String owner) {
+        return Names.NODE.matcher(owner).matches() ? owner : "a node with an invalid name";
+    }
+
+    synchronized void rejected(Entry entry) {
+        if (!entry.table().equals(StateCore.MEMBER_TABLE)) {
+            return;
+        }
+        rejected.remove(entry.owner());
+        if (entry.value().isPresent() && Names.NODE.matcher(entry.owner()).matches()) {
+            rejected.add(entry.owner());
+        }
+        if (rejected.size() > REJECTED_MAX) {
+            rejected.remove(rejected.iterator().next());
+        }
+    }
+
+    /** Returns, sorted, the other members that have no signed entry, and the owners of rejected ones. */
+    synchronized List<String> among(Collection<String> members, String self, Tables tables) {
+        Set<String> unsigned = new TreeSet<>(members);
+        unsigned.addAll(rejected);
+        unsigned.remove(self);
+        tables.forEach(StateCore.MEMBER_TABLE, (entry, alive) -> {
+            if (entry.seal().isPresent()) {
+                unsigned.remove(entry.owner());
+                rejected.remove(entry.owner());
+            }
+        });
+        return List.copyOf(unsigned);
+    }
+}

@@ -1,5 +1,0 @@
-/** Credentials, signatures, revocations and TLS. Independent of links and trees. */
-@NullMarked
-package dev.banyan.overlay.security;
-
-import org.jspecify.annotations.NullMarked;

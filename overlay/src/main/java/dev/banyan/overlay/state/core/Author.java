@@ -1,4 +1,0 @@
-package dev.banyan.overlay.state.core;
-
-/** An owner, and a certificate chain with which it has signed entries. */
-public record Author(String owner, Value certificates) {}

@@ -1,8 +1,0 @@
-/**
- * The status of a node and the metrics derived from it. Record components are JSON fields of the admin API, and metric
- * names are released: neither may be renamed.
- */
-@NullMarked
-package dev.banyan.overlay.status;
-
-import org.jspecify.annotations.NullMarked;

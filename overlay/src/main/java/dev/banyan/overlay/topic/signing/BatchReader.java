@@ -1,0 +1,282 @@
+package dev.banyan.overlay.topic.signing;
+
+import dev.banyan.overlay.base.digest.Sha256;
+import dev.banyan.overlay.engine.live.MessageFormat;
+import dev.banyan.overlay.net.security.MessageSignatures;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the authentic messages in the untrusted bytes of one stream. It holds messages until the signature of their batch arrives, and identifies them by
+ * their digests, so an inserted message displaces none. Its memory grows with the bytes received, never by what a header says. No clock, no IO; not thread-safe.
+ */
+public final class BatchReader {
+    /** Decides about signatures, and takes the results. */
+    interface Owner {
+        /**
+         * Returns why a batch is not accepted, if it is not.
+         *
+         * @param micros the publication time of its last message
+         */
+        Optional<Refusal> refusal(BatchSignature signature, long micros);
+
+        /** The messages of an accepted batch: one run, unless some are missing. */
+        void accepted(List<AuthenticMessages> runs);
+
+        void rejected(int count, String reason);
+    }
+
+    static final String UNSIGNED =
+            "it is not signed; its publisher had not learned of banyan.topic.from, or a member has forged it";
+
+    /** Leaves room for as many inserted messages as a batch has. */
+    private static final int HELD_MAX = 2 * BatchSignature.MESSAGES_MAX;
+
+    private static final byte[] NO_BYTES = {};
+
+    private record Held(int offset, int length, ByteBuffer digest, boolean beginsBatch) {}
+
+    private final Owner owner;
+    private final MessageDigest digest = Sha256.create();
+    private final List<Held> held = new ArrayList<>();
+    private byte[] buffer = NO_BYTES;
+    private int size;
+
+    /** Where the incomplete message begins. */
+    private int scanned;
+
+    /** What is left of a message that is being dropped. */
+    private long skipBytes;
+
+    /** The size of the last authentic batch, so that the buffer for the next one need not grow. */
+    private int expectedBytes;
+
+    private long number;
+    private boolean atBatchStart = true;
+    private boolean malformed;
+
+    BatchReader(Owner owner) {
+        this.owner = owner;
+    }
+
+    /** The next bytes begin after the message that the sender gives this number. Held messages stay only if they precede that place. */
+    public void begin(long after) {
+        if (after != number || malformed) {
+            held.clear();
+            atBatchStart = after == 0;
+        }
+        number = after;
+        size = scanned;
+        skipBytes = 0;
+        malformed = false;
+        compact();
+    }
+
+    /** The number of the last whole message, by the sender's count. */
+    public long number() {
+        return number;
+    }
+
+    /** The number of whole messages that wait for a signature. */
+    public int heldCount() {
+        return held.size();
+    }
+
+    /** No more bytes will follow, so the held messages are unsigned. */
+    public void end() {
+        dropAll(UNSIGNED);
+    }
+
+    /** Whether only whole messages are held, and none shows that a signature will follow. That happens if a stream is entered in the middle. */
+    boolean holdsUnmarked() {
+        return !held.isEmpty() && size == scanned && held.stream().noneMatch(Held::beginsBatch);
+    }
+
+    /** The memory in use. */
+    int heldBytes() {
+        return buffer.length;
+    }
+
+    /** Takes a copy of the next bytes, which may begin and end within a message. */
+    public void add(byte[] bytes, int offset, int length) {
+        int skipped = (int) Math.min(skipBytes, length);
+        skipBytes -= skipped;
+        if (malformed) {
+            return;
+        }
+        int more = length - skipped;
+        if (size + more > buffer.length) {
+            buffer =
+                    Arrays.copyOf(buffer, Math.max(size + more, Math.max(2 * size, expectedBytes + expectedBytes / 4)));
+        }
+        System.arraycopy(bytes, offset + skipped, buffer, size, more);
+        size += more;
+        ByteBuffer view = ByteBuffer.wrap(buffer);
+        while (size - scanned >= MessageFormat.HEADER_BYTES) {
+            int body = MessageFormat.bodyBytes(view.getInt(scanned));
+            if (body > MessageFormat.BODY_BYTES_MAX) {
+                malformed = true;
+                dropAll("its stream is malformed; a member has forged or altered it");
+            } else if (body <= size - scanned - MessageFormat.HEADER_BYTES) {
+                read(view, MessageFormat.HEADER_BYTES + body);
+            } else {
+                break;
+            }
+        }
+        compact();
+    }
+
+    /** Rejects all that is held, including the rest of an incomplete message. */
+    void dropAll(String reason) {
+        int count = held.size();
+        held.clear();
+        atBatchStart = false;
+        if (size - scanned >= MessageFormat.HEADER_BYTES) {
+            int body = MessageFormat.bodyBytes(ByteBuffer.wrap(buffer).getInt(scanned));
+            skipBytes = (long) MessageFormat.HEADER_BYTES + body - (size - scanned);
+            size = scanned;
+            number++;
+            count++;
+        }
+        compact();
+        if (count > 0) {
+            owner.rejected(count, reason);
+        }
+    }
+
+    private void read(ByteBuffer view, int length) {
+        ByteBuffer header = SignatureHeader.digest(view.slice(scanned, length), digest);
+        Held message = new Held(
+                scanned, length, ByteBuffer.wrap(SignatureHeader.finish(digest, header != null)), header != null);
+        scanned += length;
+        number++;
+        if (header != null && header.hasRemaining()) {
+            endBatch(message, header);
+        } else if (header == null && atBatchStart) {
+            owner.rejected(1, UNSIGNED);
+        } else {
+            atBatchStart = false;
+            held.add(message);
+            if (held.size() > HELD_MAX) {
+                held.subList(0, BatchSignature.MESSAGES_MAX).clear();
+                owner.rejected(BatchSignature.MESSAGES_MAX, UNSIGNED);
+            }
+        }
+    }
+
+    private void endBatch(Held last, ByteBuffer header) {
+        BatchSignature signature;
+        try {
+            signature = BatchSignature.decode(header);
+        } catch (IllegalArgumentException e) {
+            owner.rejected(1, "its signature is malformed");
+            return;
+        }
+        Refusal refusal = signature.digest(signature.count() - 1).equals(last.digest())
+                ? owner.refusal(signature, microsOf(last)).orElse(null)
+                : Refusal.of(MessageSignatures.Verdict.FORGED);
+        if (refusal != null && refusal.isForgery()) {
+            owner.rejected(1, refusal.reason());
+            return;
+        }
+        @Nullable Held[] batch = takeMessagesOf(signature);
+        batch[batch.length - 1] = last;
+        if (refusal != null) {
+            atBatchStart = held.isEmpty();
+            owner.rejected((int) Arrays.stream(batch).filter(Objects::nonNull).count(), refusal.reason());
+            return;
+        }
+        int others = held.size();
+        held.clear();
+        atBatchStart = true;
+        if (others > 0) {
+            owner.rejected(others, "no signature covers it; a member has forged or altered it");
+        }
+        owner.accepted(runs(signature.first(), batch));
+    }
+
+    /** Removes the held messages that a signature lists, and returns them by their index in the batch. */
+    private @Nullable Held[] takeMessagesOf(BatchSignature signature) {
+        @Nullable Held[] batch = new @Nullable Held[signature.count()];
+        int index = batch.length - 2;
+        while (index >= 0
+                && !held.isEmpty()
+                && held.get(held.size() - 1).digest().equals(signature.digest(index))) {
+            batch[index--] = held.remove(held.size() - 1);
+        }
+        if (index >= 0 && !held.isEmpty()) {
+            Map<ByteBuffer, Deque<Held>> byDigest = new HashMap<>();
+            held.forEach(message -> byDigest.computeIfAbsent(message.digest(), any -> new ArrayDeque<>())
+                    .add(message));
+            for (; index >= 0; index--) {
+                Deque<Held> equal = byDigest.get(signature.digest(index));
+                batch[index] = equal == null ? null : equal.pollLast();
+            }
+            held.removeAll(new HashSet<>(Arrays.asList(batch)));
+        }
+        return batch;
+    }
+
+    private List<AuthenticMessages> runs(long first, @Nullable Held[] batch) {
+        List<AuthenticMessages> runs = new ArrayList<>();
+        List<Held> run = new ArrayList<>();
+        for (int index = 0; index <= batch.length; index++) {
+            Held message = index < batch.length ? batch[index] : null;
+            if (message != null) {
+                run.add(message);
+            } else if (!run.isEmpty()) {
+                runs.add(join(first + index - 1, run));
+                run.clear();
+            }
+        }
+        return runs;
+    }
+
+    /** Copies only if messages were inserted or reordered. {@link #compact} then replaces the buffer, so a view stays valid. */
+    private AuthenticMessages join(long last, List<Held> run) {
+        ByteBuffer view = ByteBuffer.wrap(buffer);
+        int start = run.get(0).offset();
+        int length = 0;
+        long micros = Long.MIN_VALUE;
+        boolean isAdjacent = true;
+        for (Held message : run) {
+            isAdjacent &= message.offset() == start + length;
+            length += message.length();
+            micros = Math.max(micros, view.getLong(message.offset() + Integer.BYTES));
+        }
+        ByteBuffer bytes = isAdjacent ? view.slice(start, length) : ByteBuffer.allocate(length);
+        if (!isAdjacent) {
+            run.forEach(message -> bytes.put(buffer, message.offset(), message.length()));
+            bytes.flip();
+        }
+        expectedBytes = Math.min(length, BatchSignature.BYTES_MAX);
+        return new AuthenticMessages(last - run.size() + 1, last, micros, bytes);
+    }
+
+    private long microsOf(Held message) {
+        return ByteBuffer.wrap(buffer).getLong(message.offset() + Integer.BYTES);
+    }
+
+    /** Frees the bytes before the first message that is still needed. */
+    private void compact() {
+        int from = held.isEmpty() ? scanned : held.get(0).offset();
+        if (from > 0 || size == 0) {
+            buffer = from == size ? NO_BYTES : Arrays.copyOfRange(buffer, from, size);
+            size -= from;
+            scanned -= from;
+            held.replaceAll(message ->
+                    new Held(message.offset() - from, message.length(), message.digest(), message.beginsBatch()));
+        }
+    }
+}

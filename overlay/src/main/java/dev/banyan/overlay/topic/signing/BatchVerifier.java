@@ -1,0 +1,149 @@
+package dev.banyan.overlay.topic.signing;
+
+import dev.banyan.overlay.base.digest.FieldWriter;
+import dev.banyan.overlay.base.digest.Sha256;
+import dev.banyan.overlay.engine.live.core.StreamId;
+import dev.banyan.overlay.net.security.MessageSignatures;
+import dev.banyan.overlay.net.security.PeerTrust;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** Decides which batches of a group's restricted topics this node accepts, and counts the others. Thread-safe. */
+public final class BatchVerifier {
+    /** A publisher's clock may be ahead of the CA's, and a message may be in transit when its certificate expires. */
+    private static final Duration EXPIRY_GRACE = Duration.ofDays(1);
+
+    /** Lets the subscriptions of a topic share one verification of each signature. */
+    private static final int REMEMBERED_MAX = 1024;
+
+    private final String group;
+    private final TopicRules publishers;
+    private final MessageSignatures signatures;
+    private final SigningDirectory directory;
+    private final Map<String, Boolean> matching = new ConcurrentHashMap<>();
+
+    public BatchVerifier(
+            String group, TopicRules publishers, MessageSignatures signatures, SigningDirectory directory) {
+        this.group = group;
+        this.publishers = publishers;
+        this.signatures = signatures;
+        this.directory = directory;
+    }
+
+    /** See {@link TopicRules#restricts}. */
+    public boolean restricts(String key) {
+        return publishers.restricts(key);
+    }
+
+    /** Whether the node that a stream names may publish on its topic. */
+    public boolean permits(StreamId stream) {
+        return publishers.permits(stream.topic(), stream.publisher().name());
+    }
+
+    /** Counts messages of a stream that is not {@linkplain #permits permitted}. */
+    public void rejectedAsUnlisted(StreamId stream, int count) {
+        rejected(stream, count, unlisted(stream));
+    }
+
+    static String unlisted(StreamId stream) {
+        return "banyan.topic.from on this node does not list "
+                + stream.publisher().name() + " for the topic";
+    }
+
+    void rejected(StreamId stream, int count, String reason) {
+        signatures.rejected(
+                MessageSignatures.Kind.TOPIC,
+                count,
+                "a message of " + stream.publisher().name() + " on topic " + stream.topic(),
+                reason);
+    }
+
+    /**
+     * Returns why a batch from a live stream is not accepted.
+     *
+     * @param isNew false if the subscription asks for past messages, whose certificate may have expired since
+     */
+    Optional<Refusal> refusal(StreamId stream, BatchSignature signature, long micros, boolean isNew) {
+        return refusal(stream, signature, micros, false, Instant.MAX)
+                .or(() -> isNew ? expiryRefusal(signature, Instant.now()) : Optional.empty());
+    }
+
+    /**
+     * Returns a reader for the stored messages of a stream. It also accepts a certificate from a former CA that the publisher has recorded.
+     *
+     * @param storedAt supplies when a trusted store received the current bytes, or {@link Instant#MAX} for another store. Messages that it received before
+     *     their publisher was revoked remain valid.
+     */
+    public BatchReader storedReader(StreamId stream, Supplier<Instant> storedAt, Consumer<AuthenticMessages> accepted) {
+        return new BatchReader(new BatchReader.Owner() {
+            @Override
+            public Optional<Refusal> refusal(BatchSignature signature, long micros) {
+                return BatchVerifier.this.refusal(stream, signature, micros, true, storedAt.get());
+            }
+
+            @Override
+            public void accepted(List<AuthenticMessages> runs) {
+                runs.forEach(accepted);
+            }
+
+            @Override
+            public void rejected(int count, String reason) {
+                BatchVerifier.this.rejected(stream, count, reason);
+            }
+        });
+    }
+
+    /** @param storedAt see {@link #storedReader} */
+    Optional<Refusal> refusal(
+            StreamId stream, BatchSignature signature, long micros, boolean stored, Instant storedAt) {
+        PeerTrust trust = signatures.tls().trust();
+        X509Certificate signer = signature.proof().signer();
+        if (!permits(stream)) {
+            return Optional.of(Refusal.of(unlisted(stream)));
+        }
+        if (!matches(stream, signature)) {
+            return Optional.of(Refusal.of(MessageSignatures.Verdict.FORGED));
+        }
+        if (!trust.isAnchored(signature.proof().chain())
+                && !(stored && directory.hasRecorded(stream.publisher().name(), signer))) {
+            return Optional.of(Refusal.of(MessageSignatures.Verdict.UNTRUSTED));
+        }
+        if (trust.covering(signer).stream().anyMatch(revocation -> !storedAt.isBefore(revocation.at()))) {
+            return Optional.of(Refusal.of(MessageSignatures.Verdict.REVOKED));
+        }
+        // The publisher can backdate a message, but not the time at which a trusted store received it.
+        return expiryRefusal(signature, Instant.ofEpochMilli(TimeUnit.MICROSECONDS.toMillis(micros)))
+                .or(() -> storedAt.equals(Instant.MAX) ? Optional.empty() : expiryRefusal(signature, storedAt));
+    }
+
+    private static Optional<Refusal> expiryRefusal(BatchSignature signature, Instant at) {
+        Instant expiry = signature.proof().expiry();
+        return at.isAfter(expiry.plus(EXPIRY_GRACE))
+                ? Optional.of(Refusal.of("it is signed with a certificate that expired at " + expiry))
+                : Optional.empty();
+    }
+
+    private boolean matches(StreamId stream, BatchSignature signature) {
+        String node = stream.publisher().name();
+        byte[] content = BatchSignature.content(stream, signature.last(), signature.digests());
+        if (matching.size() >= REMEMBERED_MAX) {
+            matching.clear();
+        }
+        return matching.computeIfAbsent(
+                Sha256.hex(new FieldWriter()
+                        .text(node)
+                        .bytes(content)
+                        .bytes(signature.proof().encode())
+                        .toBytes()),
+                any -> signatures.verify(MessageSignatures.Kind.TOPIC, group, node, content, signature.proof())
+                        != MessageSignatures.Verdict.FORGED);
+    }
+}

@@ -1,0 +1,69 @@
+package dev.banyan.overlay.topic.signing;
+
+import dev.banyan.overlay.engine.live.core.StreamId;
+import dev.banyan.tree.protocol.NodeId;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * What one subscription has delivered, so that it recognises replays. Only authentic messages change it, so forged streams cannot make it forget. Not
+ * thread-safe.
+ */
+final class DeliveredMessages {
+    private record Latest(long number, long micros) {}
+
+    private final int entriesMax;
+    private final long skewMicros;
+
+    /** Least recently used first. */
+    private final Map<StreamId, Latest> streams = new LinkedHashMap<>(16, 0.75f, true);
+
+    /** By node, the latest publication time among its evicted streams. Least recently used first. */
+    private final Map<String, Long> evicted = new LinkedHashMap<>(16, 0.75f, true);
+
+    /** The same for all evicted nodes, less the skew of their clocks. */
+    private long evictedMicros = Long.MIN_VALUE;
+
+    DeliveredMessages(int entriesMax, Duration clockSkew) {
+        this.entriesMax = entriesMax;
+        this.skewMicros = TimeUnit.MICROSECONDS.convert(clockSkew);
+    }
+
+    /** Whether a message may have been delivered, or precedes one of its stream that was. */
+    boolean covers(StreamId stream, long number, long micros) {
+        Latest latest = streams.get(signedPart(stream));
+        return latest == null
+                ? micros <= evictedMicros
+                        || micros <= evicted.getOrDefault(stream.publisher().name(), Long.MIN_VALUE)
+                : number <= latest.number();
+    }
+
+    /** @param nowMicros limits the times that are remembered, so that a clock that is ahead silences no publisher */
+    void add(StreamId stream, AuthenticMessages messages, long nowMicros) {
+        streams.put(signedPart(stream), new Latest(messages.last(), messages.micros()));
+        if (streams.size() > entriesMax) {
+            Map.Entry<StreamId, Latest> oldest = removeOldest(streams);
+            evicted.merge(
+                    oldest.getKey().publisher().name(),
+                    Math.min(oldest.getValue().micros(), nowMicros),
+                    Math::max);
+        }
+        if (evicted.size() > entriesMax) {
+            evictedMicros = Math.max(evictedMicros, removeOldest(evicted).getValue() - skewMicros);
+        }
+    }
+
+    /** Signatures do not cover the publisher's address, so a relay can present one stream under many. */
+    private static StreamId signedPart(StreamId stream) {
+        NodeId node = stream.publisher();
+        return new StreamId(stream.topic(), NodeId.outbound(node.name(), node.incarnation()), stream.number());
+    }
+
+    private static <K, V> Map.Entry<K, V> removeOldest(Map<K, V> map) {
+        Map.Entry<K, V> oldest = Map.Entry.copyOf(map.entrySet().iterator().next());
+        map.remove(oldest.getKey());
+        return oldest;
+    }
+}

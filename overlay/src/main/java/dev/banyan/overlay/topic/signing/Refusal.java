@@ -1,0 +1,18 @@
+package dev.banyan.overlay.topic.signing;
+
+import dev.banyan.overlay.net.security.MessageSignatures;
+
+/**
+ * Why a batch is not accepted.
+ *
+ * @param isForgery whether somebody other than the publisher may have made its signature, so that the real one can still follow
+ */
+record Refusal(String reason, boolean isForgery) {
+    static Refusal of(String reason) {
+        return new Refusal(reason, false);
+    }
+
+    static Refusal of(MessageSignatures.Verdict verdict) {
+        return new Refusal(verdict.reason(), verdict != MessageSignatures.Verdict.REVOKED);
+    }
+}

@@ -1,0 +1,89 @@
+package dev.banyan.overlay.topic.signing;
+
+import dev.banyan.overlay.engine.live.MessageFormat;
+import io.netty.buffer.ByteBuf;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The reserved header of signed batches, which precedes all other headers of a message. It is empty in the first message of a batch, and contains the {@link
+ * BatchSignature} in the last one. Other messages do not have it.
+ */
+public final class SignatureHeader {
+    /** The control character keeps it apart from the names that applications use. */
+    public static final String NAME = "\0sig";
+
+    private static final ByteBuffer PREFIX = ByteBuffer.wrap(("\0\4" + NAME).getBytes(StandardCharsets.US_ASCII));
+    private static final int FIXED_BYTES = PREFIX.remaining() + Integer.BYTES;
+
+    private SignatureHeader() {}
+
+    /** Consumes this header if it is next in a buffer, and returns its value; otherwise null. */
+    public static @Nullable ByteBuffer take(ByteBuffer headers) {
+        int at = headers.position();
+        if (headers.remaining() < FIXED_BYTES
+                || !headers.slice(at, PREFIX.remaining()).equals(PREFIX)) {
+            return null;
+        }
+        int length = headers.getInt(at + PREFIX.remaining());
+        if (length < 0 || length > headers.remaining() - FIXED_BYTES) {
+            return null;
+        }
+        headers.position(at + FIXED_BYTES + length);
+        return headers.slice(at + FIXED_BYTES, length);
+    }
+
+    /**
+     * Adds a message to a digest as it is without this header.
+     *
+     * @param message exactly one, as {@link MessageFormat} lays it out; is consumed
+     * @return the value of this header; null if the message has none
+     */
+    static @Nullable ByteBuffer digest(ByteBuffer message, MessageDigest digest) {
+        boolean hasHeaders = MessageFormat.hasHeaders(message.getInt());
+        digest.update(message.slice(message.position(), Long.BYTES));
+        message.position(message.position() + Long.BYTES);
+        // A count that no publisher writes makes a malformed block differ from every well-formed message.
+        int count = 0;
+        ByteBuffer value = null;
+        if (hasHeaders) {
+            count = message.remaining() < Short.BYTES ? -1 : message.getShort();
+            value = count > 0 ? take(message) : null;
+            count -= value == null ? 0 : 1;
+        }
+        digest.update((byte) (count >> Byte.SIZE));
+        digest.update((byte) count);
+        digest.update(message);
+        return value;
+    }
+
+    /**
+     * Completes the digest of a message. It includes whether the message has this header, or a relay could strip it from a message that a store then
+     * confirms and its readers reject.
+     */
+    static byte[] finish(MessageDigest digest, boolean hasHeader) {
+        digest.update((byte) (hasHeader ? 1 : 0));
+        return digest.digest();
+    }
+
+    /** Writes a message, which is consumed, with this header added. */
+    static void write(ByteBuffer message, byte[] value, ByteBuf out) {
+        boolean hasHeaders = MessageFormat.hasHeaders(message.getInt());
+        long micros = message.getLong();
+        int count = hasHeaders ? message.getShort() : 0;
+        out.writeInt(MessageFormat.lengthWord(Short.BYTES + FIXED_BYTES + value.length + message.remaining(), true))
+                .writeLong(micros)
+                .writeShort(count + 1)
+                .writeBytes(PREFIX.duplicate())
+                .writeInt(value.length)
+                .writeBytes(value)
+                .writeBytes(message);
+    }
+
+    /** The most that {@link #write} adds to a message. */
+    static int addedBytesMax(byte[] value) {
+        return Short.BYTES + FIXED_BYTES + value.length;
+    }
+}

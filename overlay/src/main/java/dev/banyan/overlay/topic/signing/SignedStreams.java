@@ -1,0 +1,149 @@
+package dev.banyan.overlay.topic.signing;
+
+import dev.banyan.overlay.base.threads.ListenerThreads;
+import dev.banyan.overlay.base.threads.SerialExecutor;
+import dev.banyan.overlay.engine.live.IncomingStreams;
+import dev.banyan.overlay.engine.live.LiveStreams;
+import dev.banyan.overlay.engine.live.MessageFormat;
+import dev.banyan.overlay.engine.live.OutgoingStream;
+import dev.banyan.overlay.engine.live.PublisherListener;
+import dev.banyan.overlay.engine.live.SubscriberListener;
+import dev.banyan.overlay.engine.live.core.LiveUse;
+import dev.banyan.overlay.engine.live.core.SlowPolicy;
+import dev.banyan.overlay.engine.live.core.StartAt;
+import dev.banyan.overlay.engine.live.core.StreamId;
+import dev.banyan.overlay.engine.live.core.TopicUse;
+import dev.banyan.overlay.net.security.MessageSignatures;
+import dev.banyan.overlay.net.security.Proof;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** The live streams of a group on a node with certificates. It signs the topics that any node restricts, and verifies those that this node does. Any thread. */
+public final class SignedStreams implements LiveStreams {
+    /**
+     * What signed streams use of their group.
+     *
+     * @param announce sends patterns to all members for {@link SigningDirectory#require(byte[])}; completes when they have responded or timed out
+     * @param isStored whether a known node stores a topic
+     * @param heldBytesMax of the messages of one subscription that wait for a signature, unless its policy is to block
+     * @param endedMax the number of ended streams that a subscription remembers
+     */
+    public record Wiring(
+            String group,
+            TopicPermissions permissions,
+            MessageSignatures signatures,
+            SigningDirectory directory,
+            Function<byte[], CompletionStage<?>> announce,
+            Function<String, CompletionStage<Boolean>> isStored,
+            long heldBytesMax,
+            int endedMax) {}
+
+    /** The protocol bounds how many messages a blocking subscription receives in part, so only forged ones reach this. */
+    private static final long BLOCKING_HELD_BYTES_MAX = 3L * MessageFormat.BODY_BYTES_MAX;
+
+    private final LiveStreams streams;
+    private final Wiring wiring;
+    private final BatchVerifier verifier;
+    private final SigningStream.Signing signing = new Signing();
+    private @Nullable CompletionStage<?> announced;
+
+    public SignedStreams(LiveStreams streams, Wiring wiring) {
+        this.streams = streams;
+        this.wiring = wiring;
+        this.verifier = new BatchVerifier(
+                wiring.group(), wiring.permissions().publishers(), wiring.signatures(), wiring.directory());
+    }
+
+    /** For messages that come from stores. */
+    public BatchVerifier verifier() {
+        return verifier;
+    }
+
+    @Override
+    public OutgoingStream publish(String topic, PublisherListener listener) {
+        if (!wiring.signatures().canSign()) {
+            return streams.publish(topic, listener);
+        }
+        SigningStream stream = new SigningStream(streams, topic, listener, signing);
+        if (!verifier.permits(stream.stream())) {
+            stream.fail(BatchVerifier.unlisted(stream.stream()) + "; publish from a node that it lists");
+        }
+        return stream;
+    }
+
+    @Override
+    public IncomingStreams subscribe(String key, StartAt start, SlowPolicy policy, SubscriberListener listener) {
+        if (!verifier.restricts(key)) {
+            return streams.subscribe(key, start, policy, listener);
+        }
+        Duration skew = wiring.permissions().clockSkew();
+        return new VerifiedSubscription(
+                new VerifiedSubscription.Wiring(
+                        verifier,
+                        skew,
+                        start.isLatest()
+                                ? TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis() - skew.toMillis())
+                                : Long.MIN_VALUE,
+                        this::announced,
+                        policy == SlowPolicy.BLOCK ? BLOCKING_HELD_BYTES_MAX : wiring.heldBytesMax(),
+                        wiring.endedMax(),
+                        new SerialExecutor(ListenerThreads.POOL)),
+                listener,
+                verifying -> streams.subscribe(key, start, policy, verifying));
+    }
+
+    /** A new restriction must have reached the publishers before a subscription is ready, or it would reject their next messages. */
+    private synchronized CompletionStage<?> announced() {
+        if (announced == null) {
+            announced = wiring.directory()
+                    .introduced()
+                    .thenCompose(patterns -> patterns.map(wiring.announce())
+                            .orElse(CompletableFuture.completedStage(true))
+                            .thenApply(any -> true))
+                    .exceptionally(left -> false);
+        }
+        return announced;
+    }
+
+    @Override
+    public CompletionStage<LiveUse> use() {
+        return streams.use();
+    }
+
+    @Override
+    public CompletionStage<List<TopicUse>> topics() {
+        return streams.topics();
+    }
+
+    private final class Signing implements SigningStream.Signing {
+        @Override
+        public CompletableFuture<?> settled() {
+            return wiring.directory().settled();
+        }
+
+        @Override
+        public boolean isRequired(String topic) {
+            return wiring.directory().requiresSignature(topic);
+        }
+
+        @Override
+        public Proof sign(StreamId stream, byte[] content) {
+            String node = stream.publisher().name();
+            Proof proof = wiring.signatures().sign(MessageSignatures.Kind.TOPIC, wiring.group(), node, content);
+            SigningDirectory directory = wiring.directory();
+            if (directory.isRestrictedSomewhere(stream.topic()) && !directory.hasRecorded(node, proof.signer())) {
+                var unused = wiring.isStored().apply(stream.topic()).thenAccept(stored -> {
+                    if (stored) {
+                        directory.record(proof.signer());
+                    }
+                });
+            }
+            return proof;
+        }
+    }
+}

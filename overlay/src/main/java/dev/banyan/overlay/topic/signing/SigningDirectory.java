@@ -1,0 +1,259 @@
+package dev.banyan.overlay.topic.signing;
+
+import dev.banyan.overlay.base.digest.FieldReader;
+import dev.banyan.overlay.base.digest.FieldWriter;
+import dev.banyan.overlay.base.digest.Sha256;
+import dev.banyan.overlay.base.threads.Lazy;
+import dev.banyan.overlay.base.threads.ListenerThreads;
+import dev.banyan.overlay.engine.live.core.TopicFilter;
+import dev.banyan.overlay.net.security.CertificateNames;
+import dev.banyan.overlay.net.security.Certificates;
+import dev.banyan.overlay.net.security.Signer;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What a node knows about signed topics from the durable records of the cluster: which topics some node restricts, so that publishers need no setting, and
+ * with which certificates stored messages were signed, so that they outlast their CA. Neither grants a permission. Thread-safe.
+ */
+public final class SigningDirectory {
+    /** The node's durable records. */
+    public interface Records {
+        /** Replaces a record of this node; an empty body deletes it. */
+        CompletableFuture<?> write(String key, byte[] body);
+
+        /** Completes when this node has the records of another node, or has none to expect. */
+        CompletableFuture<?> received();
+    }
+
+    private static final Logger LOG = LoggerFactory.getLogger(SigningDirectory.class);
+
+    private static final String PATTERNS = "signed-topics";
+    private static final String CERTIFICATES = "topic-certificates";
+    private static final int VERSION = 1;
+
+    /** Beyond this, all topics are signed. */
+    private static final int PATTERNS_MAX = 256;
+
+    /** Per publisher; what fits into a record. */
+    private static final int CERTIFICATES_MAX = 200;
+
+    /** Leaves most of the authors that a node accepts to deployments. */
+    private static final int PUBLISHERS_MAX = 1024;
+
+    /** How long the first message of a node waits for the records. It is then signed, in case that is required. */
+    private static final Duration RECORDS_WAIT = Duration.ofSeconds(1);
+
+    /** Spreads the writes of the nodes that relied on a withdrawn record, so that one replacement serves most of them. */
+    private static final Duration TAKEOVER_SPREAD = Duration.ofSeconds(2);
+
+    private final String self;
+    private final List<TopicFilter> restricted;
+    private final Records records;
+
+    /** By author; bounded by the table of records. */
+    private final Map<String, List<TopicFilter>> declarations = new ConcurrentHashMap<>();
+
+    private final Map<String, List<String>> certificates = new ConcurrentHashMap<>();
+    private final Lazy<CompletableFuture<Boolean>> introduced = new Lazy<>(this::declare);
+    private final AtomicBoolean reviewing = new AtomicBoolean();
+
+    /** Never shrinks, so that no message is unsigned while a declaration is being taken over. */
+    private volatile List<TopicFilter> signed = List.of();
+
+    private final Lazy<CompletableFuture<?>> settled;
+
+    /** @param publishers this node's {@code banyan.topic.from} */
+    public SigningDirectory(String self, TopicRules publishers, Records records) {
+        this.self = CertificateNames.normalized(self);
+        this.restricted =
+                publishers.rules().stream().map(TopicRules.Rule::pattern).toList();
+        this.records = records;
+        this.settled = new Lazy<>(() -> records.received()
+                .thenApply(any -> true)
+                .completeOnTimeout(false, RECORDS_WAIT.toMillis(), TimeUnit.MILLISECONDS));
+        require(restricted);
+    }
+
+    /** Declares this node's patterns, or withdraws those that it no longer has. Call once, after the stored records have been passed to {@link #changed}. */
+    public void start() {
+        if (!restricted.isEmpty() || declarations.containsKey(self)) {
+            var unused = records.received().thenRun(introduced::start);
+        }
+    }
+
+    /** Takes a verified record; a deleted one has an empty body. */
+    public void changed(String author, String key, byte[] body) {
+        if (key.equals(CERTIFICATES)) {
+            certificates.put(author, decode(body, CERTIFICATES_MAX));
+        } else if (key.equals(PATTERNS)) {
+            List<TopicFilter> patterns = patternsIn(body);
+            require(patterns);
+            declarations.put(author, patterns);
+            if (introduced.ifStarted().filter(CompletableFuture::isDone).isPresent()
+                    && !undeclared().isEmpty()
+                    && reviewing.compareAndSet(false, true)) {
+                long delayMillis = ThreadLocalRandom.current().nextLong(TAKEOVER_SPREAD.toMillis());
+                CompletableFuture.delayedExecutor(delayMillis, TimeUnit.MILLISECONDS, ListenerThreads.POOL)
+                        .execute(() -> {
+                            reviewing.set(false);
+                            var unused = declare();
+                        });
+            }
+        }
+    }
+
+    private List<TopicFilter> undeclared() {
+        return restricted.stream()
+                .filter(own -> declarations.values().stream().noneMatch(patterns -> covers(patterns, own)))
+                .toList();
+    }
+
+    /** Completes with whether a pattern was new to the cluster. */
+    private CompletableFuture<Boolean> declare() {
+        List<TopicFilter> before = declarations.getOrDefault(self, List.of());
+        List<TopicFilter> added = undeclared();
+        List<TopicFilter> after = Stream.concat(before.stream().filter(restricted::contains), added.stream())
+                .toList();
+        if (after.equals(before)) {
+            return CompletableFuture.completedFuture(false);
+        }
+        return records.write(PATTERNS, after.isEmpty() ? new byte[0] : encodePatterns(after))
+                .handle((written, failure) -> {
+                    if (failure != null) {
+                        LOG.warn(
+                                "cannot tell publishers to sign the topics of banyan.topic.from: {}",
+                                failure.getMessage());
+                    }
+                    return !added.isEmpty();
+                });
+    }
+
+    /** Completes, once this node's patterns are declared, with those that the members may not know yet. The result suits {@link #require(byte[])}. */
+    CompletableFuture<Optional<byte[]>> introduced() {
+        return settled()
+                .thenCompose(any -> introduced.get())
+                .thenApply(isNew -> isNew ? Optional.of(encodePatterns(restricted)) : Optional.empty());
+    }
+
+    /** Signs the topics that a member has {@linkplain #introduced introduced}, ahead of its record. */
+    public void require(byte[] patterns) {
+        require(patternsIn(patterns));
+    }
+
+    private synchronized void require(List<TopicFilter> patterns) {
+        for (TopicFilter pattern : patterns) {
+            if (!covers(signed, pattern)) {
+                Signer.accelerate();
+                signed = signed.size() < PATTERNS_MAX
+                        ? Stream.concat(signed.stream(), Stream.of(pattern)).toList()
+                        : List.of(new TopicFilter(">"));
+            }
+        }
+    }
+
+    /** Completes when {@link #requiresSignature} may be asked. */
+    CompletableFuture<?> settled() {
+        return settled.get();
+    }
+
+    /** Whether some node may reject the unsigned messages of a topic. */
+    boolean requiresSignature(String topic) {
+        return !records.received().isDone() || isRestrictedSomewhere(topic);
+    }
+
+    boolean isRestrictedSomewhere(String topic) {
+        List<TopicFilter> patterns = signed;
+        return !patterns.isEmpty() && patterns.stream().anyMatch(pattern -> pattern.matches(topic));
+    }
+
+    /** The sorted patterns that one of these nodes has declared, and that no pattern of this node covers. */
+    public List<String> restrictedOnlyBy(Collection<String> nodes) {
+        return nodes.stream()
+                .map(CertificateNames::normalized)
+                .filter(node -> !node.equals(self))
+                .flatMap(node -> declarations.getOrDefault(node, List.of()).stream())
+                .filter(pattern -> !covers(restricted, pattern))
+                .map(TopicFilter::text)
+                .distinct()
+                .sorted()
+                .limit(PATTERNS_MAX)
+                .toList();
+    }
+
+    /** Whether a node has recorded a certificate while its CA was trusted. A CA that succeeds it endorses that record. */
+    boolean hasRecorded(String node, X509Certificate certificate) {
+        return certificates
+                .getOrDefault(CertificateNames.normalized(node), List.of())
+                .contains(Sha256.hex(Certificates.encode(certificate)));
+    }
+
+    /** Records a certificate with which this node has signed messages that are stored. */
+    synchronized void record(X509Certificate certificate) {
+        // Before that, the record could replace a longer one from an earlier machine of this name.
+        if (!records.received().isDone() || hasRecorded(self, certificate)) {
+            return;
+        }
+        boolean hasRoom = certificates.containsKey(self) || certificates.size() < PUBLISHERS_MAX;
+        List<String> all = Stream.concat(
+                        Stream.of(Sha256.hex(Certificates.encode(certificate))),
+                        certificates.getOrDefault(self, List.of()).stream())
+                .limit(CERTIFICATES_MAX)
+                .toList();
+        certificates.put(self, all);
+        CompletableFuture<?> written = hasRoom
+                ? records.write(CERTIFICATES, encode(all))
+                : CompletableFuture.failedFuture(
+                        new IllegalStateException(PUBLISHERS_MAX + " other nodes have recorded theirs"));
+        var unused = written.exceptionally(failure -> {
+            LOG.warn(
+                    "cannot record this node's certificate, so its stored messages will not outlast a rotation of the CA: {}",
+                    failure.getMessage());
+            return null;
+        });
+    }
+
+    private static boolean covers(List<TopicFilter> patterns, TopicFilter wanted) {
+        return patterns.stream().anyMatch(pattern -> pattern.covers(wanted.key()));
+    }
+
+    private static byte[] encodePatterns(List<TopicFilter> patterns) {
+        return encode(patterns.stream().map(TopicFilter::text).toList());
+    }
+
+    private static List<TopicFilter> patternsIn(byte[] body) {
+        try {
+            return decode(body, TopicRules.RULES_MAX).stream()
+                    .map(TopicFilter::new)
+                    .toList();
+        } catch (IllegalArgumentException e) {
+            return List.of();
+        }
+    }
+
+    private static byte[] encode(List<String> texts) {
+        return new FieldWriter().number(VERSION).texts(texts).toBytes();
+    }
+
+    /** A malformed body or an unknown version lists nothing. */
+    private static List<String> decode(byte[] body, int max) {
+        try {
+            FieldReader in = new FieldReader(body);
+            return in.number() == VERSION ? in.texts(max) : List.of();
+        } catch (IllegalArgumentException e) {
+            return List.of();
+        }
+    }
+}

@@ -1,0 +1,278 @@
+package dev.banyan.overlay.topic.signing;
+
+import dev.banyan.overlay.base.threads.ListenerThreads;
+import dev.banyan.overlay.engine.live.LiveStreams;
+import dev.banyan.overlay.engine.live.MessageFormat;
+import dev.banyan.overlay.engine.live.OutgoingStream;
+import dev.banyan.overlay.engine.live.PublisherListener;
+import dev.banyan.overlay.engine.live.core.LiveEffect;
+import dev.banyan.overlay.engine.live.core.StreamId;
+import dev.banyan.overlay.net.security.Proof;
+import io.netty.buffer.ByteBuf;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Signs the messages of one local publisher if its topic requires that, and otherwise passes them on at once. The publisher sees the offsets of its unsigned
+ * bytes. Signing happens off the event loop, and covers all that was handed over meanwhile.
+ */
+final class SigningStream implements OutgoingStream {
+    /** The time between a batch of several messages and the next one, unless that is half full. Isolated messages are not delayed. */
+    private static final Duration PAUSE = Duration.ofMillis(1);
+
+    /** What a stream uses of its group. */
+    interface Signing {
+        /** Completes when {@link #isRequired} may be asked. */
+        CompletableFuture<?> settled();
+
+        boolean isRequired(String topic);
+
+        /** Returns a signature of {@link BatchSignature#content}. Blocks briefly. */
+        Proof sign(StreamId stream, byte[] content);
+    }
+
+    /** The signed bytes between two offsets of the log, after which the log is {@code added} bytes ahead of the publisher. */
+    private record Span(long from, long to, long added) {}
+
+    private final Signing signing;
+    private final PublisherListener listener;
+    private final OutgoingStream stream;
+
+    /** Held while queued messages are passed on, which keeps their order. Taken before this object's lock. */
+    private final Object draining = new Object();
+
+    private final List<ByteBuf> queued = new ArrayList<>();
+
+    /** Bounded by the publisher's buffer. */
+    private final Deque<Span> unwritten = new ArrayDeque<>(0);
+
+    private int queuedBytes;
+
+    /** The last queued message for which a receipt is wanted; 0 for none. */
+    private long asked;
+
+    private boolean closing;
+    private boolean failed;
+
+    /** Whether a drain is pending or running. */
+    private boolean busy;
+
+    private boolean paused;
+    private long number;
+    private long end;
+    private long added;
+    private long addedWritten;
+
+    SigningStream(LiveStreams streams, String topic, PublisherListener listener, Signing signing) {
+        this.signing = signing;
+        this.listener = listener;
+        synchronized (this) {
+            this.stream = streams.publish(topic, new Events());
+        }
+    }
+
+    @Override
+    public StreamId stream() {
+        return stream.stream();
+    }
+
+    @Override
+    public synchronized void write(ByteBuf messages) {
+        if (failed) {
+            messages.release();
+        } else if (!busy
+                && signing.settled().isDone()
+                && !signing.isRequired(stream().topic())) {
+            pass(messages);
+        } else {
+            queued.add(messages);
+            queuedBytes += messages.readableBytes();
+            if (!busy) {
+                busy = true;
+                var unused = signing.settled().thenRunAsync(this::drain, ListenerThreads.POOL);
+            } else if (queuedBytes >= BatchSignature.BYTES_MAX / 2) {
+                resume();
+            }
+        }
+    }
+
+    /** Counts the messages, because the topic may require signatures later. */
+    private void pass(ByteBuf messages) {
+        for (int at = messages.readerIndex(); at < messages.writerIndex(); number++) {
+            at += MessageFormat.HEADER_BYTES + MessageFormat.bodyBytes(messages.getInt(at));
+        }
+        end += messages.readableBytes();
+        stream.write(messages);
+    }
+
+    @Override
+    public synchronized void askReceipt(long message, long unsignedEnd) {
+        if (failed) {
+            return;
+        }
+        if (busy) {
+            asked = message;
+        } else {
+            stream.askReceipt(message, end);
+        }
+    }
+
+    @Override
+    public void after(Duration delay, Runnable task) {
+        stream.after(delay, task);
+    }
+
+    @Override
+    public synchronized void close() {
+        closing = true;
+        if (busy) {
+            resume();
+        } else {
+            stream.close();
+        }
+    }
+
+    private synchronized void resume() {
+        if (paused) {
+            paused = false;
+            ListenerThreads.POOL.execute(this::drain);
+        }
+    }
+
+    private void drain() {
+        synchronized (draining) {
+            int count = passQueued();
+            synchronized (this) {
+                if (count > 1 && !closing && queuedBytes < BatchSignature.BYTES_MAX / 2) {
+                    paused = true;
+                    stream.after(PAUSE, this::resume);
+                } else if (!queued.isEmpty() || asked > 0) {
+                    ListenerThreads.POOL.execute(this::drain);
+                } else {
+                    busy = false;
+                    if (closing) {
+                        stream.close();
+                    }
+                }
+            }
+        }
+    }
+
+    /** Returns the number of messages that it has signed. */
+    private int passQueued() {
+        List<ByteBuf> taken;
+        long receipt;
+        synchronized (this) {
+            taken = List.copyOf(queued);
+            queued.clear();
+            queuedBytes = 0;
+            receipt = asked;
+            asked = 0;
+        }
+        int count = 0;
+        if (!taken.isEmpty() && signing.isRequired(stream().topic())) {
+            count = sign(taken);
+        } else {
+            synchronized (this) {
+                taken.forEach(this::pass);
+            }
+        }
+        synchronized (this) {
+            if (receipt > 0 && !failed) {
+                stream.askReceipt(receipt, end);
+            }
+        }
+        return count;
+    }
+
+    private int sign(List<ByteBuf> taken) {
+        List<ByteBuffer> messages = new ArrayList<>();
+        List<ByteBuf> batches = new ArrayList<>();
+        try {
+            taken.forEach(bytes -> messages.addAll(BatchWriter.split(bytes)));
+            new BatchWriter(stream(), content -> signing.sign(stream(), content)).write(number, messages, batches::add);
+            long bytes = batches.stream().mapToLong(ByteBuf::readableBytes).sum();
+            synchronized (this) {
+                added +=
+                        bytes - taken.stream().mapToLong(ByteBuf::readableBytes).sum();
+                unwritten.add(new Span(end, end + bytes, added));
+                end += bytes;
+                number += messages.size();
+            }
+            batches.forEach(stream::write);
+        } catch (RuntimeException | OutOfMemoryError e) {
+            batches.forEach(ByteBuf::release);
+            fail("its messages cannot be signed: " + e.getMessage());
+        } finally {
+            taken.forEach(ByteBuf::release);
+        }
+        return messages.size();
+    }
+
+    /** Ends the stream, and tells the publisher on the event loop. */
+    synchronized void fail(String reason) {
+        if (discard()) {
+            stream.close();
+            stream.after(Duration.ZERO, () -> listener.failed(reason));
+        }
+    }
+
+    /** Returns false if the stream had failed before. */
+    private synchronized boolean discard() {
+        queued.forEach(ByteBuf::release);
+        queued.clear();
+        queuedBytes = 0;
+        asked = 0;
+        boolean isFirst = !failed;
+        failed = true;
+        return isFirst;
+    }
+
+    /** Converts an offset of the log. Messages count as written only together with their signature. */
+    private synchronized long unsignedOffset(long offset) {
+        while (!unwritten.isEmpty() && unwritten.element().to() <= offset) {
+            addedWritten = unwritten.remove().added();
+        }
+        return Math.min(
+                        offset,
+                        unwritten.isEmpty() ? offset : unwritten.element().from())
+                - addedWritten;
+    }
+
+    private final class Events implements PublisherListener {
+        @Override
+        public void written(long offset) {
+            listener.written(unsignedOffset(offset));
+        }
+
+        @Override
+        public void receipt(LiveEffect.ReceiptReady receipt) {
+            listener.receipt(receipt);
+        }
+
+        @Override
+        public void audience(int members) {
+            listener.audience(members);
+        }
+
+        @Override
+        public void leaving(String reason) {
+            listener.leaving(reason);
+            synchronized (draining) {
+                passQueued();
+            }
+        }
+
+        @Override
+        public void failed(String reason) {
+            if (discard()) {
+                listener.failed(reason);
+            }
+        }
+    }
+}

@@ -1,0 +1,54 @@
+package dev.banyan.overlay.topic.signing;
+
+import dev.banyan.overlay.net.security.CertificateNames;
+import dev.banyan.tree.config.Section;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The settings of {@code banyan.topic} that need certificates.
+ *
+ * @param publishers whose messages this node delivers and stores
+ * @param stores whose responses this node accepts, including confirmations
+ * @param purgers who may purge this node's store
+ * @param clockSkew how far a publisher's clock may be behind before its new messages count as replayed
+ */
+public record TopicPermissions(TopicRules publishers, TopicRules stores, TopicRules purgers, Duration clockSkew) {
+    /** Restricts nothing. */
+    public static final TopicPermissions NONE =
+            new TopicPermissions(TopicRules.NONE, TopicRules.NONE, TopicRules.NONE, Duration.ZERO);
+
+    /** Reads {@code banyan.topic}; errors name the full key. */
+    public static TopicPermissions from(Section topic) {
+        return new TopicPermissions(
+                TopicRules.from(topic, "from"),
+                TopicRules.from(topic, "stores"),
+                TopicRules.from(topic, "purge-from"),
+                topic.positiveDuration("max-clock-skew", Duration.ofMinutes(10)));
+    }
+
+    /** The listed names that none of these nodes has, sorted. Patterns are omitted, because they often stand for future nodes. */
+    public List<String> namesOutside(Collection<String> nodes) {
+        Set<String> present = nodes.stream().map(CertificateNames::normalized).collect(Collectors.toSet());
+        return Stream.of(publishers, stores, purgers)
+                .flatMap(setting -> setting.rules().stream())
+                .flatMap(rule -> rule.nodes().patterns().stream())
+                .filter(name -> !name.contains("*") && !present.contains(name))
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    /** The key of a setting that restricts something, if there is one. */
+    public Optional<String> firstRestriction() {
+        return Optional.of("from")
+                .filter(key -> !publishers.isEmpty())
+                .or(() -> Optional.of("stores").filter(key -> !stores.isEmpty()))
+                .or(() -> Optional.of("purge-from").filter(key -> !purgers.isEmpty()));
+    }
+}

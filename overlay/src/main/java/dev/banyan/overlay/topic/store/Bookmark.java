@@ -1,0 +1,44 @@
+package dev.banyan.overlay.topic.store;
+
+/** How far a subscription has processed one stream. */
+final class Bookmark {
+    final StreamKey stream;
+
+    /** All messages up to this number are processed or unwanted. */
+    long done;
+
+    /** The highest number that is known to exist. */
+    long known;
+
+    boolean closed;
+
+    /** Whether messages from before the start time are still being skipped. */
+    boolean early;
+
+    /** Whether a restricted stream with the same publisher has been reported as lost. */
+    boolean hasDisplaced;
+
+    /** The latest run of skipped messages, which counts as processed once its predecessor does. */
+    private long skippedFrom;
+
+    private long skippedTo;
+
+    Bookmark(StreamKey stream) {
+        this.stream = stream;
+    }
+
+    void acknowledge(long number) {
+        done = Math.max(done, number);
+        if (done + 1 >= skippedFrom) {
+            done = Math.max(done, skippedTo);
+        }
+    }
+
+    void skip(long from, long to) {
+        if (from != skippedTo + 1) {
+            skippedFrom = from;
+        }
+        skippedTo = to;
+        acknowledge(done);
+    }
+}

@@ -1,0 +1,68 @@
+package dev.banyan.overlay.topic.store;
+
+import dev.banyan.overlay.engine.live.MessageFormat;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+
+/**
+ * Consecutive whole messages of one stream, as {@link MessageFormat} lays them out.
+ *
+ * @param first the number of the first message
+ * @param last the number of the last message
+ * @param micros the latest publication time
+ * @param storedMillis when a store first received it, which decides when it expires; 0 before that
+ */
+@SuppressWarnings("ArrayRecordComponent") // never compared or changed
+record Chunk(long first, long last, long micros, long storedMillis, byte[] bytes) {
+    /** Whether the bytes are exactly the whole messages that the numbers claim. */
+    boolean isWellFormed() {
+        if (bytes == null) {
+            return false;
+        }
+        ByteBuffer view = ByteBuffer.wrap(bytes);
+        long count = 0;
+        for (int at = 0; at < bytes.length; at = next(view, at)) {
+            int room = bytes.length - at - MessageFormat.HEADER_BYTES;
+            if (room < 0 || MessageFormat.bodyBytes(view.getInt(at)) > room) {
+                return false;
+            }
+            count++;
+        }
+        return first >= 1 && last >= first && count == last - first + 1;
+    }
+
+    /** Returns the messages within a range, which must overlap this chunk. */
+    Chunk slice(long from, long to) {
+        if (from <= first && to >= last) {
+            return this;
+        }
+        long begin = Math.max(from, first);
+        long end = Math.min(to, last);
+        ByteBuffer view = ByteBuffer.wrap(bytes);
+        int start = 0;
+        for (long number = first; number < begin; number++) {
+            start = next(view, start);
+        }
+        int at = start;
+        long latest = Long.MIN_VALUE;
+        for (long number = begin; number <= end; number++) {
+            latest = Math.max(latest, view.getLong(at + Integer.BYTES));
+            at = next(view, at);
+        }
+        return new Chunk(begin, end, latest, storedMillis, Arrays.copyOfRange(bytes, start, at));
+    }
+
+    /** Returns the number of the first message that was published at or after a time; {@code last + 1} if there is none. */
+    long firstSince(long sinceMicros) {
+        ByteBuffer view = ByteBuffer.wrap(bytes);
+        long number = first;
+        for (int at = 0; number <= last && view.getLong(at + Integer.BYTES) < sinceMicros; at = next(view, at)) {
+            number++;
+        }
+        return number;
+    }
+
+    private static int next(ByteBuffer view, int at) {
+        return at + MessageFormat.HEADER_BYTES + MessageFormat.bodyBytes(view.getInt(at));
+    }
+}

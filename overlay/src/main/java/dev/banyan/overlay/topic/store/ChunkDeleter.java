@@ -1,0 +1,88 @@
+package dev.banyan.overlay.topic.store;
+
+import java.sql.SQLException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Deletes the first messages of a stream, in the caller's transaction. Blocks; one thread at a time. */
+final class ChunkDeleter {
+    private record Head(long id, long first, long last, long micros, long bytes) {}
+
+    private final Sqlite sql;
+    private final StoreCounters counters;
+    private long deletions;
+
+    ChunkDeleter(Sqlite sql) {
+        this.sql = sql;
+        this.counters = new StoreCounters(sql);
+    }
+
+    /** How often it has deleted something, including in transactions that failed. */
+    long deletions() {
+        return deletions;
+    }
+
+    /** Deletes the messages up to a number from a stream's first chunk. Returns the size of that chunk; 0 if it has none of them. */
+    long deleteHead(long stream, long upTo) throws SQLException {
+        List<Head> found = sql.query(
+                "SELECT id, first, last, micros, length(content) FROM chunks WHERE stream = ? ORDER BY last LIMIT 1",
+                row -> new Head(row.getLong(1), row.getLong(2), row.getLong(3), row.getLong(4), row.getLong(5)),
+                stream);
+        if (found.isEmpty() || found.get(0).first() > upTo) {
+            return 0;
+        }
+        Head head = found.get(0);
+        long last = head.last();
+        long micros = head.micros();
+        long size = head.bytes() + MessageDatabase.ROW_BYTES;
+        long freed = size;
+        Chunk whole = upTo < last ? readIntact(head.id()) : null;
+        if (whole == null) {
+            sql.update("DELETE FROM chunks WHERE id = ?", head.id());
+        } else {
+            Chunk rest = whole.slice(upTo + 1, last);
+            sql.update(
+                    "UPDATE chunks SET first = ?, micros = ?, content = ?, checksum = ? WHERE id = ?",
+                    rest.first(),
+                    rest.micros(),
+                    rest.bytes(),
+                    StoredChunk.checksum(stream, rest),
+                    head.id());
+            last = upTo;
+            micros = whole.slice(head.first(), upTo).micros();
+            freed = head.bytes() - rest.bytes().length;
+        }
+        if (last > upTo) {
+            forget(stream, upTo + 1, last);
+        }
+        sql.update(
+                "UPDATE streams SET messages = messages - ?, bytes = bytes - ?, expired = max(expired, ?), expired_micros = max(expired_micros, ?) WHERE id = ?",
+                last - head.first() + 1,
+                freed,
+                Math.min(last, upTo),
+                micros,
+                stream);
+        counters.add("bytes", -freed);
+        deletions++;
+        return size;
+    }
+
+    /** Returns null for a corrupt chunk, which must not get a new checksum. */
+    private @Nullable Chunk readIntact(long id) throws SQLException {
+        StoredChunk stored = sql.query("SELECT * FROM chunks WHERE id = ?", StoredChunk::read, id)
+                .get(0);
+        return stored.intact() ? stored.chunk() : null;
+    }
+
+    /** Has the repair copy the rest of a corrupt chunk again. */
+    private void forget(long stream, long from, long to) throws SQLException {
+        NumberRanges synced = sql.query(
+                        "SELECT synced FROM streams WHERE id = ?", row -> NumberRanges.decode(row.getBytes(1)), stream)
+                .get(0);
+        sql.update(
+                "UPDATE streams SET synced = ? WHERE id = ?",
+                synced.minus(from, to).encode(),
+                stream);
+        sql.update("DELETE FROM peers");
+    }
+}

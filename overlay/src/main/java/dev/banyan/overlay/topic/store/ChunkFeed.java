@@ -1,0 +1,210 @@
+package dev.banyan.overlay.topic.store;
+
+import dev.banyan.overlay.engine.live.IncomingStreams;
+import dev.banyan.overlay.engine.live.MessageFormat;
+import dev.banyan.overlay.engine.live.SubscriberListener;
+import dev.banyan.overlay.engine.live.core.EndCause;
+import dev.banyan.overlay.engine.live.core.GapReason;
+import dev.banyan.overlay.engine.live.core.StreamId;
+import dev.banyan.overlay.engine.live.core.StreamPosition;
+import io.netty.buffer.ByteBuf;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** A live subscription whose events arrive on the loop, and whose bytes arrive as whole messages. */
+final class ChunkFeed implements SubscriberListener {
+    /** See {@link SubscriberListener}. */
+    interface Receiver {
+        default void ready() {}
+
+        default void started(StreamKey stream, long fromNumber) {}
+
+        /** The stream continues after this number. */
+        void jumped(StreamKey stream, long number, GapReason reason);
+
+        void received(StreamKey stream, Chunk chunk);
+
+        void ended(StreamKey stream, long last, EndCause cause);
+
+        default void interrupted() {}
+
+        default OptionalLong oldestMicros(String topic) {
+            return OptionalLong.empty();
+        }
+
+        default void dropped() {}
+
+        default void mayHaveMissed(StreamKey stream, long last) {
+            interrupted();
+        }
+
+        void closed(String reason, boolean failure);
+
+        /** The bytes that the receiver has not finished with, which reduce the credit. */
+        default long heldBytes() {
+            return 0;
+        }
+    }
+
+    /** Of the incomplete messages of all streams. Beyond it, the subscription fails. */
+    private static final long PARTIAL_BYTES_MAX = 2L * MessageFormat.BODY_BYTES_MAX;
+
+    private final StoreHost host;
+    private final Receiver receiver;
+    private final long windowBytes;
+    private final Map<StreamId, ChunkCutter> cutters = new HashMap<>();
+    private final IncomingStreams incoming;
+    private long receivedBytes;
+    private long partialBytes;
+    private long grantedBytes;
+    private boolean cancelled;
+
+    ChunkFeed(
+            StoreHost host,
+            Function<SubscriberListener, IncomingStreams> subscribe,
+            long windowBytes,
+            Receiver receiver) {
+        this.host = host;
+        this.receiver = receiver;
+        this.windowBytes = windowBytes;
+        this.incoming = subscribe.apply(this);
+        grant();
+    }
+
+    /** Call when {@link Receiver#heldBytes} has decreased. */
+    void grant() {
+        long bytes = receivedBytes - receiver.heldBytes() + windowBytes;
+        if (bytes > grantedBytes && grantedBytes - receivedBytes <= windowBytes / 2) {
+            grantedBytes = bytes;
+            incoming.grant(bytes);
+        }
+    }
+
+    void cancel() {
+        cancelled = true;
+        cutters.clear();
+        incoming.cancel();
+    }
+
+    void drain() {
+        incoming.drain();
+    }
+
+    private void later(Runnable event) {
+        host.loop().execute(() -> {
+            if (!cancelled) {
+                event.run();
+            }
+        });
+    }
+
+    @Override
+    public void ready() {
+        later(receiver::ready);
+    }
+
+    @Override
+    public void started(StreamId stream, StreamPosition at, long fromNumber) {
+        later(() -> receiver.started(StreamKey.of(stream), fromNumber));
+        gap(stream, at, GapReason.RELEASED);
+    }
+
+    @Override
+    public void gap(StreamId stream, StreamPosition resume, GapReason reason) {
+        later(() -> {
+            discard(cutters.put(stream, new ChunkCutter(resume.number())));
+            receiver.jumped(StreamKey.of(stream), resume.number(), reason);
+        });
+    }
+
+    @Override
+    public void delivered(StreamId stream, ByteBuf bytes) {
+        host.loop().execute(() -> {
+            receivedBytes += bytes.readableBytes();
+            Chunk chunk = cut(stream, bytes);
+            if (chunk != null) {
+                receiver.received(StreamKey.of(stream), chunk);
+            }
+            grant();
+        });
+    }
+
+    private void discard(@Nullable ChunkCutter cutter) {
+        if (cutter != null) {
+            partialBytes -= cutter.heldBytes();
+        }
+    }
+
+    private @Nullable Chunk cut(StreamId stream, ByteBuf bytes) {
+        try {
+            ChunkCutter cutter = cutters.get(stream);
+            if (cutter == null) {
+                return null;
+            }
+            int before = cutter.heldBytes();
+            Chunk chunk = cutter.add(bytes);
+            partialBytes += cutter.heldBytes() - before;
+            if (partialBytes > PARTIAL_BYTES_MAX) {
+                cancel();
+                receiver.closed(
+                        "the incomplete messages of its publishers exceed " + PARTIAL_BYTES_MAX + " bytes", true);
+                return null;
+            }
+            return chunk;
+        } catch (IllegalArgumentException e) {
+            cancel();
+            receiver.closed("stream " + stream + " is malformed: " + e.getMessage(), true);
+            return null;
+        } finally {
+            bytes.release();
+        }
+    }
+
+    @Override
+    public void ended(StreamId stream, EndCause cause) {
+        later(() -> {
+            ChunkCutter cutter = cutters.remove(stream);
+            discard(cutter);
+            if (cutter != null) {
+                receiver.ended(StreamKey.of(stream), cutter.number(), cause);
+            }
+        });
+    }
+
+    @Override
+    public void interrupted() {
+        later(receiver::interrupted);
+    }
+
+    @Override
+    public OptionalLong oldestMicros(StreamId stream) {
+        return receiver.oldestMicros(stream.topic());
+    }
+
+    @Override
+    public void dropped(StreamId stream) {
+        later(receiver::dropped);
+    }
+
+    @Override
+    public void mayHaveMissed(StreamId stream, long last) {
+        later(() -> receiver.mayHaveMissed(StreamKey.of(stream), last));
+    }
+
+    @Override
+    public void demoted(StreamId stream, Duration stalled) {
+        // What it misses arrives as gaps.
+    }
+
+    @Override
+    public void closed(String reason, boolean failure) {
+        later(() -> {
+            cutters.clear();
+            receiver.closed(reason, failure);
+        });
+    }
+}

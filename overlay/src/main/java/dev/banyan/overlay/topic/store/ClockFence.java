@@ -1,0 +1,85 @@
+package dev.banyan.overlay.topic.store;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Raises the clocks of the stores above the stamp of a message before it is acknowledged. Whichever store receives a later message first then gives it a higher
+ * stamp. The publishers of a node share it, with one request per store outstanding.
+ */
+final class ClockFence {
+
+    /** A store that is silent for longer delays no acknowledgement until it responds again. */
+    static final Duration WAIT_MAX = Duration.ofSeconds(1);
+
+    private static final Duration REPEAT = Duration.ofMillis(100);
+
+    private static final class Peer {
+        long clock;
+        long askedNanos;
+        boolean asking;
+        boolean failed;
+
+        /** Whether it has declined to follow, as a store does until a listed store has signed that time. */
+        boolean behind;
+
+        long behindSinceNanos;
+
+        /** One entry per publisher at most. */
+        final Set<Runnable> waiting = new LinkedHashSet<>();
+    }
+
+    private final StoreHost host;
+    private final StoreClient client;
+    private final Map<KnownStore, Peer> peers = new HashMap<>();
+
+    ClockFence(StoreHost host, StoreClient client) {
+        this.host = host;
+        this.client = client;
+    }
+
+    void retain(List<KnownStore> stores) {
+        peers.keySet().retainAll(stores);
+    }
+
+    /**
+     * Returns whether the store's clock has passed a stamp, or the store is given up. Otherwise the caller asks again when {@code responded} runs, and at each
+     * tick.
+     *
+     * @param target the time to which a request raises the clock; at least {@code stamp}
+     */
+    boolean hasPassed(KnownStore store, long stamp, long target, Runnable responded) {
+        Peer peer = peers.computeIfAbsent(store, any -> new Peer());
+        if (peer.clock >= stamp) {
+            return true;
+        }
+        Duration pause = peer.failed ? WAIT_MAX : peer.behind ? REPEAT : Duration.ZERO;
+        if (!peer.asking && (pause.isZero() || host.hasElapsed(pause, peer.askedNanos))) {
+            peer.asking = true;
+            peer.askedNanos = host.nanos();
+            client.ask(store, new StoreMessage.RaiseClock(target), response -> received(peer, target, response));
+        }
+        if (peer.failed || host.hasElapsed(WAIT_MAX, peer.behind ? peer.behindSinceNanos : peer.askedNanos)) {
+            return true;
+        }
+        peer.waiting.add(responded);
+        return false;
+    }
+
+    private void received(Peer peer, long stamp, StoreMessage response) {
+        peer.asking = false;
+        peer.failed = !(response instanceof StoreMessage.Clock);
+        if (response instanceof StoreMessage.Clock clock) {
+            peer.clock = clock.micros();
+            peer.behindSinceNanos = peer.behind ? peer.behindSinceNanos : host.nanos();
+            peer.behind = peer.clock < stamp;
+        }
+        List<Runnable> woken = List.copyOf(peer.waiting);
+        peer.waiting.clear();
+        woken.forEach(Runnable::run);
+    }
+}

@@ -1,0 +1,104 @@
+package dev.banyan.overlay.topic.store;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+
+/**
+ * Holds back the first writes of a store until it has exchanged clocks with the other stores of its topics. A stamp from a clock that is behind would move a
+ * message ahead of earlier ones, on every store.
+ */
+final class ClockHandshake {
+
+    private static final Duration WAIT_MAX = Duration.ofSeconds(2);
+
+    private final StoreContext context;
+    private final StoreClock clock;
+    private final Set<String> asked = new HashSet<>();
+    private final Set<String> answered = new HashSet<>();
+
+    /** Bounded by the credit of the recorders, and by {@link #WAIT_MAX}. */
+    private final Queue<Runnable> held = new ArrayDeque<>();
+
+    private long heldSinceNanos;
+    private boolean introduced;
+    private boolean over;
+
+    ClockHandshake(StoreContext context, StoreClock clock) {
+        this.context = context;
+        this.clock = clock;
+    }
+
+    /** Records that a neighbour has named the stores that it knows. */
+    void introduced() {
+        introduced = true;
+        tick();
+    }
+
+    /**
+     * An offline store cannot be asked for its clock, so the time at which the parent lost it stands in. A clock that is behind would otherwise stamp new
+     * messages as if they preceded that store's purges, which delete them when it returns.
+     */
+    void introducedByParent(List<KnownStore> known) {
+        if (!over) {
+            Set<String> awaited = pending().stream().map(KnownStore::node).collect(Collectors.toSet());
+            known.stream()
+                    .filter(store -> !store.online() && awaited.contains(store.node()))
+                    .forEach(store -> clock.observe(TimeUnit.MILLISECONDS.toMicros(store.offlineSinceMillis())));
+        }
+        introduced();
+    }
+
+    /** Runs a write now, or in order once the clock is in step. A node that has met nobody need not wait for its own publishers' sake. */
+    void submit(StreamKey stream, Runnable write) {
+        if (over
+                || (held.isEmpty()
+                        && stream.publisher().node().equals(context.host.node())
+                        && pending().isEmpty())) {
+            write.run();
+            return;
+        }
+        if (held.isEmpty()) {
+            heldSinceNanos = context.host.nanos();
+        }
+        held.add(write);
+    }
+
+    private List<KnownStore> pending() {
+        return context.catalog.sharingTopicsWith(context.host.settings().patterns()).stream()
+                .filter(store -> !store.node().equals(context.host.node()) && !answered.contains(store.node()))
+                .toList();
+    }
+
+    void tick() {
+        if (over) {
+            return;
+        }
+        List<KnownStore> pending = pending();
+        over = (introduced && pending.isEmpty())
+                || (!held.isEmpty() && context.host.hasElapsed(WAIT_MAX, heldSinceNanos));
+        while (over && !held.isEmpty()) {
+            held.remove().run();
+        }
+        pending.stream()
+                .filter(store -> store.online() && asked.add(store.node()))
+                .forEach(this::ask);
+    }
+
+    private void ask(KnownStore store) {
+        context.client.ask(store, new StoreMessage.RaiseClock(clock.next()), response -> {
+            if (response instanceof StoreMessage.Clock theirs) {
+                clock.observe(theirs.micros());
+                answered.add(store.node());
+                tick();
+            } else {
+                asked.remove(store.node());
+            }
+        });
+    }
+}

@@ -1,0 +1,69 @@
+package dev.banyan.overlay.topic.store;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.Set;
+
+/** Tells a subscription's listener of each {@link ReplayCursor} that it has passed, if it has asked for them. */
+final class CursorIssuer {
+
+    /** A cursor is renewed at once after live messages of this many publishers, because its holder can remember only a few. */
+    private static final int UNCOVERED_MAX = 16;
+
+    private final StoreContext context;
+    private final ReadPosition position;
+    private final ReplayRequest request;
+
+    /** The streams with live messages since the last listing, up to {@link #UNCOVERED_MAX}. */
+    private final Set<MergedStream> uncovered = new HashSet<>();
+
+    /** The digest of the stores that a resumed cursor has accounted for. */
+    private OptionalInt accounted;
+
+    private long issuedStamp;
+
+    CursorIssuer(StoreContext context, ReadPosition position, ReplayRequest request) {
+        this.context = context;
+        this.position = position;
+        this.request = request;
+        this.accounted = request.cursor().filter(cursor -> position.floorStamp > 0).stream()
+                .mapToInt(ReplayCursor::stores)
+                .findFirst();
+        this.issuedStamp = position.floorStamp;
+    }
+
+    boolean isResumed() {
+        return accounted.isPresent();
+    }
+
+    /** Notes a live message, and returns whether the stores should be listed now. */
+    boolean needsRenewalAfter(MergedStream stream) {
+        return request.options().tracksCursor()
+                && uncovered.size() < UNCOVERED_MAX
+                && uncovered.add(stream)
+                && uncovered.size() == UNCOVERED_MAX;
+    }
+
+    void deliveredUpTo(long stamp) {
+        if (request.options().tracksCursor() && stamp > issuedStamp) {
+            List<KnownStore> stores = context.awaitedStores(position.key);
+            int digest = ReplayCursor.digest(stores);
+            if (stores.stream().allMatch(KnownStore::keepsOrder) && accounted.orElse(digest) == digest) {
+                issuedStamp = stamp;
+                request.listener().cursorMoved(new ReplayCursor(stamp, digest, position.sinceMicros).text());
+            }
+        }
+    }
+
+    /** Notes the end of a listing. Returns false if the stores have changed: a new one may hold messages that the resumed cursor has skipped. */
+    boolean passEnded() {
+        uncovered.clear();
+        int digest = ReplayCursor.digest(context.awaitedStores(position.key));
+        if (accounted.orElse(digest) == digest) {
+            return true;
+        }
+        accounted = OptionalInt.of(digest);
+        return false;
+    }
+}

@@ -1,0 +1,116 @@
+package dev.banyan.overlay.topic.store;
+
+import dev.banyan.overlay.PublisherId;
+import dev.banyan.overlay.TopicCodec;
+import dev.banyan.overlay.base.digest.Checksum;
+import dev.banyan.overlay.base.platform.AtomicFile;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * How often the unprocessed messages of a durable name have been delivered. The file is written for every message, so it is
+ * not synced. That survives a crash of the process; losing it only causes further deliveries. Any thread.
+ */
+public final class DeliveryAttempts {
+    private static final Logger LOG = LoggerFactory.getLogger(DeliveryAttempts.class);
+    private static final TopicCodec<Saved> CODEC = TopicCodec.json(Saved.class);
+    private static final int VERSION = 1;
+
+    /** More than one, because a position that was saved before a crash repeats other messages first. */
+    private static final int MESSAGES_MAX = 64;
+
+    record MessageId(PublisherId publisher, long number) {}
+
+    record Count(MessageId message, int attempts) {}
+
+    record Saved(int version, List<Count> counts) {}
+
+    private final Path file;
+    private final Executor disk;
+
+    // On the disk thread.
+    private final Map<MessageId, Integer> counts = new LinkedHashMap<>();
+    private boolean failing;
+
+    DeliveryAttempts(Path file, Executor disk) {
+        this.file = file;
+        this.disk = disk;
+        disk.execute(this::load);
+    }
+
+    private void load() {
+        try {
+            Saved saved = CODEC.decode(ByteBuffer.wrap(Checksum.verify(Files.readAllBytes(file))));
+            Encoding.checkVersion(saved.version(), VERSION);
+            saved.counts().forEach(count -> counts.put(count.message(), count.attempts()));
+        } catch (NoSuchFileException none) {
+            counts.clear();
+        } catch (IOException | RuntimeException e) {
+            LOG.warn("counting delivery attempts from zero, because {} is unreadable: {}", file, e.getMessage());
+        }
+    }
+
+    /** Records an attempt unless the limit is reached, and then returns the number of earlier attempts. */
+    public CompletableFuture<Integer> begin(PublisherId publisher, long number, int limit) {
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    MessageId message = new MessageId(publisher, number);
+                    int earlier = counts.getOrDefault(message, 0);
+                    if (earlier < limit) {
+                        set(message, earlier + 1);
+                    }
+                    return earlier;
+                },
+                disk);
+    }
+
+    /** Takes back the attempt that {@link #begin} recorded last. */
+    public void retract(PublisherId publisher, long number) {
+        MessageId message = new MessageId(publisher, number);
+        disk.execute(() -> set(message, counts.getOrDefault(message, 0) - 1));
+    }
+
+    /** Forgets a message, because it has been processed. */
+    public void clear(PublisherId publisher, long number) {
+        disk.execute(() -> set(new MessageId(publisher, number), 0));
+    }
+
+    private void set(MessageId message, int attempts) {
+        if (counts.remove(message) == null && attempts <= 0) {
+            return;
+        }
+        if (attempts > 0) {
+            counts.put(message, attempts);
+        }
+        if (counts.size() > MESSAGES_MAX) {
+            counts.remove(counts.keySet().iterator().next());
+        }
+        save();
+    }
+
+    private void save() {
+        List<Count> all = counts.entrySet().stream()
+                .map(count -> new Count(count.getKey(), count.getValue()))
+                .toList();
+        try {
+            byte[] bytes = Checksum.append(Encoding.encode(CODEC, new Saved(VERSION, all)));
+            AtomicFile.writeUnsynced(file, file.resolveSibling(file.getFileName() + "-new"), out -> out.write(bytes));
+            failing = false;
+        } catch (IOException e) {
+            if (!failing) {
+                LOG.warn("cannot write {}: {}; a restart will reset the delivery attempts", file, e.getMessage());
+            }
+            failing = true;
+        }
+    }
+}

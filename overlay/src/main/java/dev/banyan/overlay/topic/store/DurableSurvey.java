@@ -1,0 +1,213 @@
+package dev.banyan.overlay.topic.store;
+
+import dev.banyan.overlay.TopicCodec;
+import dev.banyan.overlay.engine.live.core.TopicFilter;
+import dev.banyan.overlay.engine.state.QueryService;
+import dev.banyan.overlay.group.status.DurableReport;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Collects a {@link DurableReport} from all members, and contributes this node's part. */
+final class DurableSurvey {
+    static final String QUERY = QueryService.RESERVED + "durable-topics";
+    private static final TopicCodec<DurableReport> CODEC = TopicCodec.cbor(DurableReport.class);
+    private static final Duration TIMEOUT = Duration.ofSeconds(4);
+    private static final Duration LAG_TIMEOUT = Duration.ofSeconds(2);
+
+    /** Of each list in a response. */
+    private static final int ROWS_MAX = 512;
+
+    private final StoreContext context;
+    private final DurableNames names;
+    private final @Nullable TopicStore store;
+    private final QueryService queries;
+    private final int responseBytesMax;
+
+    DurableSurvey(
+            StoreContext context,
+            DurableNames names,
+            @Nullable TopicStore store,
+            QueryService queries,
+            int responseBytesMax) {
+        this.responseBytesMax = responseBytesMax;
+        this.context = context;
+        this.names = names;
+        this.store = store;
+        this.queries = queries;
+        queries.respond(
+                QUERY,
+                () -> CompletableFuture.completedFuture(this)
+                        .thenComposeAsync(DurableSurvey::ownPart, context.host.loop()));
+    }
+
+    /** Any thread. */
+    CompletionStage<DurableReport> ask(Collection<String> members) {
+        Map<String, byte[]> responses = new ConcurrentHashMap<>();
+        // Without stores, the other members have nothing to add.
+        Optional<String> only = Optional.of(context.host.node())
+                .filter(self -> context.catalog.all().isEmpty());
+        return queries.poll(QUERY, TIMEOUT, only, answer -> {
+                    if (answer.failure().isEmpty()) {
+                        responses.put(
+                                answer.member(),
+                                answer.value().map(value -> value.bytes()).orElse(new byte[0]));
+                    }
+                })
+                .thenApplyAsync(
+                        over -> combine(only.isPresent() ? List.of() : members, new TreeMap<>(responses)),
+                        context.host.threads());
+    }
+
+    private DurableReport combine(Collection<String> members, Map<String, byte[]> responses) {
+        Map<String, DurableReport.StoringNode> stores = new TreeMap<>();
+        context.catalog.all().stream()
+                .filter(known -> !known.patterns().isEmpty())
+                .forEach(known -> stores.put(
+                        known.node(), new DurableReport.StoringNode(known.node(), known.patterns(), false, "")));
+        List<DurableReport.StoredTopic> topics = new ArrayList<>();
+        List<DurableReport.DurableSubscriber> subscribers = new ArrayList<>();
+        Set<String> incomplete = new TreeSet<>(members);
+        incomplete.removeAll(responses.keySet());
+        responses.forEach((member, bytes) -> {
+            try {
+                if (bytes.length > 0) {
+                    DurableReport part = CODEC.decode(ByteBuffer.wrap(bytes));
+                    part.stores().forEach(node -> stores.put(member, node));
+                    topics.addAll(part.topics());
+                    subscribers.addAll(part.subscribers());
+                    incomplete.addAll(part.incomplete());
+                }
+            } catch (IOException e) {
+                incomplete.add(member);
+            }
+        });
+        topics.sort(Comparator.comparing(DurableReport.StoredTopic::topic));
+        return new DurableReport(List.copyOf(stores.values()), topics, subscribers, List.copyOf(incomplete));
+    }
+
+    private CompletableFuture<byte[]> ownPart() {
+        if (store == null && names.positions().isEmpty()) {
+            return CompletableFuture.completedFuture(new byte[0]);
+        }
+        CompletableFuture<List<DurableReport.StoredTopic>> topics = new CompletableFuture<>();
+        if (store == null || !store.isAvailable()) {
+            topics.complete(List.of());
+        } else {
+            store.access(
+                    database -> database.topics(context.host.node(), ROWS_MAX),
+                    topics::complete,
+                    cause -> topics.complete(List.of()));
+        }
+        List<CompletableFuture<DurableReport.DurableSubscriber>> lags = names.positions().entrySet().stream()
+                .limit(ROWS_MAX)
+                .map(entry -> lag(entry.getKey(), entry.getValue()))
+                .toList();
+        return CompletableFuture.allOf(lags.toArray(CompletableFuture<?>[]::new))
+                .thenCombine(
+                        topics,
+                        (all, stored) -> encode(
+                                stored,
+                                lags.stream()
+                                        .map(CompletableFuture::join)
+                                        .sorted(Comparator.comparingLong(subscriber -> -subscriber.lag()))
+                                        .toList()));
+    }
+
+    /** Completes on the loop, within {@link #LAG_TIMEOUT}. */
+    CompletableFuture<DurableReport.DurableSubscriber> lag(String name, ReadPosition position) {
+        return new LagCount(name, position).start();
+    }
+
+    private byte[] encode(List<DurableReport.StoredTopic> topics, List<DurableReport.DurableSubscriber> subscribers) {
+        String node = context.host.node();
+        List<DurableReport.StoringNode> self = store == null
+                ? List.of()
+                : List.of(new DurableReport.StoringNode(
+                        node,
+                        context.host.settings().patterns(),
+                        true,
+                        store.status().failure()));
+        for (int rows = ROWS_MAX; ; rows = rows * 3 / 4) {
+            byte[] bytes = Encoding.encode(
+                    CODEC,
+                    new DurableReport(
+                            self,
+                            topics.stream().limit(rows).toList(),
+                            subscribers.stream().limit(rows).toList(),
+                            rows > Math.max(topics.size(), subscribers.size()) ? List.of() : List.of(node)));
+            if (bytes.length <= responseBytesMax || rows == 0) {
+                return bytes;
+            }
+        }
+    }
+
+    /** Lists the stores with a copy of a position. */
+    private final class LagCount implements StoreListing.Owner {
+        private final String name;
+        private final ReadPosition copy;
+        private final StoreListing listing;
+        private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
+
+        LagCount(String name, ReadPosition position) {
+            this.name = name;
+            this.copy = ReadPosition.restore(position.save());
+            this.listing = new StoreListing(context, copy, false, this);
+        }
+
+        CompletableFuture<DurableReport.DurableSubscriber> start() {
+            advance();
+            return ended.completeOnTimeout(false, LAG_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                    .thenApplyAsync(
+                            complete -> {
+                                listing.cancel();
+                                return new DurableReport.DurableSubscriber(
+                                        name,
+                                        context.host.node(),
+                                        TopicFilter.display(copy.key),
+                                        names.isInUse(name),
+                                        copy.lag(),
+                                        complete);
+                            },
+                            context.host.loop());
+        }
+
+        @Override
+        public void listed(List<StreamSummary> streams, boolean forgotten) {
+            for (StreamSummary summary : streams) {
+                Bookmark bookmark = copy.listed(summary, 0);
+                Removed removed = summary.removed();
+                if (bookmark != null && removed != null) {
+                    bookmark.done = Math.max(bookmark.done, Math.min(bookmark.known, removed.upTo()));
+                }
+            }
+            if (!copy.makeRoom(bookmark -> false)) {
+                ended.complete(false);
+            }
+        }
+
+        @Override
+        public void passEnded(boolean complete) {
+            ended.complete(listing.unlisted().isEmpty());
+        }
+
+        @Override
+        public void advance() {
+            listing.next();
+        }
+    }
+}

@@ -1,0 +1,306 @@
+package dev.banyan.overlay.topic.store;
+
+import dev.banyan.overlay.Ack;
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.PurgeResult;
+import dev.banyan.overlay.Receipt;
+import dev.banyan.overlay.TopicCodec;
+import dev.banyan.overlay.base.storage.DiskBudget;
+import dev.banyan.overlay.base.storage.DurableBackup;
+import dev.banyan.overlay.base.threads.Lazy;
+import dev.banyan.overlay.engine.live.LiveStreams;
+import dev.banyan.overlay.engine.live.core.StreamId;
+import dev.banyan.overlay.engine.state.QueryService;
+import dev.banyan.overlay.engine.state.Tables;
+import dev.banyan.overlay.engine.state.core.StateMessage;
+import dev.banyan.overlay.engine.state.core.Value;
+import dev.banyan.overlay.group.status.DurableReport;
+import dev.banyan.overlay.group.status.DurableStatus;
+import dev.banyan.overlay.net.route.Destination;
+import dev.banyan.overlay.net.route.PacketListener;
+import dev.banyan.overlay.net.route.PacketSender;
+import dev.banyan.overlay.net.security.MessageSignatures;
+import dev.banyan.overlay.topic.signing.BatchVerifier;
+import dev.banyan.overlay.topic.signing.TopicPermissions;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The durable topics of one group on this node. They start when the node is configured to store, has files from an earlier run, learns of a store
+ * or needs one. Until then it only asks each new parent for stores. Any thread.
+ */
+public final class DurableTopics implements PacketListener {
+    /** The message header by which stores recognize a repeated request. Its value is a key, a dot, and the index of the message in its request. */
+    public static final String KEY_HEADER = "banyan-idempotency-key";
+
+    static final String TABLE = Tables.RESERVED + "topic-stores";
+    private static final String QUERY = StateMessage.Asked.TO_ROOT + "topic-stores";
+
+    private static final Duration DISCOVERY_TIMEOUT = Duration.ofSeconds(2);
+
+    /**
+     * The collaborators.
+     *
+     * @param directory for this group's files; empty without a state directory
+     * @param responseBytesMax of a response to a query
+     * @param awaitsContact whether the node has seeds and has not met another member
+     */
+    public record Wiring(
+            String node,
+            String group,
+            Optional<Path> directory,
+            DurableSettings settings,
+            TopicPermissions permissions,
+            MessageSignatures signatures,
+            DiskBudget budget,
+            LiveStreams streams,
+            BatchVerifier verifier,
+            PacketSender packets,
+            Tables tables,
+            QueryService queries,
+            int responseBytesMax,
+            LongSupplier nanoClock,
+            BooleanSupplier awaitsContact) {}
+
+    /** An overloaded parent is asked this many times. Until then, a topic without a known store may yet have one. */
+    private static final int DISCOVERY_ATTEMPTS = 15;
+
+    private final Wiring wiring;
+
+    /** The parent that has yet to name its stores. */
+    private final AtomicReference<@Nullable String> discovery = new AtomicReference<>();
+
+    private final Lazy<StoreService> service;
+
+    /**
+     * Reads the group's files. Blocks.
+     *
+     * @throws OverlayException if the node lacks a state directory or the driver for its store
+     */
+    public DurableTopics(Wiring wiring) {
+        long joinedNanos = wiring.nanoClock().getAsLong();
+        this.wiring = wiring;
+        this.service = new Lazy<>(() -> new StoreService(
+                wiring, joinedNanos, () -> wiring.awaitsContact().getAsBoolean() || discovery.get() != null));
+        if (!wiring.settings().patterns().isEmpty()
+                || wiring.directory().filter(Files::exists).isPresent()) {
+            service.start();
+        }
+        wiring.tables().startOnValue(TABLE, service);
+        wiring.queries().startOnQuery(DurableSurvey.QUERY, service);
+        wiring.queries().respondTo(QUERY, this::exchange);
+    }
+
+    /** Starts storing, and following the other stores. */
+    public void start() {
+        service.whenStarted(started -> started.start());
+    }
+
+    @Override
+    public void received(Destination.Path from, byte[] payload) {
+        service.ifStarted().ifPresent(started -> started.received(from, payload));
+    }
+
+    @Override
+    public void returned(byte[] head) {
+        service.ifStarted().ifPresent(started -> started.returned(head));
+    }
+
+    private boolean isUnused() {
+        return service.ifStarted().isEmpty();
+    }
+
+    private CompletableFuture<byte[]> exchange(byte[] childStores) {
+        return childStores.length == 0 && isUnused()
+                ? CompletableFuture.completedFuture(new byte[0])
+                : service.get().exchange(childStores, wiring.responseBytesMax());
+    }
+
+    /** Exchanges the known stores, including offline ones, with a new parent. The result never fails. */
+    public CompletionStage<Boolean> discover(String parent) {
+        CompletableFuture<Boolean> discovered = new CompletableFuture<>();
+        discovery.set(parent);
+        ask(parent, discovered, 1);
+        return discovered;
+    }
+
+    private void ask(String parent, CompletableFuture<Boolean> discovered, int attempt) {
+        AtomicBoolean responded = new AtomicBoolean();
+        long askedNanos = wiring.nanoClock().getAsLong();
+        Consumer<Boolean> end = known -> {
+            discovery.updateAndGet(asked -> parent.equals(asked) ? null : asked);
+            discovered.complete(known);
+        };
+        try {
+            wiring.queries()
+                    .poll(QUERY, this::export, DISCOVERY_TIMEOUT, Optional.of(parent), answer -> {
+                        responded.set(true);
+                        var unused = learn(parent, answer).whenComplete((done, failure) -> end.accept(failure == null));
+                    })
+                    .thenRun(() -> {
+                        if (responded.get()) {
+                            return;
+                        }
+                        // A parent that has left ends the query at once.
+                        boolean timedOut =
+                                wiring.nanoClock().getAsLong() - askedNanos >= DISCOVERY_TIMEOUT.toNanos() / 2;
+                        if (timedOut && attempt < DISCOVERY_ATTEMPTS && parent.equals(discovery.get())) {
+                            discovered.complete(false);
+                            ask(parent, discovered, attempt + 1);
+                        } else {
+                            end.accept(false);
+                        }
+                    });
+        } catch (OverlayException left) {
+            end.accept(false);
+        }
+    }
+
+    private byte[] export(int bytesMax) {
+        return isUnused() ? new byte[0] : service.get().export(bytesMax);
+    }
+
+    private CompletableFuture<Void> learn(String parent, StateMessage.Answer answer) {
+        byte[] stores = answer.value().map(Value::bytes).orElse(new byte[0]);
+        return stores.length == 0 && isUnused()
+                ? CompletableFuture.completedFuture(null)
+                : service.get().learnFromParent(parent, stores);
+    }
+
+    /** Subscribes, unless live streams alone serve the request. */
+    public Optional<StoredSubscription> subscribe(ReplayRequest request) {
+        return isUnused() && !request.needsStore()
+                ? Optional.empty()
+                : service.get().subscribe(request);
+    }
+
+    /** Returns the stored acknowledgements of a publisher, which {@code callbacks} completes. */
+    public StoredAcks acknowledgements(StreamId stream, int copies, Duration timeout, Executor callbacks) {
+        return service.get().acknowledgements(stream, copies, timeout, callbacks);
+    }
+
+    /** As {@link #acknowledgements}, for the messages of any publisher from {@code first} to the number {@code last}.  */
+    public CompletionStage<Integer> awaitStored(Receipt first, long last, int copies, Duration timeout) {
+        CompletableFuture<Integer> stored = new CompletableFuture<>();
+        acknowledgements(new StreamKey(first.topic(), first.publisher()).toStreamId(), copies, timeout, Runnable::run)
+                .await(first.number(), last, stored);
+        return stored;
+    }
+
+    /**
+     * Asks the stores for the right to publish the messages of a request, unless some node has published them.
+     *
+     * @param key as in {@link #KEY_HEADER}: up to 64 letters, digits, hyphens and underscores
+     * @param count the number of messages in the request
+     * @param timeout how long to wait for a store, or for another node that has the right
+     * @param ended the right is renewed until this is done
+     * @return receipts for the earlier messages, or none if this node may publish. Fails with an {@link OverlayException} if the stores cannot tell.
+     *     Completes on the loop
+     */
+    public CompletionStage<List<Receipt>> claim(
+            String topic, String key, int count, Duration timeout, Future<?> ended) {
+        return service.get()
+                .claim(new StoreMessage.ClaimKey(topic, key, count, wiring.node(), false), timeout, ended)
+                .thenApply(found -> found.stream()
+                        .flatMap(earlier -> IntStream.range(0, Math.min(count, earlier.count()))
+                                .mapToObj(index -> new Receipt(
+                                        topic,
+                                        earlier.publisher(),
+                                        earlier.first() + index,
+                                        Ack.SENT,
+                                        0,
+                                        List.of(),
+                                        false)))
+                        .toList());
+    }
+
+    /** Returns the patterns of the online stores, sorted. */
+    public List<String> storedPatterns() {
+        return isUnused()
+                ? List.of()
+                : wiring.tables().reserved(TABLE, TopicCodec.cbor(KnownStore.class)).all().stream()
+                        .filter(store -> store.alive() && store.value().isValid())
+                        .flatMap(store -> store.value().patterns().stream())
+                        .distinct()
+                        .sorted()
+                        .toList();
+    }
+
+    /** Returns a test for whether a known node stores the topic, which is cheap enough for every batch. For one thread at a time. */
+    public BooleanSupplier presence(String topic) {
+        Lazy<BooleanSupplier> known = new Lazy<>(() -> service.get().presence(topic));
+        return () -> !isUnused() && known.get().getAsBoolean();
+    }
+
+    /** Returns whether a known node stores the topic. */
+    public CompletionStage<Boolean> isStored(String topic) {
+        return isUnused()
+                ? CompletableFuture.completedStage(false)
+                : service.get().isStored(topic);
+    }
+
+    /** Asks the members what they store, and for their durable subscribers. */
+    public CompletionStage<DurableReport> report(Collection<String> members) {
+        return service.get().report(members);
+    }
+
+    /** Deletes the stored messages of a topic, or of the key of a pattern, on all stores. The result completes on the loop. */
+    public CompletionStage<PurgeResult> purge(String key) {
+        return service.get().purge(key);
+    }
+
+    /** Returns the latest purges, newest first. */
+    public CompletionStage<List<PurgeResult>> purges() {
+        return service.get().purges();
+    }
+
+    /** Saves the position of a durable name, with all acknowledgements so far. */
+    public CompletionStage<Void> save(String name) {
+        return service.get().save(name);
+    }
+
+    /** Returns the state of this node's store and names. Does not block. */
+    public DurableStatus status() {
+        return isUnused() ? DurableStatus.UNUSED : service.get().status();
+    }
+
+    /** Starts to measure the lags for a later {@link #status}, unless they are recent. */
+    public void measureLags() {
+        if (!isUnused()) {
+            service.get().measureLags();
+        }
+    }
+
+    /** Copies this node's stored messages to a new file at an absolute path. Fails if the node has no store. */
+    public CompletionStage<DurableBackup> backUp(Path target) {
+        return service.get().backUp(target);
+    }
+
+    /** Deletes a durable name of this node, and returns whether it existed. Fails while it is in use. */
+    public CompletionStage<Boolean> delete(String name) {
+        return service.get().delete(name);
+    }
+
+    /** Ends all work, because the node has left the group. Idempotent. */
+    public CompletableFuture<Void> stop() {
+        service.whenStarted(started -> started.stop());
+        return isUnused()
+                ? CompletableFuture.completedFuture(null)
+                : service.get().stopped();
+    }
+}

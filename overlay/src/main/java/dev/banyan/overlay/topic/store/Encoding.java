@@ -1,0 +1,28 @@
+package dev.banyan.overlay.topic.store;
+
+import dev.banyan.overlay.TopicCodec;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+
+/** Encodes the records of this package. Unknown fields are ignored, so later versions can add some. Any thread. */
+final class Encoding {
+    private Encoding() {}
+
+    static <T> byte[] encode(TopicCodec<T> codec, T value) {
+        try {
+            ByteBuffer encoded = codec.encode(value);
+            byte[] bytes = new byte[encoded.remaining()];
+            encoded.get(bytes);
+            return bytes;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    static void checkVersion(int found, int supported) throws IOException {
+        if (found != supported) {
+            throw new IOException("it has format version " + found + ", and this release reads version " + supported);
+        }
+    }
+}

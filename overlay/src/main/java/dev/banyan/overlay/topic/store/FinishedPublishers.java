@@ -1,0 +1,45 @@
+package dev.banyan.overlay.topic.store;
+
+import dev.banyan.overlay.PublisherId;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** The closed publishers that a subscription has processed. A node numbers its publishers consecutively, so each takes about one bit. */
+final class FinishedPublishers {
+    /** Beyond this, the block that has been unchanged for longest is forgotten. */
+    static final int BLOCKS_MAX = 65_536;
+
+    /** Bit i stands for the publisher whose number is i above that of {@code first}. */
+    record Block(PublisherId first, long bits) {}
+
+    private final Map<PublisherId, Long> blocks = new LinkedHashMap<>();
+
+    private static Block blockOf(PublisherId publisher) {
+        int index = publisher.number() % Long.SIZE;
+        return new Block(new PublisherId(publisher.node(), publisher.life(), publisher.number() - index), 1L << index);
+    }
+
+    boolean contains(PublisherId publisher) {
+        Block block = blockOf(publisher);
+        return (blocks.getOrDefault(block.first(), 0L) & block.bits()) != 0;
+    }
+
+    void add(PublisherId publisher) {
+        addAll(blockOf(publisher));
+    }
+
+    void addAll(Block block) {
+        Long before = blocks.remove(block.first());
+        blocks.put(block.first(), before == null ? block.bits() : before | block.bits());
+        if (blocks.size() > BLOCKS_MAX) {
+            blocks.remove(blocks.keySet().iterator().next());
+        }
+    }
+
+    List<Block> blocks() {
+        return blocks.entrySet().stream()
+                .map(block -> new Block(block.getKey(), block.getValue()))
+                .toList();
+    }
+}

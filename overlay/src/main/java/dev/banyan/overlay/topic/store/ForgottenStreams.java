@@ -1,0 +1,65 @@
+package dev.banyan.overlay.topic.store;
+
+import java.sql.SQLException;
+import java.util.Map;
+
+/**
+ * Remembers by topic which expired streams a store can no longer list, so that only the subscriptions to those topics report an interruption. Blocks; one thread
+ * at a time.
+ */
+final class ForgottenStreams {
+
+    /** Beyond this, the earliest topics are merged into the record that stands for all topics. */
+    private static final int TOPICS_MAX = 4096;
+
+    /** The highest revision, and the latest publication time, among forgotten streams. */
+    record Extent(long revision, long micros) {}
+
+    private final Sqlite sql;
+    private final StoreCounters counters;
+
+    ForgottenStreams(Sqlite sql) {
+        this.sql = sql;
+        this.counters = new StoreCounters(sql);
+    }
+
+    /** Deletes the rows of the streams without messages up to a revision, except those whose messages are still to be copied. In the caller's transaction. */
+    void forgetUpTo(long revision) throws SQLException {
+        String forgotten = " FROM streams WHERE messages = 0 AND revision BETWEEN 1 AND ?";
+        sql.update(
+                "INSERT INTO forgotten SELECT topic, max(revision), max(micros)" + forgotten
+                        + " GROUP BY topic ON CONFLICT DO UPDATE SET revision = excluded.revision, micros = max(micros, excluded.micros)",
+                revision);
+        sql.update("DELETE" + forgotten, revision);
+        long excess = sql.number("SELECT revision FROM forgotten ORDER BY revision DESC LIMIT 1 OFFSET ?", TOPICS_MAX);
+        if (excess > 0) {
+            addForAllTopics(
+                    new Extent(excess, sql.number("SELECT max(micros) FROM forgotten WHERE revision <= ?", excess)));
+            sql.update("DELETE FROM forgotten WHERE revision <= ?", excess);
+        }
+    }
+
+    /** In the caller's transaction. */
+    void addForAllTopics(Extent extent) throws SQLException {
+        counters.raise("forgotten-revision", extent.revision());
+        counters.raise("forgotten-micros", extent.micros());
+    }
+
+    /** Returns what has been forgotten of the streams that a listing would include. */
+    Extent of(StoreMessage.ListStreams request) throws SQLException {
+        Extent all = new Extent(counters.get("forgotten-revision"), counters.get("forgotten-micros"));
+        return sql
+                .query(
+                        "SELECT * FROM forgotten WHERE revision > ?",
+                        row -> Map.entry(
+                                row.getString("topic"), new Extent(row.getLong("revision"), row.getLong("micros"))),
+                        request.afterRevision())
+                .stream()
+                .filter(topic -> request.covers(topic.getKey()))
+                .map(Map.Entry::getValue)
+                .reduce(
+                        all,
+                        (one, other) -> new Extent(
+                                Math.max(one.revision(), other.revision()), Math.max(one.micros(), other.micros())));
+    }
+}

@@ -1,0 +1,182 @@
+package dev.banyan.overlay.topic.store;
+
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.topic.store.StoreMessage.ClaimKey;
+import dev.banyan.overlay.topic.store.StoreMessage.KeyState;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+
+/**
+ * Obtains from a topic's stores the right to publish the messages of an idempotency key, or learns that they exist. It asks the stores one at a time in the
+ * order of their names, so that two claimants cannot block each other, and renews a granted claim until the request has ended. On the loop.
+ */
+final class KeyClaimant implements StoreContext.Activity {
+    private static final Duration RENEWAL = Duration.ofSeconds(2);
+
+    /** One pass over the stores. */
+    private static final class Round {
+        final Queue<KnownStore> unasked = new ArrayDeque<>();
+
+        /** Why stores have given no verdict. */
+        final List<String> obstacles = new ArrayList<>();
+
+        int failing;
+        boolean isGranted;
+        boolean isTakenOver;
+    }
+
+    private final StoreContext context;
+    private final ClaimKey request;
+    private final Duration timeout;
+    private final Future<?> ended;
+    private final CompletableFuture<Optional<MessageKeys.Publication>> result = new CompletableFuture<>();
+    private final long beganNanos;
+    private long renewedNanos;
+    private boolean isAsking;
+
+    /** @param ended is done when the request no longer publishes */
+    KeyClaimant(StoreContext context, ClaimKey request, Duration timeout, Future<?> ended) {
+        this.context = context;
+        this.request = request;
+        this.timeout = timeout;
+        this.ended = ended;
+        this.beganNanos = context.host.nanos();
+    }
+
+    /** The earlier messages; empty if the claim is granted. Fails if the stores cannot tell in time. Any thread. */
+    CompletableFuture<Optional<MessageKeys.Publication>> result() {
+        return result;
+    }
+
+    @Override
+    public void tick() {
+        if (ended.isDone()) {
+            context.remove(this);
+        } else if (!result.isDone() && !isAsking) {
+            begin();
+        } else if (result.isDone() && context.host.hasElapsed(RENEWAL, renewedNanos)) {
+            renewedNanos = context.host.nanos();
+            context.askAll(stores().stream().filter(KnownStore::online).toList(), request.renewal(), unused -> {});
+        }
+    }
+
+    private List<KnownStore> stores() {
+        return context.catalog.of(request.topic()).stream()
+                .filter(KnownStore::indexesKeys)
+                .sorted(Comparator.comparing(KnownStore::node))
+                .toList();
+    }
+
+    private void begin() {
+        List<KnownStore> stores = stores();
+        List<KnownStore> all = context.catalog.of(request.topic());
+        if (all.isEmpty() && !context.hasDiscovered(beganNanos)) {
+            retry("this node has not yet learned which nodes store the topic");
+            return;
+        }
+        // Stores of 0.3.0 know no keys, and must not stop publishers during an upgrade.
+        if (stores.isEmpty()
+                || (stores.stream().noneMatch(KnownStore::online)
+                        && all.stream().anyMatch(KnownStore::online))) {
+            grant();
+            return;
+        }
+        Round round = new Round();
+        boolean anyResponds = stores.stream().anyMatch(context::isResponsive);
+        for (KnownStore store : stores) {
+            if (anyResponds ? context.isResponsive(store) : store.online()) {
+                round.unasked.add(store);
+            } else if (!anyResponds || context.isAwaited(store)) {
+                round.obstacles.add(store.node() + (store.online() ? " does not respond" : " is offline"));
+            }
+        }
+        isAsking = true;
+        askNext(round, stores.size());
+    }
+
+    private void askNext(Round round, int storeCount) {
+        KnownStore store = round.unasked.poll();
+        if (store == null) {
+            end(round, storeCount);
+            return;
+        }
+        context.client.ask(store, request, response -> {
+            if (!(response instanceof KeyState state)) {
+                round.obstacles.add(store.node() + " has not responded"
+                        + (response instanceof StoreMessage.Failed failed ? ": " + failed.cause() : ""));
+            } else if (!add(round, store, state)) {
+                return;
+            }
+            askNext(round, storeCount);
+        });
+    }
+
+    /** Returns whether the round continues. */
+    private boolean add(Round round, KnownStore store, KeyState state) {
+        switch (state.verdict()) {
+            case PUBLISHED -> {
+                context.remove(this);
+                result.complete(Optional.ofNullable(state.publication()));
+                return false;
+            }
+            case HELD -> {
+                retry(state.detail() + " is handling a request with this key");
+                return false;
+            }
+            case STARTING -> round.obstacles.add(store.node() + " is starting");
+            case FAILING -> {
+                round.failing++;
+                round.obstacles.add(store.node() + " cannot write: " + state.detail());
+            }
+            case TAKEN_OVER -> round.isTakenOver = true;
+            case GRANTED -> round.isGranted = true;
+        }
+        return true;
+    }
+
+    /** After another node's claim, a store that has given no verdict may be the only one with the messages. */
+    private void end(Round round, int storeCount) {
+        if (round.isTakenOver ? round.obstacles.isEmpty() : round.isGranted) {
+            grant();
+        } else if (round.failing == storeCount) {
+            fail(String.join(", ", round.obstacles));
+        } else {
+            retry(String.join(", ", round.obstacles));
+        }
+    }
+
+    private void grant() {
+        renewedNanos = context.host.nanos();
+        result.complete(Optional.empty());
+    }
+
+    /** The next tick starts another round. */
+    private void retry(String obstacle) {
+        isAsking = false;
+        if (context.host.hasElapsed(timeout, beganNanos)) {
+            fail(obstacle);
+        }
+    }
+
+    private void fail(String cause) {
+        context.remove(this);
+        result.completeExceptionally(new OverlayException(cause));
+    }
+
+    @Override
+    public void storesChanged() {
+        tick();
+    }
+
+    @Override
+    public void stop() {
+        fail("this node has left the group");
+    }
+}

@@ -1,0 +1,96 @@
+package dev.banyan.overlay.topic.store;
+
+import dev.banyan.overlay.topic.store.StoreMessage.ClaimKey;
+import dev.banyan.overlay.topic.store.StoreMessage.KeyState;
+import dev.banyan.overlay.topic.store.StoreMessage.KeyState.Verdict;
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Decides on one store which node may publish the messages of an idempotency key. A claim covers the time until {@link MessageKeys} has them. Claims are kept
+ * only in memory, because their holders renew them. No clock, no IO; one thread at a time.
+ */
+final class KeyClaims {
+    /** A claim lapses this long after its last renewal, when its messages have had time to arrive. */
+    static final Duration LEASE = Duration.ofSeconds(20);
+
+    /** After a restart, the time for holders to renew their claims, and for the store to obtain the messages that it has missed. */
+    static final Duration RECOVERY = Duration.ofSeconds(5);
+
+    /** A lapsed claim still shows that an offline store may have the messages. */
+    private static final Duration REMEMBERED = Duration.ofMinutes(15);
+
+    /** Beyond this many, lapsed claims are forgotten early. */
+    private static final int LAPSED_MAX = 20_000;
+
+    static final int CLAIMS_MAX = 100_000;
+
+    private record Key(String topic, String key) {}
+
+    private record Claim(String node, long renewedNanos, boolean isTakenOver) {}
+
+    /** The least recently renewed first. */
+    private final Map<Key, Claim> claims = new LinkedHashMap<>();
+
+    private final long startedNanos;
+
+    KeyClaims(long startedNanos) {
+        this.startedNanos = startedNanos;
+    }
+
+    /**
+     * Answers a request.
+     *
+     * @param stored what the store has of the key's messages
+     * @param hasRunBefore whether the store may have granted claims before its start
+     * @param failure why the store cannot write; empty if it can. The key's messages may be among those that it has yet to write
+     */
+    KeyState claim(
+            long nowNanos,
+            ClaimKey request,
+            Optional<MessageKeys.Publication> stored,
+            boolean hasRunBefore,
+            String failure) {
+        forgetOld(nowNanos);
+        Key key = new Key(request.topic(), request.key());
+        Claim last = claims.get(key);
+        if (stored.filter(found -> found.count() >= request.count()).isPresent()) {
+            claims.remove(key);
+            return KeyState.of(stored.get());
+        }
+        if (!failure.isEmpty()) {
+            return KeyState.of(Verdict.FAILING, failure);
+        }
+        boolean isOfAnother = last != null && !last.node().equals(request.node());
+        if (last != null && isOfAnother && !request.isRenewal() && !hasLasted(last, LEASE, nowNanos)) {
+            return KeyState.of(Verdict.HELD, last.node());
+        }
+        if (stored.isPresent() && !request.isRenewal()) {
+            return KeyState.of(stored.get());
+        }
+        if (claims.remove(key) == null && claims.size() >= CLAIMS_MAX) {
+            return KeyState.of(Verdict.FAILING, "it has " + CLAIMS_MAX + " keyed requests in progress");
+        }
+        boolean isTakenOver = isOfAnother || (last != null && last.isTakenOver());
+        claims.put(key, new Claim(request.node(), nowNanos, isTakenOver));
+        if (hasRunBefore && nowNanos - startedNanos < RECOVERY.toNanos()) {
+            return KeyState.of(Verdict.STARTING, "");
+        }
+        return KeyState.of(isTakenOver ? Verdict.TAKEN_OVER : Verdict.GRANTED, "");
+    }
+
+    private void forgetOld(long nowNanos) {
+        Iterator<Claim> oldest = claims.values().iterator();
+        while (oldest.hasNext()
+                && hasLasted(oldest.next(), claims.size() > LAPSED_MAX ? LEASE : REMEMBERED, nowNanos)) {
+            oldest.remove();
+        }
+    }
+
+    private static boolean hasLasted(Claim claim, Duration time, long nowNanos) {
+        return nowNanos - claim.renewedNanos() >= time.toNanos();
+    }
+}

@@ -1,0 +1,99 @@
+package dev.banyan.overlay.topic.store;
+
+import dev.banyan.overlay.engine.live.core.StreamId;
+import dev.banyan.overlay.engine.live.core.TopicFilter;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+
+/**
+ * A storing node.
+ *
+ * @param id changes when the store is erased, replaced or restored
+ * @param address identifies the current run of the store; has the form of an internal topic
+ * @param patterns empty if the node no longer stores anything
+ * @param offlineSinceMillis 0 while it is online
+ * @param protocol the version of {@link StoreMessage} that it speaks. Nodes of 0.3.0 require it; a saved entry can have 0
+ * @param rules see {@link DurableSettings#rulesDigest}
+ */
+record KnownStore(
+        String node,
+        long id,
+        String address,
+        List<String> patterns,
+        long maxAgeMillis,
+        long offlineSinceMillis,
+        int protocol,
+        int rules) {
+
+    /** Version 1 adds the requests about clocks and the {@link StoreLog}, and version 2 {@link StoreMessage.ClaimKey}. */
+    static final int PROTOCOL = 2;
+
+    /** False for the saved entry of a store that was last online before it had a {@link StoreLog}. No cursor accounts for its messages. */
+    boolean keepsOrder() {
+        return protocol >= 1;
+    }
+
+    /** False for a store of release 0.3.0. */
+    boolean indexesKeys() {
+        return protocol >= 2;
+    }
+
+    boolean online() {
+        return offlineSinceMillis == 0;
+    }
+
+    /** Whether it stores the same topics under other retention rules. Stores of different topics have different rules by design. */
+    boolean disagreesWith(DurableSettings settings) {
+        return rules != settings.rulesDigest() && Set.copyOf(patterns).equals(Set.copyOf(settings.patterns()));
+    }
+
+    /** Whether a record from a peer or a file is usable. */
+    boolean isValid() {
+        if (node == null
+                || address == null
+                || patterns == null
+                || patterns.size() > DurableSettings.PATTERNS_MAX
+                || patterns.stream().anyMatch(Objects::isNull)
+                || maxAgeMillis < 0
+                || offlineSinceMillis < 0) {
+            return false;
+        }
+        try {
+            for (String pattern : patterns) {
+                TopicFilter unused = new TopicFilter(pattern);
+            }
+            StreamId.checkedTopic(address);
+            return true;
+        } catch (IllegalArgumentException e) {
+            return false;
+        }
+    }
+
+    KnownStore withId(long other) {
+        return new KnownStore(node, other, address, patterns, maxAgeMillis, offlineSinceMillis, protocol, rules);
+    }
+
+    KnownStore offline(long nowMillis) {
+        return online() || offlineSinceMillis > nowMillis
+                ? new KnownStore(node, id, address, patterns, maxAgeMillis, nowMillis, protocol, rules)
+                : this;
+    }
+
+    /** Whether it stores a topic, or some topic that matches the key of a pattern. */
+    boolean storesAnyOf(String key) {
+        return covers(patterns, key, false);
+    }
+
+    /** Whether it stores a topic, or every topic that matches the key of a pattern. */
+    boolean storesAllOf(String key) {
+        return covers(patterns, key, true);
+    }
+
+    /** Whether one of the patterns matches all topics of a key, or else some. */
+    static boolean covers(List<String> patterns, String key, boolean all) {
+        return patterns.stream()
+                .map(TopicFilter::new)
+                .anyMatch(pattern -> all ? pattern.covers(key) : pattern.overlaps(key));
+    }
+}

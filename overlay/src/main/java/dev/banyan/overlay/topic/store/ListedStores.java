@@ -1,0 +1,142 @@
+package dev.banyan.overlay.topic.store;
+
+import dev.banyan.overlay.engine.live.core.TopicFilter;
+import dev.banyan.overlay.topic.signing.TopicRules;
+import dev.banyan.overlay.topic.signing.TopicRules.Rule;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
+
+/** Decides from {@code banyan.topic.stores} which stores to use, which of them must sign, and which parts of their responses count. */
+record ListedStores(TopicRules rules) {
+    static final String SETTING = "banyan.topic.stores";
+
+    private static final String ALL_TOPICS = new TopicFilter(">").key();
+    private static final StoreMessage.Content NOTHING = new StoreMessage.Content(List.of(), 0, 0, null);
+
+    /** Whether a store has, and may speak about, some topic of a key. It can err towards true, which {@link #confine} makes harmless. */
+    boolean storesAnyOf(KnownStore store, String key) {
+        if (!rules.restricts(key)) {
+            return store.storesAnyOf(key);
+        }
+        return !excludes(key, store.node())
+                && store.patterns().stream()
+                        .map(TopicFilter::new)
+                        .anyMatch(pattern -> pattern.overlaps(key) && !excludes(pattern.key(), store.node()));
+    }
+
+    /** Whether a store has, and may speak about, every topic of a key. */
+    boolean storesAllOf(KnownStore store, String key) {
+        return store.storesAllOf(key) && rules.permits(key, store.node());
+    }
+
+    /** Whether a node is certainly permitted for no topic of a key. */
+    boolean excludes(String key, String node) {
+        if (TopicFilter.ofKey(key) == null) {
+            return !rules.permits(key, node);
+        }
+        return rules.rules().stream()
+                .filter(wide -> wide.pattern().covers(key))
+                .anyMatch(wide -> rules.rules().stream()
+                        .noneMatch(
+                                narrow -> wide.pattern().covers(narrow.pattern().key()) && lists(narrow, key, node)));
+    }
+
+    /** Whether a rule for some topic of a key names the node. */
+    boolean lists(String key, String node) {
+        return rules.rules().stream().anyMatch(rule -> lists(rule, key, node));
+    }
+
+    private static boolean lists(Rule rule, String key, String node) {
+        return rule.pattern().overlaps(key) && rule.nodes().contains(node);
+    }
+
+    /** Whether a store must sign its response. Clocks and lists of purges concern all topics. */
+    boolean mustSign(String node, StoreMessage request) {
+        return !rules.isEmpty() && keysOf(request).stream().anyMatch(key -> lists(key, node));
+    }
+
+    private static List<String> keysOf(StoreMessage request) {
+        if (request instanceof StoreMessage.ListStreams list) {
+            return list.keys();
+        } else if (request instanceof StoreMessage.ReadLog log) {
+            return log.streams().keys();
+        } else if (request instanceof StoreMessage.ApplyPurges apply) {
+            return apply.purges().stream().map(Purge::key).toList();
+        }
+        List<StreamKey> streams = streamsOf(request);
+        return streams.isEmpty()
+                ? List.of(ALL_TOPICS)
+                : streams.stream().map(StreamKey::topic).toList();
+    }
+
+    private static List<StreamKey> streamsOf(StoreMessage request) {
+        if (request instanceof StoreMessage.Read read) {
+            return List.of(read.stream());
+        } else if (request instanceof StoreMessage.Confirm confirm) {
+            return List.of(confirm.stream());
+        } else if (request instanceof StoreMessage.ReadMany many) {
+            return many.reads().stream().map(StoreMessage.Read::stream).toList();
+        } else if (request instanceof StoreMessage.FindStamps find) {
+            return find.reads().stream().map(StoreMessage.Read::stream).toList();
+        }
+        return request instanceof StoreMessage.FindNumbers find ? find.streams() : List.of();
+    }
+
+    /** Removes from a response, which {@linkplain StoreMessage#answers answers} the request, all that concerns topics for which the node is not listed. */
+    StoreMessage confine(String node, StoreMessage request, StoreMessage response) {
+        if (rules.isEmpty() || rules.permits(ALL_TOPICS, node)) {
+            return response;
+        }
+        List<StreamKey> asked = streamsOf(request);
+        IntPredicate counts = i -> rules.permits(asked.get(i).topic(), node);
+        if (response instanceof StoreMessage.Page page) {
+            return page.with(page.streams().stream()
+                    .filter(summary -> rules.permits(summary.stream().topic(), node))
+                    .toList());
+        } else if (response instanceof StoreMessage.LogPage page) {
+            return confine(node, page);
+        } else if (response instanceof StoreMessage.Contents found) {
+            return new StoreMessage.Contents(masked(found.contents(), counts, NOTHING));
+        } else if (response instanceof StoreMessage.Found found) {
+            return new StoreMessage.Found(masked(found.values(), counts, 0L));
+        } else if (response instanceof StoreMessage.Content && !counts.test(0)) {
+            return NOTHING;
+        } else if (response instanceof StoreMessage.Confirmed && !counts.test(0)) {
+            return new StoreMessage.Failed("it is not listed in " + SETTING);
+        }
+        return response;
+    }
+
+    private static <T> List<T> masked(List<T> items, IntPredicate counts, T nothing) {
+        return IntStream.range(0, items.size())
+                .mapToObj(i -> counts.test(i) ? items.get(i) : nothing)
+                .toList();
+    }
+
+    private StoreMessage.LogPage confine(String node, StoreMessage.LogPage page) {
+        List<StreamSummary> streams = new ArrayList<>();
+        Map<Integer, Integer> indexes = new HashMap<>();
+        for (int i = 0; i < page.streams().size(); i++) {
+            if (rules.permits(page.streams().get(i).stream().topic(), node)) {
+                indexes.put(i, streams.size());
+                streams.add(page.streams().get(i));
+            }
+        }
+        List<StoreMessage.Mark> marks = page.marks().stream()
+                .map(mark -> new StoreMessage.Mark(indexes.getOrDefault(mark.stream(), -1), mark.last(), mark.stamp()))
+                .filter(mark -> mark.stream() >= 0)
+                .toList();
+        return new StoreMessage.LogPage(streams, marks, page.upTo(), page.more());
+    }
+
+    /** Changes with the topics for which a node is listed; 0 without rules. */
+    int digestFor(String node) {
+        return rules.rules().stream()
+                .mapToInt(rule -> (rule.pattern().text() + " " + rule.nodes().contains(node)).hashCode())
+                .sum();
+    }
+}

@@ -1,0 +1,264 @@
+package dev.banyan.overlay.topic.store;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Puts the backlog of one subscription into the stored order. It reads the {@link StoreLog} of all stores in rounds, and merges the marks by their stamps. The
+ * first mark that covers a message gives it its turn. A round begins when the previous one has been delivered.
+ */
+final class LogReader {
+
+    interface Owner {
+        /** Returns the stream of a summary from the log; null if it is not wanted. */
+        @Nullable
+        MergedStream discovered(StreamSummary summary);
+
+        /** Messages of the stream have got their turn, or have turned out to be unwanted. */
+        void placed(MergedStream stream);
+
+        /** All messages up to this stamp have been delivered. */
+        void deliveredUpTo(long stamp);
+
+        /** The log has no more marks. */
+        void caughtUp();
+
+        /** A response has been handled. */
+        void advance();
+    }
+
+    private record Placement(MergedStream stream, long last, long stamp) {}
+
+    private static final long UNSET = -1;
+
+    private final StoreContext context;
+    private final ReadPosition position;
+    private final TurnQueue turns;
+    private final Owner owner;
+
+    // Each stream has a bookmark, which bounds these collections.
+    private final Set<MergedStream> unlocated = new LinkedHashSet<>();
+    private final Set<MergedStream> unsought = new LinkedHashSet<>();
+    private final List<Placement> singles = new ArrayList<>();
+    private final List<Placement> round = new ArrayList<>();
+
+    /** Where the next round starts. */
+    private long after = UNSET;
+
+    private long scanned;
+
+    /** Whether every store has taken part in all that led to {@link #after}. */
+    private boolean complete;
+
+    private long completeUpTo;
+    private boolean caughtUp;
+    private boolean exhausted;
+    private boolean outdated;
+    private boolean asking;
+    private boolean paused;
+    private boolean cancelled;
+
+    LogReader(StoreContext context, ReadPosition position, TurnQueue turns, Owner owner) {
+        this.context = context;
+        this.position = position;
+        this.turns = turns;
+        this.owner = owner;
+    }
+
+    boolean isCaughtUp() {
+        return caughtUp;
+    }
+
+    /** Reads on until a round that begins after this call finds the end of the log. */
+    void restart() {
+        after = caughtUp ? UNSET : after;
+        caughtUp = false;
+        outdated = true;
+    }
+
+    /** Notes a stream whose next message may precede the part of the log that remains. */
+    void seek(MergedStream stream) {
+        unsought.add(stream);
+    }
+
+    /** Notes a stream whose messages up to {@link ReadPosition#floorStamp} are still to be skipped. */
+    void locate(MergedStream stream) {
+        unlocated.add(stream);
+    }
+
+    boolean isLocating(MergedStream stream) {
+        return unlocated.contains(stream);
+    }
+
+    /** Notes that a stream has begun after the subscription. */
+    void forgoLocating(MergedStream stream) {
+        unlocated.remove(stream);
+    }
+
+    void retry() {
+        paused = false;
+    }
+
+    void cancel() {
+        cancelled = true;
+    }
+
+    /** Takes the next step, if one is due. Returns whether it has added turns or caught up. */
+    boolean next() {
+        if (caughtUp || asking || paused || cancelled) {
+            return false;
+        }
+        if (after == UNSET) {
+            after = Math.max(position.listedStamp, scanned);
+            complete = after <= Math.max(position.listedStamp, completeUpTo);
+        }
+        if (!unlocated.isEmpty()) {
+            findNumbers();
+        } else if (!unsought.isEmpty() && round.isEmpty()) {
+            findStamps();
+        } else if (!singles.isEmpty() || !round.isEmpty() || exhausted) {
+            place();
+            return true;
+        } else if (!turns.hasStoredTurns()) {
+            if (complete && turns.stalled().isEmpty()) {
+                completeUpTo = after;
+                owner.deliveredUpTo(after);
+            }
+            readRound();
+        }
+        return false;
+    }
+
+    private void ask(StoreMessage request, Consumer<List<StoreMessage>> answered) {
+        List<KnownStore> stores = context.responsiveStores(position.key);
+        asking = true;
+        context.askAll(stores, request, responses -> {
+            asking = false;
+            if (cancelled) {
+                return;
+            }
+            // Repeated until the store responds, or no longer counts.
+            paused = responses.stream().anyMatch(StoreMessage.Failed.class::isInstance);
+            if (!paused) {
+                complete &= stores.containsAll(context.awaitedStores(position.key));
+                answered.accept(responses);
+            }
+            owner.advance();
+        });
+    }
+
+    private static List<MergedStream> batchOf(Set<MergedStream> streams) {
+        return streams.stream().limit(StoreMessage.BATCH_MAX).toList();
+    }
+
+    /** The values other than 0 that the stores have found for one item of a request. */
+    private static LongStream found(List<StoreMessage> responses, int index) {
+        return responses.stream()
+                .mapToLong(response -> response instanceof StoreMessage.Found found
+                        ? found.values().get(index)
+                        : 0)
+                .filter(value -> value > 0);
+    }
+
+    private void findNumbers() {
+        List<MergedStream> batch = batchOf(unlocated);
+        List<StreamKey> keys =
+                batch.stream().map(stream -> stream.bookmark.stream).toList();
+        ask(new StoreMessage.FindNumbers(keys, position.floorStamp), responses -> {
+            for (int i = 0; i < batch.size(); i++) {
+                MergedStream stream = batch.get(i);
+                unlocated.remove(stream);
+                stream.skipTo(
+                        responses.isEmpty()
+                                ? stream.optionalUpTo
+                                : found(responses, i).max().orElse(0));
+                owner.placed(stream);
+            }
+        });
+    }
+
+    /** A stream that lacks only one message needs no scan of the log, which matters for old last values. */
+    private void findStamps() {
+        List<MergedStream> batch = batchOf(unsought);
+        List<StoreMessage.Read> reads = batch.stream()
+                .map(stream -> stream.read(stream.firstUnqueued(), stream.bookmark.known))
+                .toList();
+        ask(new StoreMessage.FindStamps(reads), responses -> {
+            for (int i = 0; i < batch.size(); i++) {
+                MergedStream stream = batch.get(i);
+                StoreMessage.Read read = reads.get(i);
+                unsought.remove(stream);
+                long stamp = found(responses, i).min().orElse(Long.MAX_VALUE);
+                if (stamp > after) {
+                    continue;
+                }
+                if (read.from() == read.to()) {
+                    singles.add(new Placement(stream, read.to(), stamp));
+                } else {
+                    after = stamp - 1;
+                }
+            }
+        });
+    }
+
+    private void readRound() {
+        outdated = false;
+        long from = after;
+        StoreMessage.ListStreams streams = position.nextPage(0, false);
+        ask(new StoreMessage.ReadLog(streams, from, position.latestClock), responses -> {
+            List<StoreMessage.LogPage> pages = responses.stream()
+                    .filter(StoreMessage.LogPage.class::isInstance)
+                    .map(StoreMessage.LogPage.class::cast)
+                    .toList();
+            exhausted = !outdated && pages.stream().noneMatch(StoreMessage.LogPage::more);
+            after = Math.max(
+                    from,
+                    pages.stream().mapToLong(StoreMessage.LogPage::upTo).min().orElse(from));
+            pages.forEach(page -> position.latestClock = Math.max(position.latestClock, page.upTo()));
+            scanned = Math.max(scanned, after);
+            for (StoreMessage.LogPage page : pages) {
+                collect(page, exhausted ? Long.MAX_VALUE : after);
+            }
+        });
+    }
+
+    /** Later marks are left for the next round, because another store may have earlier ones on its next page. */
+    private void collect(StoreMessage.LogPage page, long upTo) {
+        Map<Integer, Optional<MergedStream>> streams = new HashMap<>();
+        for (StoreMessage.Mark mark : page.marks()) {
+            if (mark.stamp() <= upTo) {
+                streams.computeIfAbsent(
+                                mark.stream(),
+                                index -> Optional.ofNullable(
+                                        owner.discovered(page.streams().get(index))))
+                        .ifPresent(stream -> round.add(new Placement(stream, mark.last(), mark.stamp())));
+            }
+        }
+    }
+
+    private void place() {
+        singles.stream().filter(single -> single.stamp() <= after).forEach(round::add);
+        singles.clear();
+        round.sort(Comparator.comparingLong(Placement::stamp));
+        for (Placement placement : round) {
+            MergedStream stream = placement.stream();
+            turns.add(stream, Math.min(placement.last(), stream.bookmark.known), false);
+            owner.placed(stream);
+        }
+        round.clear();
+        caughtUp = exhausted && !outdated;
+        exhausted = false;
+        if (caughtUp) {
+            owner.caughtUp();
+        }
+    }
+}

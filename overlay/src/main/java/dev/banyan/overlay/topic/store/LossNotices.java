@@ -1,0 +1,114 @@
+package dev.banyan.overlay.topic.store;
+
+import java.util.List;
+
+/** Decides when a subscription is told that it may have missed messages for which there is no gap. */
+final class LossNotices {
+
+    private final StoreContext context;
+    private final MergedStream.Output output;
+    private final ReadPosition position;
+
+    private boolean absenceChecked;
+    private boolean deferred;
+    private long unacknowledged;
+
+    LossNotices(StoreContext context, MergedStream.Output output) {
+        this.context = context;
+        this.output = output;
+        this.position = output.position;
+    }
+
+    void send() {
+        send(false);
+    }
+
+    /** @param sparesStored whether the stores have listed every message that they have acknowledged */
+    private void send(boolean sparesStored) {
+        deferred = false;
+        unacknowledged++;
+        position.owesNotice = true;
+        position.dirty = true;
+        if (sparesStored) {
+            output.listener.storesInterrupted();
+        } else {
+            output.listener.interrupted();
+        }
+    }
+
+    void acknowledged() {
+        unacknowledged = Math.max(0, unacknowledged - 1);
+        position.owesNotice = unacknowledged > 0;
+    }
+
+    /** Whether an interruption is unreported because the stores are expected to make up for it. */
+    boolean isDeferred() {
+        return deferred;
+    }
+
+    /** Reports an interruption of live delivery, or defers that. Returns {@link #isDeferred}. */
+    boolean liveInterrupted() {
+        if (output.acknowledges || !isFullyStored()) {
+            send();
+        } else {
+            deferred = true;
+        }
+        return deferred;
+    }
+
+    /**
+     * Takes the outcome of a listing.
+     *
+     * @param allListed whether the replay has all that it waits for
+     */
+    void passEnded(boolean complete, boolean allListed, boolean replaying, List<KnownStore> unlisted) {
+        if (complete || allListed) {
+            reportLostStores(replaying, complete);
+        }
+        if (deferred) {
+            boolean unrecoverable = unlisted.isEmpty()
+                    ? !isCovered()
+                    : !replaying && !unlisted.stream().allMatch(context::isAwaited);
+            if (!isFullyStored() || unrecoverable) {
+                send(isFullyStored() && unlisted.isEmpty());
+            } else if (unlisted.isEmpty()) {
+                deferred = false;
+            }
+        }
+        if (complete && !deferred) {
+            position.confirmEpochs();
+        }
+    }
+
+    private boolean isFullyStored() {
+        return context.catalog.of(position.key).stream()
+                .anyMatch(store -> context.catalog.storesAllOf(store, position.key));
+    }
+
+    /** Whether some store has recorded all the topics, without an interruption, since the last complete pass. */
+    private boolean isCovered() {
+        return context.catalog.of(position.key).stream()
+                .anyMatch(store -> store.online()
+                        && position.isContinuous(store.id())
+                        && context.catalog.storesAllOf(store, position.key));
+    }
+
+    /** A store that is gone is a loss, unless another one has stored the same topics all along. */
+    private void reportLostStores(boolean replaying, boolean complete) {
+        List<KnownStore> stores = context.catalog.of(position.key);
+        // After its replay, a subscription without a name reports each lapse of live delivery itself.
+        boolean lost = position.forgetStoresExcept(stores) && !isCovered() && (replaying || !output.acknowledges);
+        if (lost || (!absenceChecked && wentUnrecorded(stores))) {
+            send(!lost && complete);
+        }
+        absenceChecked = true;
+    }
+
+    /** Whether there may have been a time, while the name was not in use, at which no store recorded its topics. */
+    private boolean wentUnrecorded(List<KnownStore> stores) {
+        return stores.stream().anyMatch(store -> position.outagesOf(store.id()).orElse(0) > 0)
+                && stores.stream()
+                        .noneMatch(store -> position.outagesOf(store.id()).orElse(1) == 0
+                                && context.catalog.storesAllOf(store, position.key));
+    }
+}

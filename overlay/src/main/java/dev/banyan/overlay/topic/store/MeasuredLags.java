@@ -1,0 +1,71 @@
+package dev.banyan.overlay.topic.store;
+
+import dev.banyan.overlay.group.status.DurableReport;
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.BiFunction;
+
+/** The lags of this node's durable names, for its metrics. Only the stores know them, so they are measured on request, one name at a time. */
+final class MeasuredLags {
+    /** Between the end of one measurement of all names and the start of the next. */
+    static final Duration PAUSE = Duration.ofMinutes(1);
+
+    private final StoreHost host;
+    private final DurableNames names;
+    private final BiFunction<String, ReadPosition, CompletableFuture<DurableReport.DurableSubscriber>> count;
+
+    /** Bounded by the limit on durable names. */
+    private final Map<String, Long> lags = new ConcurrentSkipListMap<>();
+
+    private boolean measuring;
+    private long endedNanos;
+
+    MeasuredLags(
+            StoreHost host,
+            DurableNames names,
+            BiFunction<String, ReadPosition, CompletableFuture<DurableReport.DurableSubscriber>> count) {
+        this.host = host;
+        this.names = names;
+        this.count = count;
+        this.endedNanos = host.nanos() - PAUSE.toNanos();
+    }
+
+    /** Any thread. */
+    Map<String, Long> latest() {
+        return new TreeMap<>(lags);
+    }
+
+    /** Starts a measurement, if one is due. */
+    void measure() {
+        lags.keySet().retainAll(names.positions().keySet());
+        if (!measuring && !names.positions().isEmpty() && host.hasElapsed(PAUSE, endedNanos)) {
+            measuring = true;
+            next(names.positions().keySet().stream().toList().iterator());
+        }
+    }
+
+    private void next(Iterator<String> remaining) {
+        while (remaining.hasNext()) {
+            String name = remaining.next();
+            ReadPosition position = names.positions().get(name);
+            if (position != null) {
+                var unused = count.apply(name, position)
+                        .whenCompleteAsync(
+                                (subscriber, failure) -> {
+                                    if (subscriber != null) {
+                                        lags.put(name, subscriber.lag());
+                                    }
+                                    next(remaining);
+                                },
+                                host.loop());
+                return;
+            }
+        }
+        measuring = false;
+        endedNanos = host.nanos();
+    }
+}

@@ -1,0 +1,262 @@
+package dev.banyan.overlay.topic.store;
+
+import dev.banyan.overlay.engine.live.SubscriberListener;
+import dev.banyan.overlay.engine.live.core.EndCause;
+import dev.banyan.overlay.engine.live.core.GapReason;
+import dev.banyan.overlay.engine.live.core.StreamId;
+import dev.banyan.overlay.engine.live.core.StreamPosition;
+import io.netty.buffer.Unpooled;
+import java.util.Collection;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+
+/** Puts the live and the stored chunks of one stream in order, without duplicates. No clock, no IO. */
+final class MergedStream {
+    /** The listener and the byte counts that the streams of a subscription share. */
+    static final class Output {
+        final SubscriberListener listener;
+        final ReadPosition position;
+
+        /** Whether delivery counts as processing, as it does without a durable name. */
+        final boolean acknowledges;
+
+        long sentBytes;
+        long bufferedBytes;
+
+        /** The buffered bytes that hold back live delivery, because they must not be dropped. */
+        long pinnedBytes;
+
+        /** Counts the chunks that have been buffered. */
+        private long arrivals;
+
+        Output(SubscriberListener listener, ReadPosition position, boolean acknowledges) {
+            this.listener = listener;
+            this.position = position;
+            this.acknowledges = acknowledges;
+        }
+    }
+
+    /** @param arrival ascends across the streams of a subscription */
+    record Buffered(Chunk chunk, boolean pinned, long arrival) {}
+
+    final Bookmark bookmark;
+
+    /** The last number that the listener has been given or does not want. */
+    long sent;
+
+    /** The last number that has a turn in the {@link TurnQueue}. */
+    long queued;
+
+    /** The last number whose turn is final. */
+    long goal;
+
+    /** The last number that a listing has shown. */
+    long listed;
+
+    /** Missing messages up to this number are no gap if nothing precedes them: the subscription starts with the earliest one. */
+    long optionalUpTo;
+
+    boolean stored;
+    boolean storeOnline;
+    boolean live;
+    boolean lost;
+    GapReason gapReason = GapReason.RELEASED;
+
+    /** Since when the next message has been on its way to a store. */
+    OptionalLong inFlightSinceNanos = OptionalLong.empty();
+
+    private final Output output;
+    private final StreamId id;
+    private final NavigableMap<Long, Buffered> buffer = new TreeMap<>();
+    private boolean announced;
+
+    /** The messages up to this number are never delivered. */
+    private long purged;
+
+    /** Those up to this number are delivered only from a store's response, and not from the buffer. */
+    private long removed;
+
+    MergedStream(Bookmark bookmark, Output output) {
+        this.bookmark = bookmark;
+        this.output = output;
+        this.id = bookmark.stream.toStreamId();
+        this.sent = bookmark.done;
+    }
+
+    boolean isBehind() {
+        return sent < bookmark.known;
+    }
+
+    long firstUnqueued() {
+        return Math.max(queued, sent) + 1;
+    }
+
+    boolean needsTurn() {
+        return firstUnqueued() <= bookmark.known;
+    }
+
+    Collection<Buffered> buffered() {
+        return buffer.values();
+    }
+
+    StoreMessage.Read read(long from, long to) {
+        return new StoreMessage.Read(bookmark.stream, from, to, bookmark.early ? sinceMicros() : StoreMessage.ANY_TIME);
+    }
+
+    private long sinceMicros() {
+        return stored ? output.position.sinceMicros : output.position.unstoredSinceMicros;
+    }
+
+    /** The last number before the buffered messages. */
+    long holeEnd() {
+        return buffer.isEmpty() ? bookmark.known : buffer.firstKey() - 1;
+    }
+
+    /** Drops what a store has removed from the buffer, which the memory of other nodes may have supplied. */
+    void remove(Removed messages) {
+        purged = Math.max(purged, messages.purged());
+        removed = Math.max(removed, messages.upTo());
+        while (!buffer.isEmpty() && buffer.firstKey() <= removed) {
+            Buffered first = buffer.pollFirstEntry().getValue();
+            count(first, -1);
+            add(first.chunk(), first.pinned());
+        }
+    }
+
+    /** Reports the purged messages as missing. Returns false if the next one is not among them. */
+    boolean skipPurged() {
+        long upTo = Math.min(purged, bookmark.known);
+        if (upTo <= sent) {
+            return false;
+        }
+        giveUpTo(upTo);
+        return true;
+    }
+
+    void add(Chunk whole, boolean pinned) {
+        bookmark.known = Math.max(bookmark.known, whole.last());
+        skipEarly(whole);
+        if (whole.last() <= removed) {
+            return;
+        }
+        Chunk chunk = whole.slice(removed + 1, whole.last());
+        Buffered same = buffer.get(chunk.first());
+        if (chunk.last() > sent && (same == null || same.chunk().last() < chunk.last())) {
+            if (same != null) {
+                count(same, -1);
+            }
+            Buffered added = new Buffered(chunk, pinned || (same != null && same.pinned()), output.arrivals++);
+            buffer.put(chunk.first(), added);
+            count(added, 1);
+        }
+    }
+
+    /** A message from before the start time shows that its predecessors are unwanted too. */
+    void skipEarly(Chunk chunk) {
+        if (bookmark.early) {
+            long wanted = chunk.firstSince(sinceMicros());
+            if (wanted > chunk.first()) {
+                skipTo(wanted - 1);
+            }
+            // From here on, the publisher's clock may go back without effect.
+            bookmark.early = wanted > chunk.last() || wanted > sent + 1;
+        }
+    }
+
+    private void count(Buffered buffered, int sign) {
+        long bytes = (long) sign * buffered.chunk().bytes().length;
+        output.bufferedBytes += bytes;
+        output.pinnedBytes += buffered.pinned() ? bytes : 0;
+    }
+
+    /** Drops the oldest chunks that a store can supply again. The newest ones let the stream return to live delivery. Returns whether it dropped any. */
+    boolean shrinkTo(long limitBytes) {
+        long before = output.bufferedBytes;
+        for (Iterator<Buffered> oldest = buffer.values().iterator();
+                output.bufferedBytes > limitBytes && oldest.hasNext(); ) {
+            Buffered buffered = oldest.next();
+            if (!buffered.pinned()) {
+                count(buffered, -1);
+                oldest.remove();
+            }
+        }
+        return output.bufferedBytes < before;
+    }
+
+    /** Returns false if the next message is not buffered. */
+    boolean sendBuffered(long upTo) {
+        Map.Entry<Long, Buffered> first = buffer.firstEntry();
+        return first != null && send(first.getValue().chunk(), upTo);
+    }
+
+    /** Sends the messages of a chunk up to a number. Returns false if a hole precedes it. */
+    boolean send(Chunk chunk, long upTo) {
+        skipEarly(chunk);
+        if (chunk.first() > sent + 1 || sent < purged) {
+            return false;
+        }
+        long last = Math.min(chunk.last(), upTo);
+        if (last > sent) {
+            byte[] bytes = chunk.slice(sent + 1, last).bytes();
+            announce();
+            output.sentBytes += bytes.length;
+            output.listener.delivered(id, Unpooled.wrappedBuffer(bytes));
+            moveTo(last);
+        }
+        return true;
+    }
+
+    void skipTo(long number) {
+        if (number > sent) {
+            bookmark.skip(sent + 1, number);
+            moveTo(number);
+        }
+    }
+
+    /** Reports the messages up to a number as missing. */
+    void giveUpTo(long number) {
+        skipTo(Math.min(number, optionalUpTo));
+        if (number > sent) {
+            announce();
+            output.listener.gap(id, new StreamPosition(number, 0), stored ? GapReason.RELEASED : gapReason);
+            moveTo(number);
+        }
+    }
+
+    private void moveTo(long number) {
+        sent = number;
+        output.position.dirty = true;
+        inFlightSinceNanos = OptionalLong.empty();
+        if (output.acknowledges) {
+            bookmark.acknowledge(number);
+        }
+        while (!buffer.isEmpty() && buffer.firstEntry().getValue().chunk().last() <= sent) {
+            count(buffer.pollFirstEntry().getValue(), -1);
+        }
+    }
+
+    private void announce() {
+        bookmark.early = false;
+        optionalUpTo = 0;
+        if (!announced) {
+            announced = true;
+            output.listener.started(id, new StreamPosition(sent, 0), sent + 1);
+        }
+    }
+
+    /** Reports the end of the publisher, if it has ended and has delivered something. */
+    void endIfOver() {
+        if (announced && (bookmark.closed || lost)) {
+            announced = false;
+            output.listener.ended(id, bookmark.closed ? EndCause.CLOSED : EndCause.LOST);
+        }
+    }
+
+    /** Whether its bookmark says all that there is to know. */
+    boolean isDispensable() {
+        return !live && !isBehind() && bookmark.done >= sent && !(announced && (bookmark.closed || lost));
+    }
+}

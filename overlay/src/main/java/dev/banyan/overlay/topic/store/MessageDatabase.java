@@ -1,0 +1,388 @@
+package dev.banyan.overlay.topic.store;
+
+import dev.banyan.overlay.group.status.DurableReport;
+import java.io.IOException;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The stored messages of one group. All state is in the file, so a failed transaction leaves nothing to undo. Blocks; one thread at a time. */
+final class MessageDatabase implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(MessageDatabase.class);
+
+    /** Counted for each chunk against the size limit, for its rows and index entries. */
+    static final int ROW_BYTES = 256;
+
+    private static final int RESPONSE_BYTES = 256 << 10;
+    private static final int INLINE_BYTES_MAX = 4 << 10;
+    private static final int ROWS_MAX = 512;
+    private static final int MARKS_MAX = 1024;
+
+    private static final long HEARTBEAT_MILLIS = 10_000;
+
+    private final Sqlite sql;
+    private final DurableSettings settings;
+    private final StoreCounters counters;
+    private final StoreExpiry expiry;
+    private final StoreLog log;
+    private final StorePurges purges;
+    private final ForgottenStreams forgotten;
+    private final StoreWriter writer;
+    private final StoreClock clock;
+    private final long id;
+    private final boolean hasRunBefore;
+
+    /** Takes over the connection. */
+    MessageDatabase(Sqlite sql, DurableSettings settings, StoreClock clock) throws SQLException, IOException {
+        this.clock = clock;
+        this.log = new StoreLog(sql);
+        this.purges = new StorePurges(sql, log, clock);
+        this.sql = sql;
+        this.settings = settings;
+        this.counters = new StoreCounters(sql);
+        this.expiry = new StoreExpiry(sql, settings);
+        this.forgotten = new ForgottenStreams(sql);
+        this.writer = new StoreWriter(sql, settings, clock, expiry, purges);
+        try {
+            StoreSchema.migrate(sql);
+            this.id = counters.get("id");
+            this.hasRunBefore = counters.get("alive") > 0;
+            restoreClock();
+            expiry.assignRules();
+        } catch (SQLException | IOException e) {
+            sql.close();
+            throw e;
+        }
+    }
+
+    /** Continues with the lead over the wall clock that the clock had, and never below a time that it may have reported. */
+    private void restoreClock() throws SQLException {
+        long saved = Math.max(
+                counters.get("clock"), Math.max(counters.get("revision"), sql.number("SELECT max(stamp) FROM marks")));
+        long expected = clock.wallMicros() + counters.get("clock-lead");
+        clock.trust(expected >= saved ? expected : saved + TimeUnit.MILLISECONDS.toMicros(2 * HEARTBEAT_MILLIS));
+    }
+
+    StoreClock clock() {
+        return clock;
+    }
+
+    /** Random, and never 0. */
+    long id() {
+        return id;
+    }
+
+    /** Whether a store has used the file before it was opened this time. */
+    boolean hasRunBefore() {
+        return hasRunBefore;
+    }
+
+    MessageKeys keys() {
+        return new MessageKeys(sql);
+    }
+
+    StorePurges purges() {
+        return purges;
+    }
+
+    StoreExpiry expiry() {
+        return expiry;
+    }
+
+    NumberRanges synced(StreamKey key) throws SQLException {
+        return StreamRow.find(sql, key).map(row -> row.summary().synced()).orElse(NumberRanges.NONE);
+    }
+
+    void write(List<StoreUpdate> updates, long nowMillis) throws SQLException {
+        write(updates, List.of(), nowMillis);
+    }
+
+    /** See {@link StoreWriter#write}. */
+    void write(List<StoreUpdate> updates, List<UnwrittenUpdates.Arrival> delayed, long nowMillis) throws SQLException {
+        writer.write(updates, delayed, nowMillis);
+    }
+
+    /** Adds the marks of another store, with one sync. They precede their messages, so that a store never has a message without its order. */
+    void copyMarks(KnownStore peer, StoreMessage.LogPage page) throws SQLException {
+        clock.observe(page.upTo());
+        sql.transaction(() -> {
+            sql.update("REPLACE INTO peer_logs VALUES (?, ?, ?)", peer.node(), scope(peer), page.upTo());
+            writer.addMarks(page);
+        });
+    }
+
+    /** Adds the marks of a damaged file, before their messages. */
+    void restoreMarks(List<UnwrittenUpdates.Arrival> marks) throws SQLException {
+        sql.transaction(() -> writer.restoreMarks(marks));
+    }
+
+    private long outages(long nowMillis) throws SQLException {
+        long alive = counters.get("alive");
+        return counters.get("outages")
+                + (alive > 0
+                                && Math.abs(nowMillis - alive)
+                                        > Math.max(
+                                                2 * HEARTBEAT_MILLIS,
+                                                settings.outageMax().toMillis())
+                        ? 1
+                        : 0);
+    }
+
+    /** Records that the store is running. A long time without a successful call counts as an outage, and so does a jump of the clock, which can hide one. */
+    void heartbeat(long nowMillis, boolean interrupted) throws SQLException {
+        if (interrupted || Math.abs(nowMillis - counters.get("alive")) >= HEARTBEAT_MILLIS) {
+            sql.transaction(() -> {
+                counters.raise("outages", outages(nowMillis) + (interrupted ? 1 : 0));
+                counters.set("alive", nowMillis);
+                long now = clock.next();
+                counters.set("clock", now);
+                counters.set("clock-lead", now - clock.wallMicros());
+            });
+        }
+    }
+
+    /** Records that streams have gone unrecorded, which subscriptions report as an interruption. */
+    void recordUnknownLoss(long nowMillis) throws SQLException {
+        sql.transaction(() -> {
+            long revision = clock.next();
+            counters.raise("revision", revision);
+            forgotten.addForAllTopics(new ForgottenStreams.Extent(revision, TimeUnit.MILLISECONDS.toMicros(nowMillis)));
+        });
+    }
+
+    StoreMessage.Page list(StoreMessage.ListStreams request, long run, long nowMillis) throws SQLException {
+        Predicate<StreamSummary> wanted = request.filter();
+        List<StreamRow> rows = log.changed(request.keys(), request.afterRevision(), ROWS_MAX, StreamRow::read);
+        List<StreamSummary> listed = new ArrayList<>();
+        long revision = request.afterRevision();
+        long bytes = 0;
+        for (int i = 0; i < rows.size() && bytes < RESPONSE_BYTES; i++) {
+            StreamRow row = rows.get(i);
+            StreamSummary summary = row.summary();
+            revision = summary.revision();
+            if (wanted.test(summary)) {
+                boolean inline = request.withContent() && row.bytes() <= INLINE_BYTES_MAX;
+                listed.add(summary.without(removed(row))
+                        .with(
+                                log.stampOf(row.id(), summary.last()),
+                                inline ? chunks(row, 1, summary.last(), RESPONSE_BYTES) : List.of()));
+                bytes += inline ? row.bytes() : 0;
+            }
+        }
+        // Closing a publisher changes its revision, but should not move its messages behind later ones.
+        listed.sort(Comparator.comparingLong(StreamSummary::stamp));
+        ForgottenStreams.Extent unlisted = forgotten.of(request);
+        return new StoreMessage.Page(
+                listed,
+                revision,
+                rows.size() == ROWS_MAX || bytes >= RESPONSE_BYTES,
+                unlisted.revision(),
+                unlisted.micros(),
+                new StoreEpoch(run, outages(nowMillis)),
+                clock.next(),
+                false);
+    }
+
+    StoreMessage.LogPage readLog(StoreMessage.ReadLog request) throws SQLException {
+        clock.observe(request.clock());
+        List<StoreLog.Row> rows = log.after(request.streams().keys(), request.afterStamp(), MARKS_MAX);
+        boolean more = rows.size() == MARKS_MAX;
+        // Marks of different stores can have the same stamp, and a page must not end between them.
+        long upTo = more ? Math.max(rows.get(0).stamp(), rows.get(MARKS_MAX - 1).stamp() - 1) : clock.next();
+        Predicate<StreamSummary> wanted = request.streams().filter();
+        List<StreamSummary> streams = new ArrayList<>();
+        List<StoreMessage.Mark> marks = new ArrayList<>();
+        Map<Long, Integer> indexes = new HashMap<>();
+        for (StoreLog.Row row : rows) {
+            if (row.stamp() > upTo) {
+                break;
+            }
+            if (!indexes.containsKey(row.stream())) {
+                StreamRow stream = sql.query("SELECT * FROM streams WHERE id = ?", StreamRow::read, row.stream())
+                        .get(0);
+                Optional<StreamSummary> summary =
+                        Optional.of(stream.summary().without(removed(stream))).filter(wanted);
+                indexes.put(row.stream(), summary.isPresent() ? streams.size() : -1);
+                summary.ifPresent(streams::add);
+            }
+            int index = indexes.getOrDefault(row.stream(), -1);
+            if (index >= 0) {
+                streams.set(index, streams.get(index).reaching(row.last()));
+                marks.add(new StoreMessage.Mark(index, row.last(), row.stamp()));
+            }
+        }
+        return new StoreMessage.LogPage(streams, marks, upTo, more);
+    }
+
+    StoreMessage.Found findStamps(StoreMessage.FindStamps request) throws SQLException {
+        List<Long> stamps = new ArrayList<>();
+        for (StoreMessage.Read read : limited(request.reads())) {
+            StreamRow row = StreamRow.find(sql, read.stream()).orElse(null);
+            stamps.add(row == null ? 0 : log.stampOf(row.id(), Math.max(read.from(), tooEarly(row, read) + 1)));
+        }
+        return new StoreMessage.Found(stamps);
+    }
+
+    StoreMessage.Found findNumbers(StoreMessage.FindNumbers request) throws SQLException {
+        List<Long> numbers = new ArrayList<>();
+        for (StreamKey stream : limited(request.streams())) {
+            StreamRow row = StreamRow.find(sql, stream).orElse(null);
+            numbers.add(row == null ? 0 : log.lastAt(row.id(), request.stamp()));
+        }
+        return new StoreMessage.Found(numbers);
+    }
+
+    private static <T> List<T> limited(List<T> items) {
+        return items.subList(0, Math.min(items.size(), StoreMessage.BATCH_MAX));
+    }
+
+    StoreMessage.Contents read(StoreMessage.ReadMany request) throws SQLException {
+        List<StoreMessage.Content> contents = new ArrayList<>();
+        long room = RESPONSE_BYTES;
+        for (Iterator<StoreMessage.Read> reads = limited(request.reads()).iterator(); room > 0 && reads.hasNext(); ) {
+            StoreMessage.Content content = read(reads.next(), room);
+            contents.add(content);
+            room -= content.chunks().stream()
+                    .mapToLong(chunk -> chunk.bytes().length + ROW_BYTES)
+                    .sum();
+        }
+        return new StoreMessage.Contents(contents);
+    }
+
+    StoreMessage.Content read(StoreMessage.Read request) throws SQLException {
+        return read(request, RESPONSE_BYTES);
+    }
+
+    private StoreMessage.Content read(StoreMessage.Read request, long roomBytes) throws SQLException {
+        StreamRow row = StreamRow.find(sql, request.stream()).orElse(null);
+        if (row == null) {
+            return new StoreMessage.Content(List.of(), 0, 0, null);
+        }
+        long tooEarly = tooEarly(row, request);
+        return new StoreMessage.Content(
+                chunks(row, Math.max(request.from(), tooEarly + 1), request.to(), roomBytes),
+                row.summary().last(),
+                tooEarly,
+                removed(row).ifAny());
+    }
+
+    /** Includes the surplus that is still stored. */
+    private Removed removed(StreamRow row) throws SQLException {
+        long hidden = expiry.hiddenUpTo(row.summary().stream().topic(), row.id());
+        return new Removed(row.removed().purged(), Math.max(row.removed().surplus(), hidden));
+    }
+
+    /** See {@link StoreMessage.Content#tooEarly}. */
+    private long tooEarly(StreamRow row, StoreMessage.Read request) throws SQLException {
+        if (row.expiredMicros() >= request.sinceMicros()) {
+            return 0;
+        }
+        long wanted = sql.number(
+                "SELECT last FROM chunks WHERE stream = ? AND micros >= ? ORDER BY last LIMIT 1",
+                row.id(),
+                request.sinceMicros());
+        return Math.max(
+                row.expired(),
+                sql.number(
+                        "SELECT max(last) FROM chunks WHERE stream = ? AND last < ?",
+                        row.id(),
+                        wanted == 0 ? Long.MAX_VALUE : wanted));
+    }
+
+    private List<Chunk> chunks(StreamRow stream, long from, long to, long roomBytes) throws SQLException {
+        List<Chunk> chunks = new ArrayList<>();
+        long next = Math.max(from, removed(stream).upTo() + 1);
+        long bytes = 0;
+        while (next <= to && bytes < roomBytes) {
+            List<StoredChunk> found = sql.query(
+                    "SELECT * FROM chunks WHERE stream = ? AND last >= ? ORDER BY last LIMIT 1",
+                    StoredChunk::read,
+                    stream.id(),
+                    next);
+            if (found.isEmpty() || found.get(0).chunk().first() > (chunks.isEmpty() ? to : next)) {
+                break;
+            }
+            if (!found.get(0).intact()) {
+                discard(stream.summary().stream(), found.get(0));
+                continue;
+            }
+            Chunk chunk = found.get(0).chunk().slice(next, to);
+            chunks.add(chunk);
+            next = chunk.last() + 1;
+            bytes += chunk.bytes().length + ROW_BYTES;
+        }
+        return chunks;
+    }
+
+    /** Deletes a corrupt chunk, and has the repair compare everything with the other stores again. */
+    private void discard(StreamKey key, StoredChunk corrupt) throws SQLException {
+        Chunk chunk = corrupt.chunk();
+        long bytes = (long) chunk.bytes().length + ROW_BYTES;
+        StreamRow stream = StreamRow.find(sql, key).orElseThrow();
+        sql.transaction(() -> {
+            sql.update("DELETE FROM chunks WHERE id = ?", corrupt.id());
+            sql.update(
+                    "UPDATE streams SET synced = ?, messages = messages - ?, bytes = bytes - ? WHERE id = ?",
+                    stream.summary().synced().minus(chunk.first(), chunk.last()).encode(),
+                    chunk.last() - chunk.first() + 1,
+                    bytes,
+                    stream.id());
+            counters.add("bytes", -bytes);
+            sql.update("DELETE FROM peers");
+        });
+        LOG.warn(
+                "the stored messages {} to {} of {} on topic {} were corrupt, and will be copied from another store if one has them; check this node's disk",
+                chunk.first(),
+                chunk.last(),
+                key.publisher(),
+                key.topic());
+    }
+
+    /** Returns the revision of a peer up to which all has been copied. It starts again if the peer is erased or this node's patterns change. */
+    long copiedFrom(KnownStore peer) throws SQLException {
+        return sql.number("SELECT revision FROM peers WHERE node = ? AND scope = ?", peer.node(), scope(peer));
+    }
+
+    /**
+     * Advances the revision of a peer, unless it has been reset since the caller read it.
+     *
+     * @return the revision from which to continue
+     */
+    long copied(KnownStore peer, long from, long to) throws SQLException {
+        if (copiedFrom(peer) == from) {
+            sql.update("REPLACE INTO peers VALUES (?, ?, ?)", peer.node(), scope(peer), to);
+        }
+        return copiedFrom(peer);
+    }
+
+    /** Returns the stamp up to which the marks of a peer have been copied. */
+    long marksCopiedFrom(KnownStore peer) throws SQLException {
+        return sql.number("SELECT stamp FROM peer_logs WHERE node = ? AND scope = ?", peer.node(), scope(peer));
+    }
+
+    private String scope(KnownStore peer) {
+        return peer.id() + " " + settings.patterns();
+    }
+
+    /** Returns the largest topics. */
+    List<DurableReport.StoredTopic> topics(String node, int limit) throws SQLException {
+        return sql.query(
+                "SELECT topic, sum(messages), sum(bytes) FROM streams WHERE messages > 0 GROUP BY topic ORDER BY 3 DESC LIMIT ?",
+                row -> new DurableReport.StoredTopic(row.getString(1), node, row.getLong(2), row.getLong(3)),
+                limit);
+    }
+
+    @Override
+    public void close() throws SQLException {
+        sql.close();
+    }
+}

@@ -1,0 +1,30 @@
+package dev.banyan.overlay.topic.store;
+
+/**
+ * An order to delete the messages of some topics whose stamp in the {@link StoreLog} is at most {@code stamp}. It means the same whenever a store learns of it,
+ * and replaces an earlier one with the same key.
+ *
+ * @param key a topic name, or the key of a pattern
+ * @param author the node on which it was requested
+ * @param millis when, by that node's clock
+ * @param proof the author's signature in Base64, see {@link PurgeGate}; empty without certificates
+ */
+record Purge(String key, long stamp, String author, long millis, String proof) {
+    private static final int AUTHOR_CHARS_MAX = 255;
+    private static final int PROOF_CHARS_MAX = 12 << 10;
+
+    /** An unsigned purge. */
+    Purge(String key, long stamp, String author, long millis) {
+        this(key, stamp, author, millis, "");
+    }
+
+    /** Whether a record from a peer is usable. */
+    boolean isValid() {
+        return StoreMessage.isKey(key)
+                && author != null
+                && author.length() <= AUTHOR_CHARS_MAX
+                && stamp > 0
+                && proof != null
+                && proof.length() <= PROOF_CHARS_MAX;
+    }
+}

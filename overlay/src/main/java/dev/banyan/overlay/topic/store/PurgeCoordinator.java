@@ -1,0 +1,243 @@
+package dev.banyan.overlay.topic.store;
+
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.PurgeResult;
+import dev.banyan.overlay.engine.live.core.TopicFilter;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Purges some topics on all stores, and waits for a while until those that are online have finished. */
+final class PurgeCoordinator implements StoreContext.Activity {
+    /** Below the timeout of a request to the admin API. */
+    private static final Duration WAIT = Duration.ofSeconds(8);
+
+    private static final Duration CLOCK_WAIT = Duration.ofSeconds(3);
+
+    private final StoreContext context;
+    private final String key;
+    private final CompletableFuture<PurgeResult> result;
+    private final long startedNanos;
+
+    /** The addresses of the stores that have a request outstanding, or have reported their clock. */
+    private final Set<String> asked = new HashSet<>();
+
+    private final Map<String, StoreMessage> clocks = new HashMap<>();
+    private final Map<String, StoreMessage> progress = new HashMap<>();
+
+    /** The stores that may have messages beyond the stamp, and so never count as purged. */
+    private final Map<String, StoreMessage> ahead = new HashMap<>();
+
+    private @Nullable Purge purge;
+
+    PurgeCoordinator(StoreContext context, String key, CompletableFuture<PurgeResult> result) {
+        this.context = context;
+        this.key = key;
+        this.result = result;
+        this.startedNanos = context.host.nanos();
+    }
+
+    /** The stores that can record a purge now, whatever their topics. */
+    static List<KnownStore> reachable(StoreContext context) {
+        return context.catalog.all().stream()
+                .filter(store -> store.online() && !store.patterns().isEmpty())
+                .toList();
+    }
+
+    /** The stores that take part. Of a restricted topic, those of other topics do not. */
+    private List<KnownStore> participants() {
+        List<KnownStore> stores = reachable(context);
+        return context.host.permissions().stores().restricts(key)
+                ? stores.stream().filter(context.catalog.of(key)::contains).toList()
+                : stores;
+    }
+
+    /** @param responses to {@link StoreMessage.ApplyPurges}, by node */
+    static PurgeResult resultOf(StoreContext context, Purge purge, Map<String, StoreMessage> responses) {
+        List<String> purged = new ArrayList<>();
+        Map<String, String> pending = new TreeMap<>();
+        boolean matched = false;
+        for (KnownStore store : context.catalog.of(purge.key())) {
+            StoreMessage response = responses.get(store.node());
+            matched |= !(response instanceof StoreMessage.Purged known
+                    && known.unmatched().contains(purge.key()));
+            if (response instanceof StoreMessage.Purged done
+                    && done.completeUpTo() >= purge.stamp()
+                    && refusal(done, purge.key()) == null) {
+                purged.add(store.node());
+            } else {
+                pending.put(store.node(), obstacle(store, response, purge.key()));
+            }
+        }
+        purged.sort(Comparator.naturalOrder());
+        return new PurgeResult(
+                TopicFilter.display(purge.key()),
+                purge.author(),
+                Instant.ofEpochMilli(purge.millis()),
+                matched,
+                purged,
+                pending);
+    }
+
+    private static @Nullable String refusal(@Nullable StoreMessage response, String key) {
+        return response instanceof StoreMessage.Purged purged ? purged.refused().get(key) : null;
+    }
+
+    private static String obstacle(KnownStore store, @Nullable StoreMessage response, String key) {
+        String refusal = refusal(response, key);
+        if (refusal != null) {
+            return "it has refused the purge, because " + refusal;
+        }
+        if (!store.online()) {
+            return "it is offline";
+        }
+        if (response instanceof StoreMessage.Failed failed) {
+            return failed.cause();
+        }
+        return response == null ? "it does not respond" : "it has not finished";
+    }
+
+    @Override
+    public void tick() {
+        if (result.isDone()) {
+            return;
+        }
+        if (purge == null) {
+            readClocks();
+        }
+        if (purge != null) {
+            apply(purge);
+        }
+    }
+
+    /** Every message that a store has confirmed has a stamp below that store's clock. */
+    private void readClocks() {
+        for (KnownStore store : participants()) {
+            if (asked.add(store.address())) {
+                context.client.ask(store, new StoreMessage.RaiseClock(0), response -> {
+                    clocks.put(store.node(), response);
+                    tick();
+                });
+            }
+        }
+        List<KnownStore> stores = context.catalog.of(key);
+        // A node that has just joined may take an online store for offline, or not know it.
+        boolean late = context.host.hasElapsed(CLOCK_WAIT, startedNanos);
+        if (!late && (!context.hasDiscovered(startedNanos - CLOCK_WAIT.toNanos()) || clocks.size() < asked.size())) {
+            return;
+        }
+        OptionalLong stamp = latestClock(node -> true);
+        if (stores.isEmpty()) {
+            fail("no node stores it (" + context.settingsOf(key) + ")" + context.unlistedStoresOf(key)
+                    + "; 'banyan topic list' lists the stored topics");
+        } else if (stamp.isEmpty()) {
+            fail("no store can record the purge, so nothing was deleted (" + describe(stores, clocks) + ")");
+        } else {
+            purge = PurgeGate.create(context.host, key, limit(stamp.getAsLong()));
+            asked.clear();
+        }
+    }
+
+    private OptionalLong latestClock(Predicate<String> ofNode) {
+        return clocks.entrySet().stream()
+                .filter(entry -> ofNode.test(entry.getKey()) && entry.getValue() instanceof StoreMessage.Clock)
+                .mapToLong(entry -> ((StoreMessage.Clock) entry.getValue()).micros())
+                .max();
+    }
+
+    /** Keeps an unlisted store of a wide pattern from moving the stamp into the future of the listed ones. */
+    private long limit(long stamp) {
+        long limit = latestClock(node -> context.host.listed().lists(key, node)).stream()
+                .map(listed -> listed + TimeUnit.MICROSECONDS.convert(StoreClock.UNSIGNED_LEAD))
+                .findAny()
+                .orElse(stamp);
+        clocks.forEach((node, response) -> {
+            if (response instanceof StoreMessage.Clock clock && clock.micros() > limit) {
+                ahead.put(
+                        node,
+                        new StoreMessage.Failed(
+                                "its clock is ahead of the listed stores'; purge its topics separately"));
+            }
+        });
+        return Math.min(stamp, limit);
+    }
+
+    private String describe(List<KnownStore> stores, Map<String, StoreMessage> responses) {
+        return stores.stream()
+                .map(store -> store.node() + ": " + obstacle(store, responses.get(store.node()), key))
+                .collect(Collectors.joining("; "));
+    }
+
+    private void apply(Purge order) {
+        List<KnownStore> stores = participants();
+        Map<String, StoreMessage> outcomes = new HashMap<>(progress);
+        outcomes.putAll(ahead);
+        PurgeResult now = resultOf(context, order, outcomes);
+        List<KnownStore> own = context.catalog.of(key);
+        List<KnownStore> refusing = own.stream()
+                .filter(store -> refusal(progress.get(store.node()), key) != null)
+                .toList();
+        boolean recorded = progress.values().stream()
+                .anyMatch(response -> response instanceof StoreMessage.Purged && refusal(response, key) == null);
+        boolean finished = stores.stream().noneMatch(store -> now.pending().containsKey(store.node()));
+        boolean late = context.host.hasElapsed(WAIT, startedNanos);
+        boolean othersDecided = stores.stream()
+                .filter(store -> !isLocal(store) && clocks.get(store.node()) instanceof StoreMessage.Clock)
+                .allMatch(store -> progress.containsKey(store.node()));
+        if (!refusing.isEmpty() && (late || othersDecided)) {
+            boolean partial = own.stream()
+                    .anyMatch(store ->
+                            !refusing.contains(store) && progress.get(store.node()) instanceof StoreMessage.Purged);
+            fail(describe(refusing, progress) + (partial ? "; other stores have accepted it" : ""));
+        } else if (recorded && (finished || late)) {
+            context.remove(this);
+            result.complete(now);
+        } else if (late) {
+            fail("no store has confirmed the purge, which may still take effect ("
+                    + describe(context.catalog.of(key), progress) + "); repeat it");
+        } else {
+            // This node's store accepts its own purge, so it goes last: a purge that others refuse must delete nothing.
+            boolean localWaits = context.host.signatures().canSign() && !othersDecided;
+            stores.stream()
+                    .filter(store -> !(localWaits && isLocal(store)) && asked.add(store.address()))
+                    .forEach(store -> ask(store, order));
+        }
+    }
+
+    private boolean isLocal(KnownStore store) {
+        return store.node().equals(context.host.node());
+    }
+
+    private void ask(KnownStore store, Purge order) {
+        context.client.ask(store, new StoreMessage.ApplyPurges(List.of(order)), response -> {
+            asked.remove(store.address());
+            progress.put(store.node(), response);
+        });
+    }
+
+    private void fail(String cause) {
+        context.remove(this);
+        result.completeExceptionally(new OverlayException("cannot purge " + TopicFilter.display(key) + ": " + cause));
+    }
+
+    @Override
+    public void storesChanged() {}
+
+    @Override
+    public void stop() {
+        fail("this node has left the group");
+    }
+}

@@ -1,0 +1,132 @@
+package dev.banyan.overlay.topic.store;
+
+import dev.banyan.overlay.base.digest.FieldWriter;
+import dev.banyan.overlay.engine.live.core.TopicFilter;
+import dev.banyan.overlay.net.security.MessageSignatures.Kind;
+import dev.banyan.overlay.topic.signing.TopicRules;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Lets only the purges into this node's store that {@code banyan.topic.purge-from} permits, and for other topics those of the deployers, the listed
+ * stores and this node. A purge carries its author's signature, so it does not matter who
+ * delivers it. The signature covers the stamp, so a replay deletes nothing newer.
+ */
+final class PurgeGate {
+    private static final String FORMAT = "purge 1";
+    private static final String SETTING = "banyan.topic.purge-from";
+    private static final String AHEAD =
+            "its time is ahead of the store's clock; synchronize the clocks, and set banyan.topic.stores on the purging node";
+
+    private final StoreHost host;
+    private final StoreClock clock;
+
+    PurgeGate(StoreHost host, StoreClock clock) {
+        this.host = host;
+        this.clock = clock;
+    }
+
+    /** Creates a purge of this node. It is signed whenever possible, because the node does not know the stores' settings. */
+    static Purge create(StoreHost host, String key, long stamp) {
+        Purge purge = new Purge(key, stamp, host.node(), host.millis());
+        if (!host.signatures().canSign()) {
+            return purge;
+        }
+        byte[] proof = host.signatures()
+                .sign(Kind.STORE, host.group(), host.node(), content(purge))
+                .encode();
+        return new Purge(
+                key, stamp, purge.author(), purge.millis(), Base64.getEncoder().encodeToString(proof));
+    }
+
+    private static byte[] content(Purge purge) {
+        return new FieldWriter()
+                .text(FORMAT)
+                .text(purge.key())
+                .number(purge.stamp())
+                .number(purge.millis())
+                .toBytes();
+    }
+
+    /** Applies the purges that are new and permitted. Returns why it has refused the others, by key. Blocks. */
+    Map<String, String> apply(StorePurges stored, List<Purge> purges) throws SQLException {
+        Map<String, String> refused = new TreeMap<>();
+        for (Purge purge : purges) {
+            if (stored.isNew(purge)) {
+                Optional<String> refusal = refusal(purge).or(() -> passStamp(purge));
+                if (refusal.isEmpty()) {
+                    stored.apply(List.of(purge));
+                } else {
+                    refused.put(purge.key(), refusal.get());
+                }
+            }
+        }
+        return refused;
+    }
+
+    private Optional<String> refusal(Purge purge) {
+        TopicRules purgers = host.permissions().purgers();
+        boolean needsDefault = !purgers.restrictsAll(purge.key())
+                && host.signatures().deployers().isPresent();
+        if (!needsDefault && !purgers.restricts(purge.key())) {
+            return Optional.empty();
+        }
+        Optional<String> reason =
+                purgers.permits(purge.key(), purge.author()) && (!needsDefault || isPermittedByDefault(purge))
+                        ? checkSignature(purge).or(() -> checkStamp(purge))
+                        : Optional.of("node " + purge.author() + " is not listed in " + SETTING
+                                + (needsDefault ? ", whose default is the deployers" : ""));
+        reason.ifPresent(text ->
+                host.signatures().rejected(Kind.STORE, 1, "a purge of " + TopicFilter.display(purge.key()), text));
+        return reason;
+    }
+
+    /** A store that merely announces itself has no right, because any member can do that. */
+    private boolean isPermittedByDefault(Purge purge) {
+        TopicRules stores = host.permissions().stores();
+        return purge.author().equals(host.node())
+                || host.signatures().deployers().orElseThrow().contains(purge.author())
+                || (stores.restrictsAll(purge.key()) && stores.permits(purge.key(), purge.author()));
+    }
+
+    /** A store may copy a purge after its certificate has expired, but it must cover no message from after that time. */
+    private Optional<String> checkSignature(Purge purge) {
+        byte[] proof;
+        try {
+            proof = Base64.getDecoder().decode(purge.proof());
+        } catch (IllegalArgumentException malformed) {
+            proof = new byte[0];
+        }
+        return proof.length == 0
+                ? Optional.of("it is not signed, which " + SETTING + " requires")
+                : ResponseSignatures.rejection(
+                        host, purge.author(), content(purge), proof, Math.max(purge.millis(), stampedMillis(purge)));
+    }
+
+    /** The author may have signed a stamp that a false store has told it. Delivered late, such a purge would delete later messages. */
+    private Optional<String> checkStamp(Purge purge) {
+        boolean isListed = host.permissions().purgers().restricts(purge.key())
+                || host.permissions().stores().restricts(purge.key());
+        return isListed && stampedMillis(purge) - host.permissions().clockSkew().toMillis() > purge.millis()
+                ? Optional.of(AHEAD)
+                : Optional.empty();
+    }
+
+    /** The stamp as a time on this node's wall clock. */
+    private long stampedMillis(Purge purge) {
+        return TimeUnit.MICROSECONDS.toMillis(purge.stamp() - (clock.trusted() - clock.wallMicros()));
+    }
+
+    /** Raises the clock above the stamp, without which the purge would cover future messages. Returns a refusal if that is too far. */
+    private Optional<String> passStamp(Purge purge) {
+        boolean isOwn = KnownStore.covers(host.settings().patterns(), purge.key(), false);
+        clock.observe(purge.stamp(), isOwn ? host.permissions().clockSkew() : Duration.ZERO);
+        return purge.stamp() < clock.next() ? Optional.empty() : Optional.of(AHEAD);
+    }
+}

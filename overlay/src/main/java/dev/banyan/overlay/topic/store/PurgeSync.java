@@ -1,0 +1,103 @@
+package dev.banyan.overlay.topic.store;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Copies the purges of all other stores to this one. It includes stores of other topics, because they may be the only ones that were online at the time. The
+ * requests also keep all clocks in step, on which the meaning of a {@link Purge} depends.
+ */
+final class PurgeSync {
+    private static final Duration INTERVAL = Duration.ofSeconds(1);
+
+    /** The longest time for which a store that has been out of contact withholds its messages. */
+    private static final Duration HOLD_MAX = Duration.ofSeconds(2);
+
+    private static final class Peer {
+        long sequence;
+        long askedNanos;
+        boolean asking;
+        boolean awaited = true;
+    }
+
+    private final StoreContext context;
+    private final TopicStore store;
+    private final long startedNanos;
+    private final Map<KnownStore, Peer> peers = new HashMap<>();
+    private long storeId;
+    private long awaitedSinceNanos;
+
+    PurgeSync(StoreContext context, TopicStore store) {
+        this.context = context;
+        this.store = store;
+        this.startedNanos = context.host.nanos();
+    }
+
+    void tick() {
+        if (storeId != store.id()) {
+            storeId = store.id();
+            peers.clear();
+        }
+        List<KnownStore> others = context.catalog.all().stream()
+                .filter(other -> !other.patterns().isEmpty() && !other.node().equals(context.host.node()))
+                .toList();
+        peers.keySet().retainAll(others);
+        others.stream().filter(KnownStore::online).forEach(this::askIfDue);
+        boolean mayComeOnline = others.size() > peers.size()
+                && !context.hasDiscovered(startedNanos)
+                && !context.host.hasElapsed(StoreContext.ORDER_WAIT, startedNanos);
+        boolean unanswered = peers.values().stream().anyMatch(peer -> peer.awaited)
+                && !context.host.hasElapsed(HOLD_MAX, awaitedSinceNanos);
+        store.holdReads(mayComeOnline || unanswered);
+    }
+
+    private void askIfDue(KnownStore other) {
+        Peer peer = peers.get(other);
+        if (peer == null) {
+            peer = new Peer();
+            peers.put(other, peer);
+            awaitedSinceNanos = context.host.nanos();
+        } else if (peer.asking || !context.host.hasElapsed(INTERVAL, peer.askedNanos)) {
+            return;
+        }
+        ask(other, peer);
+    }
+
+    private void ask(KnownStore other, Peer peer) {
+        peer.asking = true;
+        peer.askedNanos = context.host.nanos();
+        context.client.ask(
+                other,
+                new StoreMessage.ListPurges(peer.sequence, false, store.clock().next()),
+                response -> {
+                    if (!(response instanceof StoreMessage.Purges page)) {
+                        peer.asking = false;
+                        return;
+                    }
+                    store.clock().observe(page.clock());
+                    store.access(
+                            database -> {
+                                store.applyPurges(database, page.purges());
+                                return page;
+                            },
+                            applied -> copied(other, peer, page),
+                            cause -> peer.asking = false);
+                });
+    }
+
+    private void copied(KnownStore other, Peer peer, StoreMessage.Purges page) {
+        boolean advanced = page.sequence() > peer.sequence;
+        peer.sequence = page.sequence();
+        if (page.more() && advanced) {
+            ask(other, peer);
+            return;
+        }
+        peer.asking = false;
+        if (peer.awaited) {
+            peer.awaited = false;
+            tick();
+        }
+    }
+}

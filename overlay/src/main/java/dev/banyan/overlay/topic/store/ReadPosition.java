@@ -1,0 +1,317 @@
+package dev.banyan.overlay.topic.store;
+
+import dev.banyan.overlay.PublisherId;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The position of a subscription: for each store, the revision up to which it has been listed, and a {@link Bookmark} for each stream that is unfinished.
+ * Forgetting a processed stream can cause a duplicate, but never a loss. No clock, no IO.
+ */
+final class ReadPosition {
+    static final int VERSION = 1;
+
+    /** Beyond this, processed streams are forgotten even if they may continue. */
+    static final int BOOKMARKS_MAX = 200_000;
+
+    private static final int CURSORS_MAX = 1024;
+
+    /** A suffix that no node name has. */
+    private static final String UNVERIFIED = "/unverified";
+
+    /**
+     * The progress of listing one store.
+     *
+     * @param forgotten the {@link StoreMessage.Page#forgottenRevision} that has been accounted for
+     * @param epoch the {@link StoreMessage.Page#epoch} at the last {@link ReadPosition#confirmEpochs}; null before that
+     */
+    record StoreCursor(
+            long store,
+            long revision,
+            long forgotten,
+            @Nullable StoreEpoch epoch) {}
+
+    record SavedBookmark(StreamKey stream, long done, long known, boolean closed, boolean early) {}
+
+    record SavedStart(PublisherId publisher, long done) {}
+
+    /** The content of a durable subscriber's file. In those of release 0.2.0, {@code listedStamp} is absent and reads as 0. */
+    record Saved(
+            int version,
+            String key,
+            long sinceMicros,
+            boolean owesNotice,
+            List<SavedStart> starts,
+            List<StoreCursor> cursors,
+            List<SavedBookmark> bookmarks,
+            List<FinishedPublishers.Block> finished,
+            long listedStamp) {}
+
+    final String key;
+    final long sinceMicros;
+
+    /** The start time for topics that no node stores. It differs only for a position from a {@link ReplayCursor}. */
+    long unstoredSinceMicros;
+
+    /** Stored messages up to this stamp are unwanted, except those of publishers with a start number; 0 for none. */
+    long floorStamp;
+
+    /** Every message up to this stamp has been listed, and so has a bookmark unless it is processed. */
+    long listedStamp;
+
+    /** The highest clock that a store has reported. */
+    long latestClock;
+
+    /** Whether the application has yet to process a notice of interruption. */
+    boolean owesNotice;
+
+    /** Whether it has changed since it was saved. */
+    boolean dirty;
+
+    /** Whether this node restricts a topic, or any topic of a pattern's key. */
+    Predicate<String> isRestricted = any -> false;
+
+    private final Map<PublisherId, Long> starts;
+    private final Map<Long, StoreCursor> cursors = new LinkedHashMap<>();
+    /** The latest epochs of the stores that have a cursor. */
+    private final Map<Long, StoreEpoch> epochs = new HashMap<>();
+
+    private final Map<PublisherId, Bookmark> bookmarks = new LinkedHashMap<>();
+    private final FinishedPublishers finished = new FinishedPublishers();
+
+    ReadPosition(String key, long sinceMicros, Map<PublisherId, Long> starts) {
+        this.key = key;
+        this.sinceMicros = sinceMicros;
+        this.starts = starts;
+        this.unstoredSinceMicros = sinceMicros;
+    }
+
+    /** Returns the position after a cursor, which replaces the start time of this one for stored topics. */
+    ReadPosition after(ReplayCursor cursor) {
+        ReadPosition position = new ReadPosition(key, cursor.sinceMicros(), starts);
+        position.unstoredSinceMicros = sinceMicros;
+        position.floorStamp = cursor.stamp();
+        position.listedStamp = cursor.stamp();
+        return position;
+    }
+
+    boolean hasStart(PublisherId publisher) {
+        return starts.containsKey(publisher);
+    }
+
+    static ReadPosition restore(Saved saved) {
+        ReadPosition position = new ReadPosition(
+                saved.key(),
+                saved.sinceMicros(),
+                saved.starts().stream().collect(Collectors.toMap(SavedStart::publisher, SavedStart::done)));
+        position.owesNotice = saved.owesNotice();
+        position.listedStamp = saved.listedStamp();
+        saved.cursors().forEach(cursor -> position.cursors.put(cursor.store(), cursor));
+        for (SavedBookmark from : saved.bookmarks()) {
+            Bookmark bookmark = position.bookmark(from.stream(), 0);
+            bookmark.done = from.done();
+            bookmark.known = from.known();
+            bookmark.closed = from.closed();
+            bookmark.early = from.early();
+        }
+        saved.finished().forEach(position.finished::addAll);
+        position.dirty = false;
+        return position;
+    }
+
+    Saved save() {
+        return new Saved(
+                VERSION,
+                key,
+                sinceMicros,
+                owesNotice,
+                starts.entrySet().stream()
+                        .map(start -> new SavedStart(start.getKey(), start.getValue()))
+                        .toList(),
+                List.copyOf(cursors.values()),
+                bookmarks.values().stream()
+                        .map(mark -> new SavedBookmark(mark.stream, mark.done, mark.known, mark.closed, mark.early))
+                        .toList(),
+                finished.blocks(),
+                listedStamp);
+    }
+
+    Collection<Bookmark> bookmarks() {
+        return bookmarks.values();
+    }
+
+    @Nullable
+    Bookmark find(PublisherId publisher) {
+        return bookmarks.get(publisher);
+    }
+
+    /** Returns the bookmark of a stream, and makes it the most recent one. A new one starts after {@code unwanted}. */
+    Bookmark bookmark(StreamKey stream, long unwanted) {
+        Bookmark bookmark = bookmarks.remove(stream.publisher());
+        if (bookmark == null) {
+            bookmark = new Bookmark(stream);
+            bookmark.done = starts.getOrDefault(stream.publisher(), unwanted);
+            bookmark.early = sinceMicros != StoreMessage.ANY_TIME && !starts.containsKey(stream.publisher());
+        }
+        bookmarks.put(stream.publisher(), bookmark);
+
+        dirty = true;
+        return bookmark;
+    }
+
+    boolean isFinished(PublisherId publisher) {
+        return !bookmarks.containsKey(publisher) && finished.contains(publisher);
+    }
+
+    /** Whether a stream is not wanted, because it is finished or {@linkplain #rivalOf has a rival}. */
+    boolean excludes(StreamKey stream) {
+        return bookmarks.containsKey(stream.publisher())
+                ? rivalOf(stream) != null
+                : isFinished(stream.publisher()) || finished.contains(finishedId(stream));
+    }
+
+    /** Returns the bookmark of another topic with the same publisher. A publisher has one topic, so a member has forged one of the two streams. */
+    @Nullable
+    Bookmark rivalOf(StreamKey stream) {
+        Bookmark bookmark = bookmarks.get(stream.publisher());
+        return bookmark == null || bookmark.stream.topic().equals(stream.topic()) ? null : bookmark;
+    }
+
+    /** Returns true the first time that a rival keeps a stream of a restricted topic from being delivered. */
+    boolean noteDisplaced(StreamKey stream) {
+        Bookmark rival = rivalOf(stream);
+        if (rival == null || rival.hasDisplaced || !isRestricted.test(stream.topic())) {
+            return false;
+        }
+        rival.hasDisplaced = true;
+        return true;
+    }
+
+    /** Any member can end a stream of an unrestricted topic under any ID, which must not finish the restricted stream with that ID. */
+    private PublisherId finishedId(StreamKey stream) {
+        PublisherId publisher = stream.publisher();
+        return isRestricted.test(key) && !isRestricted.test(stream.topic())
+                ? new PublisherId(publisher.node() + UNVERIFIED, publisher.life(), publisher.number())
+                : publisher;
+    }
+
+    /** Records what a store has listed. Returns null if the stream is {@linkplain #excludes excluded}. */
+    @Nullable
+    Bookmark listed(StreamSummary summary, long unwanted) {
+        if (excludes(summary.stream())) {
+            return null;
+        }
+        Bookmark bookmark = bookmark(summary.stream(), unwanted);
+        bookmark.closed = summary.last() > bookmark.known ? summary.closed() : bookmark.closed || summary.closed();
+        bookmark.known = Math.max(bookmark.known, summary.last());
+        return bookmark;
+    }
+
+    private StoreCursor cursor(long store) {
+        return cursors.getOrDefault(store, new StoreCursor(store, 0, 0, null));
+    }
+
+    StoreMessage.ListStreams nextPage(long store, boolean withContent) {
+        return new StoreMessage.ListStreams(
+                List.of(key), cursor(store).revision(), sinceMicros, starts.keySet(), withContent);
+    }
+
+    /** Skips the streams that have not changed since {@link #floorStamp}. The revisions of a store are stamps. */
+    void startListing(KnownStore store) {
+        if (floorStamp > 0) {
+            cursors.putIfAbsent(store.id(), new StoreCursor(store.id(), floorStamp, 0, null));
+        }
+    }
+
+    /** Moves past a page, and returns whether the store has forgotten streams that this subscription may have wanted. */
+    boolean advance(long store, StoreMessage.Page page) {
+        StoreCursor before = cursor(store);
+        StoreCursor after = new StoreCursor(store, page.revision(), page.forgottenRevision(), before.epoch());
+        epochs.put(store, page.epoch());
+        latestClock = Math.max(latestClock, page.clock());
+        dirty |= !after.equals(before);
+        cursors.remove(store);
+        cursors.put(store, after);
+        if (cursors.size() > CURSORS_MAX) {
+            cursors.remove(cursors.keySet().iterator().next());
+            epochs.keySet().retainAll(cursors.keySet());
+        }
+        return page.forgottenRevision() > Math.max(before.revision(), before.forgotten())
+                && page.forgottenMicros() >= sinceMicros;
+    }
+
+    /** Whether a store has recorded without an interruption from the last {@link #confirmEpochs} until it was last listed. */
+    boolean isContinuous(long store) {
+        StoreEpoch confirmed = cursor(store).epoch();
+        return confirmed != null && confirmed.equals(epochs.get(store));
+    }
+
+    /** The number of a store's outages in the same period; empty if it was not listed at both ends. */
+    OptionalLong outagesOf(long store) {
+        StoreEpoch confirmed = cursor(store).epoch();
+        StoreEpoch latest = epochs.get(store);
+        return confirmed == null || latest == null
+                ? OptionalLong.empty()
+                : OptionalLong.of(Math.abs(latest.outages() - confirmed.outages()));
+    }
+
+    /** Records that earlier interruptions of the stores no longer matter, because all that may be missing has been listed or reported. */
+    void confirmEpochs() {
+        epochs.forEach((store, epoch) -> {
+            StoreCursor before = cursor(store);
+            dirty |= !epoch.equals(before.epoch());
+            cursors.put(store, new StoreCursor(store, before.revision(), before.forgotten(), epoch));
+        });
+    }
+
+    /** Drops the cursors of stores that were erased, retired or forgotten, and returns whether there were any. */
+    boolean forgetStoresExcept(List<KnownStore> stores) {
+        boolean changed =
+                cursors.keySet().retainAll(stores.stream().map(KnownStore::id).collect(Collectors.toSet()));
+        epochs.keySet().retainAll(cursors.keySet());
+        dirty |= changed;
+        return changed;
+    }
+
+    /** Replaces the bookmarks of finished streams by a bit each, as long as more than {@code keep} bookmarks remain. */
+    void compact(int keep, Predicate<Bookmark> inUse) {
+        forget(keep, bookmark -> bookmark.closed && !inUse.test(bookmark));
+    }
+
+    /** Returns false if too many streams are unfinished. */
+    boolean makeRoom(Predicate<Bookmark> inUse) {
+        if (bookmarks.size() > BOOKMARKS_MAX) {
+            compact(0, inUse);
+            forget(BOOKMARKS_MAX * 9 / 10, inUse.negate());
+        }
+        return bookmarks.size() <= BOOKMARKS_MAX;
+    }
+
+    private void forget(int keep, Predicate<Bookmark> dispensable) {
+        for (Iterator<Bookmark> oldest = bookmarks.values().iterator(); bookmarks.size() > keep && oldest.hasNext(); ) {
+            Bookmark bookmark = oldest.next();
+            if (bookmark.done >= bookmark.known && dispensable.test(bookmark)) {
+                oldest.remove();
+                if (bookmark.closed) {
+                    finished.add(finishedId(bookmark.stream));
+                }
+                dirty = true;
+            }
+        }
+    }
+
+    /** The number of known messages that are not processed. */
+    long lag() {
+        return bookmarks.values().stream()
+                .mapToLong(bookmark -> Math.max(0, bookmark.known - bookmark.done))
+                .sum();
+    }
+}

@@ -1,0 +1,75 @@
+package dev.banyan.overlay.topic.store;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * A point in the stored order, which is valid on every node.
+ *
+ * @param stamp all messages up to it are delivered or unwanted
+ * @param stores a digest of the stores that were asked; another one may hold further messages from before the stamp
+ * @param sinceMicros the start time that the application has requested, or {@link StoreMessage#ANY_TIME}
+ */
+record ReplayCursor(long stamp, int stores, long sinceMicros) {
+
+    private static final int RADIX = Character.MAX_RADIX;
+
+    static int digest(List<KnownStore> stores) {
+        return stores.stream().mapToInt(store -> Long.hashCode(store.id())).sum();
+    }
+
+    /** Reads the result of {@link #text}; empty for any other text. */
+    static Optional<ReplayCursor> parse(String text) {
+        String[] fields = text.split("_", -1);
+        try {
+            return Optional.of(fields)
+                    .filter(found -> found.length == 2 || found.length == 3)
+                    .map(found -> new ReplayCursor(
+                            Long.parseLong(found[0], RADIX),
+                            Integer.parseInt(found[1], RADIX),
+                            found.length == 2 ? StoreMessage.ANY_TIME : Long.parseLong(found[2], RADIX)))
+                    .filter(cursor -> cursor.stamp() > 0);
+        } catch (NumberFormatException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** A cursor from the future is of other stores, and says nothing about the messages of these. */
+    ReplayCursor atMost(ReplayCursor now) {
+        return stamp <= now.stamp ? this : new ReplayCursor(1, stores, sinceMicros);
+    }
+
+    String text() {
+        return Long.toString(stamp, RADIX) + "_" + Integer.toString(stores, RADIX)
+                + (sinceMicros == StoreMessage.ANY_TIME ? "" : "_" + Long.toString(sinceMicros, RADIX));
+    }
+
+    private static long microsOf(StoreMessage response) {
+        return response instanceof StoreMessage.Clock clock ? clock.micros() : 0;
+    }
+
+    /** Finds the point that follows all that is stored; empty if no store responds. */
+    static void now(StoreContext context, String key, Consumer<Optional<ReplayCursor>> found) {
+        List<KnownStore> stores = context.responsiveStores(key);
+        context.askAll(stores, new StoreMessage.RaiseClock(0), clocks -> {
+            long latest =
+                    clocks.stream().mapToLong(ReplayCursor::microsOf).max().orElse(0);
+            int digest = digest(context.awaitedStores(key));
+            // A store whose clock is behind would otherwise stamp new messages as earlier ones.
+            context.askAll(stores.size() > 1 ? stores : List.of(), new StoreMessage.RaiseClock(latest), raised -> {
+                long stamp = latest;
+                for (int i = 0; i < raised.size(); i++) {
+                    // A listed store may decline to follow; see StoreClock.of.
+                    long reached = Math.max(microsOf(clocks.get(i)), microsOf(raised.get(i)));
+                    if (reached > 0
+                            && context.host.listed().lists(key, stores.get(i).node())) {
+                        stamp = Math.min(stamp, reached);
+                    }
+                }
+                found.accept(Optional.of(new ReplayCursor(stamp, digest, StoreMessage.ANY_TIME))
+                        .filter(any -> latest > 0));
+            });
+        });
+    }
+}

@@ -1,0 +1,126 @@
+package dev.banyan.overlay.topic.store;
+
+import dev.banyan.overlay.base.digest.FieldWriter;
+import dev.banyan.overlay.base.digest.Sha256;
+import dev.banyan.overlay.net.security.MessageSignatures;
+import dev.banyan.overlay.net.security.MessageSignatures.Kind;
+import dev.banyan.overlay.net.security.Proof;
+import dev.banyan.overlay.topic.store.StoreMessage.Challenge;
+import dev.banyan.overlay.topic.store.StoreMessage.SignedResponse;
+import java.security.SecureRandom;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Signs the responses of this node's store on request, and verifies those of other stores. A signature covers the caller's nonce and request, the response, what the
+ * store has announced, and its {@linkplain StoreClock#trusted trusted time}.
+ */
+final class ResponseSignatures {
+    private static final String FORMAT = "response 1";
+    private static final int NONCE_BYTES = 16;
+
+    /** Created at the first use, because seeding it takes time. */
+    private static final class Nonces {
+        static final SecureRandom RANDOM = new SecureRandom();
+    }
+
+    private final StoreHost host;
+    private final Supplier<Optional<KnownStore>> self;
+    private final @Nullable StoreClock clock;
+
+    /**
+     * @param self what this node announces
+     * @param clock of this node's store
+     */
+    ResponseSignatures(StoreHost host, Supplier<Optional<KnownStore>> self, @Nullable StoreClock clock) {
+        this.host = host;
+        this.self = self;
+        this.clock = clock;
+    }
+
+    /** Wraps a request, so that the store signs its response. */
+    static Challenge challenge(StoreMessage request) {
+        byte[] nonce = new byte[NONCE_BYTES];
+        Nonces.RANDOM.nextBytes(nonce);
+        return new Challenge(nonce, StoreCalls.Envelope.nest(request));
+    }
+
+    /** Signs a response if the request asks for that. */
+    StoreMessage sign(@Nullable StoreMessage request, StoreMessage response) {
+        if (!(request instanceof Challenge challenge
+                && challenge.isValid()
+                && host.signatures().canSign())) {
+            return response;
+        }
+        SignedResponse unsigned = new SignedResponse(
+                StoreCalls.Envelope.nest(response),
+                self.get().map(ResponseSignatures::describe).orElse(""),
+                clock == null ? 0 : clock.trusted(),
+                new byte[0]);
+        Proof proof = host.signatures().sign(Kind.STORE, host.group(), host.node(), content(challenge, unsigned));
+        return new SignedResponse(unsigned.response(), unsigned.store(), unsigned.clock(), proof.encode());
+    }
+
+    /** Returns why a response is not the store's own to this request; empty if it is. Counts a rejection. */
+    Optional<String> rejection(KnownStore store, Challenge challenge, @Nullable StoreMessage response) {
+        Optional<String> reason = Optional.of("it is not signed, which " + ListedStores.SETTING + " requires");
+        if (response instanceof SignedResponse signed && signed.isValid()) {
+            reason = rejection(host, store.node(), content(challenge, signed), signed.proof(), host.millis());
+        }
+        reason.ifPresent(
+                text -> host.signatures().rejected(Kind.STORE, 1, "a response of store " + store.node(), text));
+        return reason;
+    }
+
+    /** Returns why an encoded proof does not show that a node has signed the content with a certificate that was valid at that time; empty if it does. */
+    static Optional<String> rejection(StoreHost host, String author, byte[] content, byte[] proof, long atMillis) {
+        MessageSignatures.Verdict verdict;
+        try {
+            verdict = host.signatures()
+                    .verify(
+                            Kind.STORE,
+                            host.group(),
+                            author,
+                            content,
+                            Proof.decode(proof),
+                            Instant.ofEpochMilli(atMillis));
+        } catch (IllegalArgumentException malformed) {
+            verdict = MessageSignatures.Verdict.FORGED;
+        }
+        return verdict == MessageSignatures.Verdict.VALID ? Optional.empty() : Optional.of(verdict.reason());
+    }
+
+    /** Unwraps a response that has no {@link #rejection}, and follows the store's clock. */
+    @Nullable
+    StoreMessage open(KnownStore store, SignedResponse signed) {
+        if (clock != null) {
+            // One clock orders all topics, so a store that is listed for only some of them has limited influence.
+            if (host.settings().keys().stream()
+                    .allMatch(key -> host.permissions().stores().permits(key, store.node()))) {
+                clock.trust(signed.clock());
+            } else {
+                clock.observe(signed.clock(), host.permissions().clockSkew());
+            }
+        }
+        return signed.store().equals(describe(store))
+                ? StoreCalls.Envelope.unnest(signed.response())
+                : new StoreMessage.Failed("it differs from its announcement");
+    }
+
+    private static String describe(KnownStore store) {
+        return store.id() + " " + String.join(" ", store.patterns());
+    }
+
+    private static byte[] content(Challenge challenge, SignedResponse response) {
+        return new FieldWriter()
+                .text(FORMAT)
+                .bytes(challenge.nonce())
+                .bytes(Sha256.create().digest(challenge.request()))
+                .bytes(Sha256.create().digest(response.response()))
+                .text(response.store())
+                .number(response.clock())
+                .toBytes();
+    }
+}

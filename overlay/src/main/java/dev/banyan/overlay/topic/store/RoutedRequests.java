@@ -1,0 +1,181 @@
+package dev.banyan.overlay.topic.store;
+
+import dev.banyan.overlay.net.route.Destination;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Serves the requests that reach this node's store as packets. Reads wait in line until their responses fit in memory, so a fleet that returns at
+ * once costs the store one small entry per request. A caller repeats its request while it waits, and is told that it is pending.
+ */
+final class RoutedRequests {
+    /** Few, because commits share the disk thread with them. */
+    static final int READING_MAX = 4;
+
+    /** Of the responses that are being sent. Reads wait beyond it. */
+    static final int SENDING_BYTES_MAX = 16 << 20;
+
+    /** A longer response holds one large message. These have a budget of their own, so that their slow readers delay no others. */
+    private static final int LARGE_BYTES = 1 << 20;
+
+    /** So that one slow caller does not take the whole budget. */
+    private static final int RESPONSES_PER_CALLER = 2;
+
+    private static final int WAITING_MAX = 16_384;
+    private static final int WAITING_BYTES_MAX = 16 << 20;
+
+    /** While no read completes for this long, callers are left to time out and to turn to another store. */
+    private static final Duration STALLED = Duration.ofSeconds(2);
+
+    /** A caller that has not repeated its request for this long has given up. */
+    private static final Duration ABANDONED = Duration.ofSeconds(10);
+
+    private static final class Request {
+        final long call;
+        final StoreMessage message;
+        final int bytes;
+        Destination.Path from;
+        long heardNanos;
+        boolean large;
+
+        Request(long call, StoreMessage message, int bytes, Destination.Path from, long heardNanos) {
+            this.call = call;
+            this.message = message;
+            this.bytes = bytes;
+            this.from = from;
+            this.heardNanos = heardNanos;
+        }
+    }
+
+    private final StoreHost host;
+    private final SegmentSender sender;
+    private final BiConsumer<StoreMessage, Consumer<StoreMessage>> store;
+    private final Map<Long, Request> waiting = new LinkedHashMap<>();
+
+    /** Bounded by the store. */
+    private final Map<Long, Request> running = new HashMap<>();
+
+    private final Map<Long, Request> sending = new HashMap<>();
+    private int readingCount;
+    private long waitingBytes;
+    private long sendingBytes;
+    private long sendingLargeBytes;
+    private long readNanos;
+
+    /** @param store serves a request, and responds later on the loop */
+    RoutedRequests(StoreHost host, SegmentSender sender, BiConsumer<StoreMessage, Consumer<StoreMessage>> store) {
+        this.host = host;
+        this.sender = sender;
+        this.store = store;
+    }
+
+    void received(Destination.Path from, long call, StoreMessage message, int bytes) {
+        Request known = waiting.getOrDefault(call, running.get(call));
+        Request answered = sending.get(call);
+        if (known != null) {
+            known.from = from;
+            known.heardNanos = host.nanos();
+            if (waiting.containsKey(call) && (readingCount == 0 || !host.hasElapsed(STALLED, readNanos))) {
+                sender.signal(from, Segment.PENDING, call);
+            }
+        } else if (answered != null && answered.from.equals(from)) {
+            sender.signal(from, Segment.PENDING, call);
+        } else {
+            // If a response is being sent, its path has broken.
+            sender.cancel(call);
+            admit(new Request(call, message, bytes, from, host.nanos()));
+        }
+    }
+
+    private void admit(Request request) {
+        if (!StoreCalls.isRead(request.message)) {
+            run(request);
+        } else if (waiting.size() >= WAITING_MAX || waitingBytes > WAITING_BYTES_MAX) {
+            respond(request, new StoreMessage.Failed("it has too many requests"));
+        } else {
+            enqueue(request);
+            startReads();
+        }
+    }
+
+    private void enqueue(Request request) {
+        waiting.put(request.call, request);
+        waitingBytes += request.bytes;
+    }
+
+    private void dequeue(Request request) {
+        waiting.remove(request.call);
+        waitingBytes -= request.bytes;
+    }
+
+    private void startReads() {
+        for (Request next = nextRead(); next != null; next = nextRead()) {
+            dequeue(next);
+            if (readingCount++ == 0) {
+                readNanos = host.nanos();
+            }
+            run(next);
+        }
+    }
+
+    private @Nullable Request nextRead() {
+        if (readingCount >= READING_MAX || sendingBytes >= SENDING_BYTES_MAX) {
+            return null;
+        }
+        return waiting.values().stream()
+                .filter(request -> sender.backlog(request.from) < RESPONSES_PER_CALLER
+                        && (!request.large || sendingLargeBytes < SENDING_BYTES_MAX))
+                .findFirst()
+                .orElse(null);
+    }
+
+    private void run(Request request) {
+        running.put(request.call, request);
+        store.accept(request.message, response -> {
+            running.remove(request.call);
+            if (StoreCalls.isRead(request.message)) {
+                readingCount--;
+                readNanos = host.nanos();
+            }
+            respond(request, response);
+            startReads();
+        });
+    }
+
+    private void respond(Request request, StoreMessage response) {
+        byte[] bytes = new StoreCalls.Envelope(request.call, "", response).encode();
+        request.large = bytes.length > LARGE_BYTES;
+        if (request.large && sendingLargeBytes >= SENDING_BYTES_MAX && StoreCalls.isRead(request.message)) {
+            enqueue(request);
+            return;
+        }
+        int length = bytes.length;
+        sending.put(request.call, request);
+        count(request, length);
+        sender.send(request.from, Segment.RESPONSE, request.call, bytes, () -> {
+            sending.remove(request.call);
+            count(request, -length);
+            startReads();
+        });
+    }
+
+    private void count(Request request, int bytes) {
+        if (request.large) {
+            sendingLargeBytes += bytes;
+        } else {
+            sendingBytes += bytes;
+        }
+    }
+
+    void tick() {
+        waiting.values().stream()
+                .filter(request -> host.hasElapsed(ABANDONED, request.heardNanos))
+                .toList()
+                .forEach(this::dequeue);
+    }
+}

@@ -1,0 +1,62 @@
+package dev.banyan.overlay.topic.store;
+
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The payload of one packet of a call: {@code u8} kind, {@code u64} call, {@code u32} offset, data.
+ *
+ * @param offset of the data within the request or response
+ */
+record Segment(int kind, long call, int offset, ByteBuffer data) {
+    static final int HEADER_BYTES = 1 + Long.BYTES + Integer.BYTES;
+
+    /** A part of a request. */
+    static final int REQUEST = 1;
+
+    /** A part of a response. */
+    static final int RESPONSE = 2;
+
+    /** A whole burst has arrived. */
+    static final int NEXT = 3;
+
+    /** Nobody waits for this response. */
+    static final int CANCEL = 4;
+
+    /** The store has the request, and is working through those before it. */
+    static final int PENDING = 5;
+
+    /** Added to the kind of the last part. */
+    static final int LAST = 0x10;
+
+    /** Added to the kind of a part after which the sender waits for {@link #NEXT}. */
+    static final int ENDS_BURST = 0x20;
+
+    /** Encodes a segment without data. */
+    static byte[] signal(int kind, long call) {
+        return new Segment(kind, call, 0, ByteBuffer.allocate(0)).encode();
+    }
+
+    /** Returns null if the payload is too short. */
+    static @Nullable Segment decode(byte[] payload) {
+        ByteBuffer in = ByteBuffer.wrap(payload);
+        return payload.length < HEADER_BYTES ? null : new Segment(in.get(), in.getLong(), in.getInt(), in.slice());
+    }
+
+    byte[] encode() {
+        return ByteBuffer.allocate(HEADER_BYTES + data.remaining())
+                .put((byte) kind)
+                .putLong(call)
+                .putInt(offset)
+                .put(data.duplicate())
+                .array();
+    }
+
+    boolean is(int wanted) {
+        return (kind & ~(LAST | ENDS_BURST)) == wanted;
+    }
+
+    boolean has(int flag) {
+        return (kind & flag) != 0;
+    }
+}

@@ -1,0 +1,85 @@
+package dev.banyan.overlay.topic.store;
+
+import dev.banyan.overlay.net.route.Destination;
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Joins what a {@link SegmentSender} has split, and asks it for the next burst. */
+final class SegmentAssembler {
+    /** Two executions of a call can differ, so segments that took different paths are not joined. */
+    private record Key(Destination.Path from, long call) {}
+
+    private record Partial(ByteArrayOutputStream bytes, long activeNanos) {
+        /** Includes the entry and its path, so that empty segments are bounded too. */
+        long size() {
+            return bytes.size() + ENTRY_BYTES;
+        }
+    }
+
+    private static final long ENTRY_BYTES = 4 << 10;
+
+    private final StoreHost host;
+    private final SegmentSender sender;
+    private final long bytesMax;
+
+    /** The one that has been silent longest comes first. */
+    private final Map<Key, Partial> partials = new LinkedHashMap<>();
+
+    private long partialBytes;
+
+    /** @param bytesMax of all incomplete messages; beyond it, those that have been silent longest are dropped */
+    SegmentAssembler(StoreHost host, SegmentSender sender, long bytesMax) {
+        this.host = host;
+        this.sender = sender;
+        this.bytesMax = bytesMax;
+    }
+
+    /** Returns the message if this segment completes it. After a lost segment, it tells the sender to stop. */
+    byte @Nullable [] add(Destination.Path from, Segment segment) {
+        Key key = new Key(from, segment.call());
+        Partial begun = remove(key);
+        ByteArrayOutputStream bytes =
+                begun == null || segment.offset() == 0 ? new ByteArrayOutputStream(0) : begun.bytes();
+        boolean follows = bytes.size() == segment.offset();
+        if (segment.has(Segment.ENDS_BURST)) {
+            sender.signal(from, follows ? Segment.NEXT : Segment.CANCEL, segment.call());
+        }
+        if (!follows) {
+            return null;
+        }
+        ByteBuffer data = segment.data();
+        bytes.write(data.array(), data.arrayOffset(), data.remaining());
+        if (segment.has(Segment.LAST)) {
+            return bytes.toByteArray();
+        }
+        Partial partial = new Partial(bytes, host.nanos());
+        partials.put(key, partial);
+        partialBytes += partial.size();
+        while (partialBytes > bytesMax) {
+            remove(partials.keySet().iterator().next());
+        }
+        return null;
+    }
+
+    private @Nullable Partial remove(Key key) {
+        Partial partial = partials.remove(key);
+        if (partial != null) {
+            partialBytes -= partial.size();
+        }
+        return partial;
+    }
+
+    /** Drops the messages that their senders have given up, and returns whether any remain. */
+    boolean tick() {
+        partials.entrySet().stream()
+                .takeWhile(entry ->
+                        host.hasElapsed(SegmentSender.LOST, entry.getValue().activeNanos()))
+                .map(Map.Entry::getKey)
+                .toList()
+                .forEach(this::remove);
+        return !partials.isEmpty();
+    }
+}

@@ -1,0 +1,183 @@
+package dev.banyan.overlay.topic.store;
+
+import dev.banyan.overlay.net.route.Destination;
+import dev.banyan.overlay.net.route.PacketSender;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Sends requests and responses as packets. One that needs several is sent in bursts, each after the previous one has arrived, and one at a time per
+ * destination. Bursts adapt to the speed of the path, which keeps the queues of relays short. Nothing is retransmitted: the caller repeats its call.
+ */
+final class SegmentSender {
+    private static final int SEGMENT_BYTES = 8 << 10;
+    private static final int FIRST_BURST_BYTES = 32 << 10;
+    private static final int BURST_BYTES_MAX = 1 << 20;
+
+    /** Divided among the destinations, down to one segment each. */
+    static final int IN_FLIGHT_BYTES = 4 << 20;
+
+    /** A burst that arrives sooner doubles the next one. */
+    private static final Duration FAST = Duration.ofMillis(500);
+
+    /** A burst that takes longer halves the next one. */
+    private static final Duration SLOW = Duration.ofSeconds(1);
+
+    /** After this, a burst counts as lost, and all that waits for its destination is dropped. */
+    static final Duration LOST = Duration.ofSeconds(15);
+
+    private static final int REMEMBERED_MAX = 1024;
+
+    private static final class Message {
+        final Destination to;
+        final int kind;
+        final long call;
+        final byte[] bytes;
+        final Runnable done;
+        int sentBytes;
+        int burstBytes;
+        long burstNanos;
+
+        Message(Destination to, int kind, long call, byte[] bytes, Runnable done) {
+            this.to = to;
+            this.kind = kind;
+            this.call = call;
+            this.bytes = bytes;
+            this.done = done;
+        }
+    }
+
+    private final StoreHost host;
+    private final PacketSender packets;
+    private final int segmentBytes;
+    private final Map<Long, Message> byCall = new HashMap<>();
+
+    /** No queue is empty, and its first message has a burst in flight. */
+    private final Map<Destination, ArrayDeque<Message>> queues = new LinkedHashMap<>();
+
+    private final Map<Destination, Integer> burstLimits = new LinkedHashMap<>(16, 0.75f, true);
+
+    SegmentSender(StoreHost host, PacketSender packets) {
+        this.host = host;
+        this.packets = packets;
+        this.segmentBytes = Math.min(SEGMENT_BYTES, packets.payloadBytesMax() - Segment.HEADER_BYTES);
+    }
+
+    /**
+     * Sends a request or response, in place of any earlier one of the call. The callers bound what waits here.
+     *
+     * @param done runs when the bytes are no longer held, possibly at once
+     */
+    void send(Destination to, int kind, long call, byte[] bytes, Runnable done) {
+        cancel(call);
+        if (bytes.length <= segmentBytes) {
+            packets.send(to, new Segment(kind | Segment.LAST, call, 0, ByteBuffer.wrap(bytes)).encode(), false);
+            done.run();
+            return;
+        }
+        Message message = new Message(to, kind, call, bytes, done);
+        byCall.put(call, message);
+        ArrayDeque<Message> queue = queues.computeIfAbsent(to, any -> new ArrayDeque<>());
+        queue.add(message);
+        if (queue.size() == 1) {
+            sendBurst(message);
+        }
+    }
+
+    void signal(Destination to, int kind, long call) {
+        packets.send(to, Segment.signal(kind, call), false);
+    }
+
+    boolean isSending(long call) {
+        return byCall.containsKey(call);
+    }
+
+    /** The number of messages that wait for a destination or are on their way to it. */
+    int backlog(Destination to) {
+        ArrayDeque<Message> queue = queues.get(to);
+        return queue == null ? 0 : queue.size();
+    }
+
+    private void sendBurst(Message message) {
+        int limit = Math.min(burstLimit(message.to), IN_FLIGHT_BYTES / queues.size());
+        message.burstBytes =
+                Math.min(message.bytes.length - message.sentBytes, Math.max(1, limit / segmentBytes) * segmentBytes);
+        message.burstNanos = host.nanos();
+        int end = message.sentBytes + message.burstBytes;
+        while (message.sentBytes < end) {
+            int offset = message.sentBytes;
+            int bytes = Math.min(segmentBytes, end - offset);
+            message.sentBytes += bytes;
+            int kind = message.kind
+                    | (message.sentBytes == end ? Segment.ENDS_BURST : 0)
+                    | (message.sentBytes == message.bytes.length ? Segment.LAST : 0);
+            packets.send(
+                    message.to,
+                    new Segment(kind, message.call, offset, ByteBuffer.wrap(message.bytes, offset, bytes)).encode(),
+                    true);
+        }
+    }
+
+    private int burstLimit(Destination to) {
+        return burstLimits.getOrDefault(to, FIRST_BURST_BYTES);
+    }
+
+    /** The burst of a call has arrived. */
+    void next(long call) {
+        Message message = byCall.get(call);
+        if (message == null || message.sentBytes == 0) {
+            return;
+        }
+        if (host.hasElapsed(SLOW, message.burstNanos)) {
+            limitBursts(message.to, message.burstBytes / 2);
+        } else if (!host.hasElapsed(FAST, message.burstNanos)) {
+            limitBursts(message.to, Math.max(burstLimit(message.to), 2 * message.burstBytes));
+        }
+        if (message.sentBytes < message.bytes.length) {
+            sendBurst(message);
+        } else {
+            cancel(call);
+        }
+    }
+
+    private void limitBursts(Destination to, int bytes) {
+        burstLimits.put(to, Math.min(BURST_BYTES_MAX, bytes));
+        if (burstLimits.size() > REMEMBERED_MAX) {
+            burstLimits.remove(burstLimits.keySet().iterator().next());
+        }
+    }
+
+    /** Stops sending the message of a call, if there is one. */
+    void cancel(long call) {
+        Message message = byCall.remove(call);
+        ArrayDeque<Message> queue = message == null ? null : queues.get(message.to);
+        if (message == null || queue == null) {
+            return;
+        }
+        queue.remove(message);
+        if (queue.isEmpty()) {
+            queues.remove(message.to);
+        } else if (message.sentBytes > 0) {
+            sendBurst(queue.element());
+        }
+        message.done.run();
+    }
+
+    void tick() {
+        List<Message> lost = queues.values().stream()
+                .filter(queue -> host.hasElapsed(LOST, queue.element().burstNanos))
+                .flatMap(ArrayDeque::stream)
+                .toList();
+        for (Message message : lost) {
+            byCall.remove(message.call);
+            queues.remove(message.to);
+            limitBursts(message.to, segmentBytes);
+        }
+        lost.forEach(message -> message.done.run());
+    }
+}

@@ -1,0 +1,118 @@
+package dev.banyan.overlay.topic.store;
+
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+
+/** Moves a new position past all that is stored, except perhaps the newest message of each topic. It uses numbers, so a slow clock cannot hide a new message. */
+final class StartBaseline implements StoreListing.Owner {
+    private final StoreContext context;
+    private final ReadPosition position;
+    private final boolean keepsNewest;
+    private final Runnable done;
+    private final StoreListing listing;
+    private final long openedMicros;
+    private final long openedNanos;
+
+    /** The candidates for the newest message. A store that received one late overrates it until the other stores have been listed. */
+    private final Map<StreamKey, StreamSummary> candidates = new LinkedHashMap<>();
+
+    private boolean waited;
+
+    StartBaseline(StoreContext context, ReadPosition position, boolean keepsNewest, Runnable done) {
+        this.context = context;
+        this.position = position;
+        this.keepsNewest = keepsNewest;
+        this.done = done;
+        position.isRestricted = context.host::restricts;
+        this.openedMicros = TimeUnit.MILLISECONDS.toMicros(context.host.millis());
+        this.openedNanos = context.host.nanos();
+        this.listing = new StoreListing(context, position, false, this);
+    }
+
+    void cancel() {
+        listing.cancel();
+    }
+
+    void storesChanged() {
+        listing.hurry();
+    }
+
+    @Override
+    public void advance() {
+        listing.next();
+    }
+
+    @Override
+    public void listed(List<StreamSummary> streams, boolean forgotten) {
+        for (StreamSummary summary : streams) {
+            // The application subscribed before these messages were published, and expects them.
+            position.owesNotice |= waited && summary.micros() >= openedMicros;
+            Bookmark bookmark = position.listed(summary, 0);
+            if (bookmark != null) {
+                bookmark.done = bookmark.known;
+            }
+            // Beyond what a position can hold, so that the subscription fails instead of omitting topics.
+            if (keepsNewest && candidates.size() <= 2 * ReadPosition.BOOKMARKS_MAX) {
+                candidates.merge(summary.stream(), summary, StartBaseline::moreExact);
+            }
+        }
+        if (candidates.size() > ReadPosition.BOOKMARKS_MAX) {
+            Collection<StreamSummary> newest = newest();
+            candidates.clear();
+            newest.forEach(summary -> candidates.put(summary.stream(), summary));
+        }
+        position.compact(0, bookmark -> false);
+        position.makeRoom(bookmark -> false);
+    }
+
+    private static StreamSummary moreExact(StreamSummary one, StreamSummary other) {
+        if (one.last() != other.last()) {
+            return one.last() > other.last() ? one : other;
+        }
+        return one.stamp() != 0 && (other.stamp() == 0 || one.stamp() < other.stamp()) ? one : other;
+    }
+
+    /** A message without a stamp leaves no better criterion than the publishers' clocks. */
+    private static boolean isNewer(StreamSummary one, StreamSummary other) {
+        return Math.min(one.stamp(), other.stamp()) == 0 ? one.micros() > other.micros() : one.stamp() > other.stamp();
+    }
+
+    private Collection<StreamSummary> newest() {
+        Map<String, StreamSummary> newest = new TreeMap<>();
+        for (StreamSummary summary : candidates.values()) {
+            newest.merge(summary.stream().topic(), summary, (one, other) -> isNewer(one, other) ? one : other);
+        }
+        return newest.values();
+    }
+
+    @Override
+    public void passEnded(boolean complete) {
+        List<KnownStore> unlisted = listing.unlisted();
+        boolean mayAppear = keepsNewest && context.mayHaveUnheardStores(position.key, openedNanos);
+        if (!complete
+                && (mayAppear
+                        || unlisted.stream().anyMatch(context::isResponsive)
+                        || unlisted.size() == context.catalog.of(position.key).size())) {
+            waited = true;
+            return;
+        }
+        for (StreamSummary summary : newest()) {
+            if (position.rivalOf(summary.stream()) != null) {
+                position.owesNotice |= position.noteDisplaced(summary.stream());
+                continue;
+            }
+            Bookmark bookmark = position.bookmark(summary.stream(), 0);
+            bookmark.known = Math.max(bookmark.known, summary.last());
+            Removed removed = summary.removed();
+            // A purged topic has no last message, and a new subscriber has missed nothing.
+            bookmark.done = bookmark.known - (removed != null && removed.purged() >= bookmark.known ? 0 : 1);
+            bookmark.closed |= summary.closed();
+        }
+        cancel();
+        done.run();
+    }
+}

@@ -1,0 +1,337 @@
+package dev.banyan.overlay.topic.store;
+
+import dev.banyan.overlay.TopicCodec;
+import dev.banyan.overlay.engine.live.MessageFormat;
+import dev.banyan.overlay.net.route.Destination;
+import dev.banyan.overlay.net.route.PacketSender;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Matches requests and responses. They travel as routed packets. Each caller has at most one request per store outstanding, which bounds the tables.
+ */
+final class StoreCalls implements StoreClient {
+    private static final Logger LOG = LoggerFactory.getLogger(StoreCalls.class);
+    private static final TopicCodec<Envelope> CODEC = TopicCodec.cbor(Envelope.class);
+
+    /** A call fails when its store has been silent for this long. */
+    static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+    /** Packets are lost when the tree changes, so a request is repeated after this silence. */
+    private static final Duration REPEAT = Duration.ofMillis(600);
+
+    /** Requests with large responses that are outstanding at one store. */
+    private static final int READS_MAX = 8;
+
+    /** Of the requests that have arrived in part. */
+    private static final int PARTIAL_REQUEST_BYTES_MAX = 16 << 20;
+
+    /** Of the responses that have arrived in part; one at a time from each store. */
+    private static final long PARTIAL_RESPONSE_BYTES_MAX = 2L * MessageFormat.BODY_BYTES_MAX;
+
+    /**
+     * A request or response.
+     *
+     * @param replyTo the address of the store in a request; empty in a response. The name is part of the wire format
+     */
+    record Envelope(long id, String replyTo, StoreMessage message) {
+        byte[] encode() {
+            return Encoding.encode(CODEC, this);
+        }
+
+        /** Encodes a message for a signature, which must cover the bytes as they were sent. */
+        static byte[] nest(StoreMessage message) {
+            return new Envelope(0, "", message).encode();
+        }
+
+        /** Returns null if the bytes are malformed. */
+        static @Nullable StoreMessage unnest(byte[] nested) {
+            Envelope envelope = decode(nested);
+            return envelope == null ? null : envelope.message();
+        }
+    }
+
+    private static final class Call {
+        final long id;
+        final KnownStore store;
+        final StoreMessage request;
+        final Consumer<StoreMessage> response;
+
+        /** Sent instead of the request if the response must be signed. */
+        StoreMessage.@Nullable Challenge challenge;
+
+        /** What the caller is told if no acceptable response arrives. */
+        String silence = "it does not respond";
+
+        boolean repeated;
+        long heardNanos;
+        long repeatNanos;
+
+        Call(long id, KnownStore store, StoreMessage request, Consumer<StoreMessage> response) {
+            this.id = id;
+            this.store = store;
+            this.request = request;
+            this.response = response;
+        }
+
+        byte[] encode() {
+            return new Envelope(id, to(), challenge == null ? request : challenge).encode();
+        }
+
+        String to() {
+            return store.address();
+        }
+    }
+
+    private final StoreHost host;
+    private final StoreCatalog catalog;
+    private final ListedStores listed;
+    private final ResponseSignatures signatures;
+    private final String address;
+    private final SegmentSender sender;
+    private final SegmentAssembler requestParts;
+    private final SegmentAssembler responseParts;
+    private final @Nullable BiConsumer<StoreMessage, Consumer<StoreMessage>> local;
+    private final @Nullable RoutedRequests requests;
+    private final Queue<Call> queued = new ArrayDeque<>();
+    private final Map<Long, Call> sent = new LinkedHashMap<>();
+    private final Map<String, Integer> reads = new HashMap<>();
+
+    /** A store tells the calls of all nodes apart by their IDs. */
+    private long lastId = ThreadLocalRandom.current().nextLong();
+
+    /** @param local serves a request from this node's store, and responds later on the loop */
+    StoreCalls(
+            StoreHost host,
+            StoreCatalog catalog,
+            PacketSender packets,
+            String address,
+            @Nullable BiConsumer<StoreMessage, Consumer<StoreMessage>> local,
+            ResponseSignatures signatures) {
+        this.listed = host.listed();
+        this.signatures = signatures;
+        this.host = host;
+        this.catalog = catalog;
+        this.address = address;
+        this.local = local;
+        this.sender = new SegmentSender(host, packets);
+        this.requestParts = new SegmentAssembler(host, sender, PARTIAL_REQUEST_BYTES_MAX);
+        this.responseParts = new SegmentAssembler(host, sender, PARTIAL_RESPONSE_BYTES_MAX);
+        this.requests = local == null ? null : new RoutedRequests(host, sender, this::serve);
+    }
+
+    /** Whether a request can have a large response. Such requests take turns, so a store must not hold one back to wait for an event. */
+    static boolean isRead(StoreMessage request) {
+        StoreMessage plain = unwrap(request);
+        return !(plain instanceof StoreMessage.Confirm
+                || plain instanceof StoreMessage.RaiseClock
+                || plain instanceof StoreMessage.ClaimKey);
+    }
+
+    /** Returns the request within a challenge. Leaves others, and malformed ones, which the store refuses. */
+    private static StoreMessage unwrap(StoreMessage request) {
+        return request instanceof StoreMessage.Challenge challenge && challenge.isValid()
+                ? Objects.requireNonNullElse(Envelope.unnest(challenge.request()), request)
+                : request;
+    }
+
+    private void serve(StoreMessage request, Consumer<StoreMessage> caller) {
+        Objects.requireNonNull(local)
+                .accept(unwrap(request), response -> caller.accept(signatures.sign(request, response)));
+    }
+
+    @Override
+    public void ask(KnownStore store, StoreMessage request, Consumer<StoreMessage> response) {
+        Call call = new Call(++lastId, store, request, response);
+        if (!call.to().equals(address) && listed.mustSign(store.node(), request)) {
+            call.challenge = ResponseSignatures.challenge(request);
+        }
+        send(call);
+    }
+
+    private void sendQueued() {
+        for (int left = queued.size(); left > 0; left--) {
+            send(queued.remove());
+        }
+    }
+
+    private void send(Call call) {
+        if (isRead(call.request) && reads.getOrDefault(call.to(), 0) >= READS_MAX) {
+            queued.add(call);
+            return;
+        }
+        sent.put(call.id, call);
+        heard(call);
+        if (isRead(call.request)) {
+            reads.merge(call.to(), 1, Integer::sum);
+        }
+        if (local != null && call.to().equals(address)) {
+            local.accept(call.request, response -> complete(call, response));
+        } else if (!catalog.isOnline(call.to()) || call.to().equals(address)) {
+            host.loop().execute(() -> complete(call, new StoreMessage.Failed("it is offline")));
+        } else {
+            route(call);
+        }
+    }
+
+    private void route(Call call) {
+        call.repeatNanos = host.nanos() + REPEAT.toNanos();
+        byte[] request = call.encode();
+        sender.send(new Destination.Member(call.store.node()), Segment.REQUEST, call.id, request, () -> {});
+    }
+
+    private void heard(Call call) {
+        call.heardNanos = host.nanos();
+        call.repeatNanos = call.heardNanos + REPEAT.toNanos();
+    }
+
+    private boolean withdraw(Call call) {
+        if (sent.remove(call.id) == null) {
+            return false;
+        }
+        sender.cancel(call.id);
+        if (isRead(call.request)) {
+            reads.computeIfPresent(call.to(), (to, count) -> count == 1 ? null : count - 1);
+        }
+        return true;
+    }
+
+    private void complete(Call call, StoreMessage response) {
+        if (withdraw(call)) {
+            if (isRead(call.request)) {
+                sendQueued();
+            }
+            call.response.accept(listed.confine(call.store.node(), call.request, response));
+        }
+    }
+
+    /** A packet has arrived. */
+    void received(Destination.Path from, byte[] payload) {
+        Segment segment = Segment.decode(payload);
+        if (segment == null) {
+            return;
+        }
+        Call call = sent.get(segment.call());
+        // A store with a hung disk still takes every repetition of a long request.
+        // The end of a response either completes the call or is rejected, and must not postpone the repetition.
+        if (call != null
+                && !segment.is(Segment.CANCEL)
+                && !(segment.is(Segment.NEXT) && call.repeated)
+                && !(call.challenge != null && segment.has(Segment.LAST))) {
+            heard(call);
+        }
+        if (segment.is(Segment.REQUEST)) {
+            requested(from, requestParts.add(from, segment));
+        } else if (segment.is(Segment.NEXT)) {
+            sender.next(segment.call());
+        } else if (segment.is(Segment.CANCEL)) {
+            sender.cancel(segment.call());
+        } else if (segment.is(Segment.RESPONSE) && call != null) {
+            Envelope response = decode(responseParts.add(from, segment));
+            if (response != null) {
+                answered(call, response.message());
+            }
+        } else if (segment.has(Segment.ENDS_BURST)) {
+            sender.signal(from, Segment.CANCEL, segment.call());
+        }
+    }
+
+    private void requested(Destination.Path from, byte @Nullable [] bytes) {
+        Envelope request = decode(bytes);
+        if (bytes == null || request == null) {
+            return;
+        }
+        if (requests != null && request.replyTo().equals(address)) {
+            requests.received(from, request.id(), request.message(), bytes.length);
+        } else {
+            // The revisions that the caller knows may be those of an erased store.
+            byte[] refusal = new Envelope(
+                            request.id(),
+                            "",
+                            signatures.sign(request.message(), new StoreMessage.Failed("it has restarted")))
+                    .encode();
+            sender.send(from, Segment.RESPONSE, request.id(), refusal, () -> {});
+        }
+    }
+
+    /** See {@link dev.banyan.overlay.net.route.PacketListener#returned}. */
+    void returned(byte[] head) {
+        Segment segment = Segment.decode(head);
+        Call call = segment == null ? null : sent.get(segment.call());
+        if (call != null && !call.to().equals(address)) {
+            sender.cancel(call.id);
+            call.repeatNanos = host.nanos();
+        }
+    }
+
+    private static @Nullable Envelope decode(byte @Nullable [] bytes) {
+        try {
+            return bytes == null ? null : CODEC.decode(ByteBuffer.wrap(bytes));
+        } catch (IOException e) {
+            LOG.warn("ignoring a malformed message about durable topics: {}", e.toString());
+            return null;
+        }
+    }
+
+    /** A response that is rejected leaves the call open for the real one. */
+    private void answered(Call call, StoreMessage received) {
+        if (call.to().equals(address)) {
+            return;
+        }
+        StoreMessage response = received;
+        if (call.challenge != null) {
+            Optional<String> rejection = signatures.rejection(call.store, call.challenge, received);
+            if (rejection.isPresent()) {
+                call.silence = "its response was rejected, because " + rejection.get();
+                return;
+            }
+            response = signatures.open(call.store, (StoreMessage.SignedResponse) received);
+        }
+        complete(
+                call,
+                response != null && response.answers(call.request)
+                        ? response
+                        : new StoreMessage.Failed("its response is malformed"));
+    }
+
+    /** Returns whether further ticks are needed. */
+    boolean tick() {
+        if (requests != null) {
+            requests.tick();
+        }
+        sender.tick();
+        for (Call call : List.copyOf(sent.values())) {
+            if (!call.to().equals(address)) {
+                check(call);
+            }
+        }
+        sendQueued();
+        boolean assembling = requestParts.tick();
+        assembling |= responseParts.tick();
+        return assembling || !sent.isEmpty() || !queued.isEmpty();
+    }
+
+    private void check(Call call) {
+        if (host.hasElapsed(TIMEOUT, call.heardNanos) || !catalog.isOnline(call.to())) {
+            complete(call, new StoreMessage.Failed(call.silence));
+        } else if (host.nanos() - call.repeatNanos >= 0 && !sender.isSending(call.id)) {
+            call.repeated = true;
+            route(call);
+        }
+    }
+}

@@ -1,0 +1,115 @@
+package dev.banyan.overlay.topic.store;
+
+import dev.banyan.overlay.topic.signing.TopicRules;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/**
+ * The clock from which a store takes its stamps and revisions, in microseconds since 1970. It advances with the monotonic clock, and jumps forward to the wall
+ * clock and to the clocks of other stores. Stores that exchange their clocks therefore stay in step, however their wall clocks differ. Thread-safe.
+ */
+final class StoreClock {
+
+    /** Bounds what a peer can claim, so that the clock cannot overflow. */
+    private static final long LEAD_MICROS_MAX = TimeUnit.DAYS.toMicros(1000 * 365L);
+
+    /** Covers the delay of the signed exchanges, so that publishers can still raise the clock to that of another store. */
+    static final Duration UNSIGNED_LEAD = Duration.ofSeconds(1);
+
+    /** A time that advances with the monotonic clock. */
+    private final class Running {
+        private long baseMicros;
+        private long baseNanos = nanoClock.getAsLong();
+
+        long micros() {
+            return baseMicros + TimeUnit.NANOSECONDS.toMicros(nanoClock.getAsLong() - baseNanos);
+        }
+
+        void raise(long micros) {
+            if (micros > micros()) {
+                baseMicros = micros;
+                baseNanos = nanoClock.getAsLong();
+            }
+        }
+    }
+
+    private final LongSupplier nanoClock;
+    private final LongSupplier millisClock;
+    private final long claimMicrosMax;
+    private final Running running;
+    private final Running trusted;
+    private long lastMicros;
+
+    StoreClock(LongSupplier nanoClock, LongSupplier millisClock) {
+        this(nanoClock, millisClock, LEAD_MICROS_MAX);
+    }
+
+    private StoreClock(LongSupplier nanoClock, LongSupplier millisClock, long claimMicrosMax) {
+        this.nanoClock = nanoClock;
+        this.millisClock = millisClock;
+        this.claimMicrosMax = claimMicrosMax;
+        this.running = new Running();
+        this.trusted = new Running();
+    }
+
+    /**
+     * Returns the clock of a node's store. Any member can claim a time, and a store whose clock is ahead of the others' can reorder messages and widen a purge. So a
+     * store of restricted topics follows claims only a little beyond its {@link #trusted} time; further if it must keep in step with unlisted stores.
+     */
+    static StoreClock of(StoreHost host) {
+        TopicRules stores = host.permissions().stores();
+        List<String> keys = host.settings().keys();
+        if (keys.stream().noneMatch(stores::restricts)) {
+            return new StoreClock(host.nanoClock(), host.millisClock());
+        }
+        Duration lead = keys.stream().allMatch(stores::restrictsAll)
+                ? UNSIGNED_LEAD
+                : host.permissions().clockSkew();
+        return new StoreClock(host.nanoClock(), host.millisClock(), micros(lead));
+    }
+
+    private static long micros(Duration lead) {
+        return Math.min(TimeUnit.MICROSECONDS.convert(lead), LEAD_MICROS_MAX);
+    }
+
+    /** Returns a time above all that it has returned or accepted. */
+    synchronized long next() {
+        trust(wallMicros());
+        lastMicros = Math.max(lastMicros + 1, running.micros());
+        return lastMicros;
+    }
+
+    /** Returns the time without the claims that are not signed by a listed store. Passing on only this keeps the claims from adding up. */
+    synchronized long trusted() {
+        trust(wallMicros());
+        return trusted.micros();
+    }
+
+    /** Makes all later results of {@link #next} exceed a time that some member claims, within the limit of {@link #of}. */
+    void observe(long micros) {
+        observe(micros, Duration.ZERO);
+    }
+
+    /** As {@link #observe(long)}, but the limit is at least {@code lead}. */
+    synchronized void observe(long micros, Duration lead) {
+        raise(Math.min(micros, trusted() + Math.max(claimMicrosMax, micros(lead))));
+    }
+
+    /** As {@link #observe(long)}, for a time from this node or from a listed store. */
+    synchronized void trust(long micros) {
+        trusted.raise(raise(micros));
+    }
+
+    private long raise(long micros) {
+        long accepted = Math.min(micros, wallMicros() + LEAD_MICROS_MAX);
+        running.raise(accepted);
+        lastMicros = Math.max(lastMicros, accepted);
+        return accepted;
+    }
+
+    long wallMicros() {
+        return TimeUnit.MILLISECONDS.toMicros(millisClock.getAsLong());
+    }
+}

@@ -1,0 +1,156 @@
+package dev.banyan.overlay.topic.store;
+
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/** What publishers and subscriptions share: the stores, and the ticks that drive retries and timeouts. */
+final class StoreContext {
+    /** A node that has just joined may not know all stores for this long. */
+    private static final Duration DISCOVERY = Duration.ofSeconds(2);
+
+    /** How long the order of a replay waits for a store that fails, or that has yet to come online after this node has joined. */
+    static final Duration ORDER_WAIT = Duration.ofSeconds(10);
+
+    /** Something that has work in progress. */
+    interface Activity {
+        void tick();
+
+        void storesChanged();
+
+        /** The node has left the group. */
+        void stop();
+    }
+
+    final StoreHost host;
+    final StoreCatalog catalog;
+    final StoreClient client;
+    final ClockFence fence;
+    private final StoreFailures failures;
+    private final BooleanSupplier awaitsContact;
+    private final Runnable startTicks;
+    private final Set<Activity> activities = new LinkedHashSet<>();
+    private long aloneNanos;
+    private boolean stopped;
+
+    StoreContext(
+            StoreHost host,
+            StoreCatalog catalog,
+            StoreClient client,
+            BooleanSupplier awaitsContact,
+            Runnable startTicks) {
+        this.host = host;
+        this.catalog = catalog;
+        this.failures = new StoreFailures(host, client);
+        this.client = failures;
+        this.fence = new ClockFence(host, client);
+        this.awaitsContact = awaitsContact;
+        this.startTicks = startTicks;
+        this.aloneNanos = host.nanos();
+    }
+
+    /** Whether a store that is still unknown does not exist, for somebody who has waited since then. */
+    boolean hasDiscovered(long sinceNanos) {
+        if (awaitsContact.getAsBoolean()) {
+            aloneNanos = host.nanos();
+        }
+        return host.hasElapsed(DISCOVERY, sinceNanos) && host.hasElapsed(DISCOVERY, aloneNanos);
+    }
+
+    /**
+     * Whether a store that seems offline may merely not have been heard of since this node met its group, for somebody who has waited since then.
+     */
+    boolean mayHaveUnheardStores(String key, long sinceNanos) {
+        return !host.hasElapsed(ORDER_WAIT, sinceNanos)
+                && !(hasDiscovered(aloneNanos) && host.hasElapsed(ORDER_WAIT, aloneNanos))
+                && !awaitedStores(key).stream().allMatch(KnownStore::online);
+    }
+
+    /** Whether a store is online, and has not failed for {@link #ORDER_WAIT}. Any thread. */
+    boolean isResponsive(KnownStore store) {
+        return store.online() && !failures.hasFailedFor(store, ORDER_WAIT);
+    }
+
+    /** As {@link StoreCatalog#isAwaited}, but a store that keeps failing counts as offline. */
+    boolean isAwaited(KnownStore store) {
+        return catalog.isAwaited(store)
+                && !failures.hasFailedFor(store, host.settings().storeWait());
+    }
+
+    /** The stores of a topic or pattern that are still awaited. */
+    List<KnownStore> awaitedStores(String key) {
+        return catalog.of(key).stream().filter(this::isAwaited).toList();
+    }
+
+    /** The responsive stores of a topic or pattern. Any thread. */
+    List<KnownStore> responsiveStores(String key) {
+        return catalog.of(key).stream().filter(this::isResponsive).toList();
+    }
+
+    /** Names the settings that decide which nodes store a topic or pattern. */
+    String settingsOf(String key) {
+        return "banyan.topic.durable"
+                + (host.permissions().stores().restricts(key) ? " and " + ListedStores.SETTING : "");
+    }
+
+    /** The end of an error about missing stores, which names those that this node ignores; empty if there are none. */
+    String unlistedStoresOf(String key) {
+        List<KnownStore> usable = catalog.of(key);
+        String names = catalog.all().stream()
+                .filter(store -> store.storesAnyOf(key) && !usable.contains(store))
+                .map(KnownStore::node)
+                .collect(Collectors.joining(", "));
+        return names.isEmpty() ? "" : "; " + ListedStores.SETTING + " on this node does not list " + names;
+    }
+
+    /** Sends one request to several stores at once. The responses are in their order. */
+    void askAll(List<KnownStore> stores, StoreMessage request, Consumer<List<StoreMessage>> done) {
+        Map<Integer, StoreMessage> responses = new TreeMap<>();
+        for (int i = 0; i < stores.size(); i++) {
+            int index = i;
+            client.ask(stores.get(i), request, response -> {
+                responses.put(index, response);
+                if (responses.size() == stores.size()) {
+                    done.accept(List.copyOf(responses.values()));
+                }
+            });
+        }
+        if (stores.isEmpty()) {
+            host.loop().execute(() -> done.accept(List.of()));
+        }
+    }
+
+    void add(Activity activity) {
+        if (stopped) {
+            activity.stop();
+        } else if (activities.add(activity)) {
+            startTicks.run();
+        }
+    }
+
+    void remove(Activity activity) {
+        activities.remove(activity);
+    }
+
+    /** Returns whether further ticks are needed. */
+    boolean tick() {
+        List.copyOf(activities).forEach(Activity::tick);
+        return !activities.isEmpty();
+    }
+
+    void storesChanged() {
+        fence.retain(catalog.all());
+        List.copyOf(activities).forEach(Activity::storesChanged);
+    }
+
+    void stop() {
+        stopped = true;
+        List.copyOf(activities).forEach(Activity::stop);
+    }
+}

@@ -1,0 +1,259 @@
+package dev.banyan.overlay.topic.store;
+
+import java.nio.charset.StandardCharsets;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Deletes the stored messages that exceed a limit or were purged. Each query reads an index of what is due, so idle topics cost nothing. Blocks; one thread at
+ * a time.
+ */
+final class StoreExpiry {
+
+    /** Streams without messages that are kept, so that subscribers get exact gaps. */
+    static final int TOMBSTONES_MAX = 100_000;
+
+    /** A transaction ends after this many bytes. Each chunk counts as a 512th of it at least. */
+    private static final int TRANSACTION_BYTES = 1 << 20;
+
+    private static final int ROWS_MAX = 512;
+
+    /** At the size limit, a rule with a number of messages gives way only if it holds this many times as much as any other. */
+    private static final int COUNTED_WEIGHT = 9;
+
+    /** Deletes something, and returns its size; 0 if nothing is due. */
+    @FunctionalInterface
+    private interface Step {
+        long run() throws SQLException;
+    }
+
+    private final Sqlite sql;
+    private final DurableSettings settings;
+    private final StoreCounters counters;
+    private final ChunkDeleter deleter;
+    private final SurplusMessages surplus;
+    private final StoreScrubber scrubber;
+    private String trimmedTopic = "";
+    private long tombstonesCheckedAt = -1;
+
+    StoreExpiry(Sqlite sql, DurableSettings settings) {
+        this.sql = sql;
+        this.settings = settings;
+        this.counters = new StoreCounters(sql);
+        this.deleter = new ChunkDeleter(sql);
+        this.scrubber = new StoreScrubber(sql);
+        this.surplus = new SurplusMessages(sql, settings);
+    }
+
+    /** Assigns the streams to their rules if the patterns have changed, in one transaction. Must precede all deletion. */
+    void assignRules() throws SQLException {
+        List<String> patterns =
+                settings.retention().stream().map(rule -> rule.pattern().text()).toList();
+        long fingerprint = patterns.isEmpty()
+                ? 0
+                : UUID.nameUUIDFromBytes(String.join("\n", patterns).getBytes(StandardCharsets.UTF_8))
+                        .getMostSignificantBits();
+        if (counters.get("rules") != fingerprint) {
+            sql.transaction(() -> {
+                for (String topic : sql.query("SELECT name FROM topics", row -> row.getString(1))) {
+                    sql.update(
+                            "UPDATE streams SET rule = ?1 WHERE topic = ?2 AND rule != ?1",
+                            settings.ruleOf(topic),
+                            topic);
+                }
+                counters.set("rules", fingerprint);
+            });
+        }
+    }
+
+    /** See {@link SurplusMessages#hiddenUpTo}. */
+    long hiddenUpTo(String topic, long stream) throws SQLException {
+        return surplus.hiddenUpTo(topic, stream);
+    }
+
+    /** Evicts for a write before it, in its transaction. The write then reuses the freed pages, which saves overwriting them with zeros. */
+    void makeRoom(long bytes) throws SQLException {
+        repeat(() -> deleteExcess(bytes), 2 * bytes);
+    }
+
+    /** Makes up for a write, in its transaction. A larger excess, from a limit that was lowered, is left to {@link #expire}. */
+    void enforceSizeLimits(long writtenBytes) throws SQLException {
+        repeat(() -> deleteExcess(0), 2 * writtenBytes + TRANSACTION_BYTES);
+    }
+
+    /**
+     * Deletes the oldest messages of a file that exceeds the size limit and has no room for its migration, in one small transaction of its own. It spares
+     * the topics whose rule has a number of messages.
+     *
+     * @param bytes how much to free; positive. One call frees at least one chunk, and may free less than this
+     * @return whether anything was deleted
+     */
+    boolean evictUnmigrated(long bytes) throws SQLException {
+        long before = counters.get("bytes");
+        sql.transaction(() -> repeat(this::deleteOldestUnmigrated, Math.min(bytes, TRANSACTION_BYTES)));
+        return counters.get("bytes") < before;
+    }
+
+    /** Returns whether the step may have more to do. */
+    private static boolean repeat(Step step, long bytes) throws SQLException {
+        for (long left = bytes; left > 0; ) {
+            long deleted = step.run();
+            if (deleted == 0) {
+                return false;
+            }
+            left -= Math.max(deleted, TRANSACTION_BYTES / ROWS_MAX);
+        }
+        return true;
+    }
+
+    private long deleteExcess(long comingBytes) throws SQLException {
+        for (int rule = 1; rule <= settings.retention().size(); rule++) {
+            long limit = settings.rule(rule).maxBytes();
+            if (limit != RetentionRule.UNLIMITED && counters.get("bytes-" + rule) > limit) {
+                return deleteOldest(rule, Long.MAX_VALUE);
+            }
+        }
+        return counters.get("bytes") + comingBytes > settings.maxBytes() ? evict() : 0;
+    }
+
+    /** Takes from the rule that holds the most, so that a busy pattern displaces only its own messages. */
+    private long evict() throws SQLException {
+        if (settings.retention().isEmpty()) {
+            return deleteOldest(0, Long.MAX_VALUE);
+        }
+        for (String topic : surplus.topics("", 1)) {
+            long trimmed = trim(topic, Long.MAX_VALUE);
+            if (trimmed > 0) {
+                return trimmed;
+            }
+        }
+        long unruled = counters.get("bytes");
+        int largest = 0;
+        long largestWeight = 0;
+        for (int rule = 1; rule <= settings.retention().size(); rule++) {
+            long bytes = counters.get("bytes-" + rule);
+            long weight = settings.rule(rule).countsMessages() ? bytes / COUNTED_WEIGHT : bytes;
+            unruled -= bytes;
+            if (weight > largestWeight) {
+                largest = rule;
+                largestWeight = weight;
+            }
+        }
+        return deleteOldest(unruled >= largestWeight ? 0 : largest, Long.MAX_VALUE);
+    }
+
+    /** Before version 3, the index of ages is that of the chunks. */
+    private long deleteOldestUnmigrated() throws SQLException {
+        for (int offset = 0; ; offset += ROWS_MAX) {
+            List<Map.Entry<Long, String>> oldest = sql.query(
+                    "SELECT stream, topic FROM chunks CROSS JOIN streams ON streams.id = stream ORDER BY stored LIMIT ? OFFSET ?",
+                    row -> Map.entry(row.getLong(1), row.getString(2)),
+                    settings.retention().isEmpty() ? 1 : ROWS_MAX,
+                    offset);
+            if (oldest.isEmpty()) {
+                return 0;
+            }
+            for (Map.Entry<Long, String> stream : oldest) {
+                if (!settings.rule(settings.ruleOf(stream.getValue())).countsMessages()) {
+                    return deleter.deleteHead(stream.getKey(), Long.MAX_VALUE);
+                }
+            }
+        }
+    }
+
+    private long deleteOldest(int rule, long storedMillisMax) throws SQLException {
+        long stream = sql.number(
+                "SELECT id FROM streams WHERE rule = ? AND oldest <= ? ORDER BY oldest LIMIT 1", rule, storedMillisMax);
+        return stream == 0 ? 0 : deleter.deleteHead(stream, Long.MAX_VALUE);
+    }
+
+    private long deleteTooOld(long nowMillis) throws SQLException {
+        long deleted = 0;
+        for (int rule = 0; rule <= settings.retention().size() && deleted == 0; rule++) {
+            deleted =
+                    deleteOldest(rule, nowMillis - settings.rule(rule).maxAge().toMillis());
+        }
+        return deleted;
+    }
+
+    private long deletePurged() throws SQLException {
+        List<Map.Entry<Long, Long>> due = sql.query(
+                "SELECT id, purged FROM streams INDEXED BY unerased WHERE head <= purged LIMIT 1",
+                row -> Map.entry(row.getLong(1), row.getLong(2)));
+        return due.isEmpty()
+                ? 0
+                : deleter.deleteHead(due.get(0).getKey(), due.get(0).getValue());
+    }
+
+    /** Deletes a topic's surplus, up to the size of a transaction. */
+    private long trim(String topic, long stampMax) throws SQLException {
+        long before = counters.get("bytes");
+        for (Map.Entry<Long, Long> stream : surplus.find(topic, stampMax).entrySet()) {
+            long left = TRANSACTION_BYTES - (before - counters.get("bytes"));
+            if (left <= 0) {
+                break;
+            }
+            sql.update("UPDATE streams SET trimmed = max(trimmed, ?) WHERE id = ?", stream.getValue(), stream.getKey());
+            repeat(() -> deleter.deleteHead(stream.getKey(), stream.getValue()), left);
+        }
+        return before - counters.get("bytes");
+    }
+
+    /** Visits the topics in turn, because one whose surplus is too recent must not hold up the others. Returns whether more may be due. */
+    private boolean trimSome(long stampMax) throws SQLException {
+        long left = TRANSACTION_BYTES;
+        List<String> topics = surplus.topics(trimmedTopic, ROWS_MAX);
+        for (String topic : topics) {
+            for (long trimmed = trim(topic, stampMax); trimmed > 0; trimmed = trim(topic, stampMax)) {
+                left -= Math.max(trimmed, TRANSACTION_BYTES / ROWS_MAX);
+                if (left <= 0) {
+                    return true;
+                }
+            }
+            trimmedTopic = topic;
+        }
+        trimmedTopic = topics.size() == ROWS_MAX ? trimmedTopic : "";
+        return topics.size() == ROWS_MAX;
+    }
+
+    /**
+     * Deletes some of what is due, and returns free pages to the file system. Returns whether more may be due.
+     *
+     * @param orderedUpTo the stamp up to which no other store can still change the order
+     */
+    boolean expire(long nowMillis, long orderedUpTo, int tombstonesMax) throws SQLException {
+        AtomicBoolean more = new AtomicBoolean();
+        sql.transaction(() -> more.set(repeat(this::deletePurged, TRANSACTION_BYTES)
+                || repeat(() -> deleteExcess(0), TRANSACTION_BYTES)
+                || repeat(() -> deleteTooOld(nowMillis), TRANSACTION_BYTES)
+                || trimSome(orderedUpTo)));
+        if (!more.get()) {
+            forgetTombstones(tombstonesMax);
+        }
+        boolean purgesDeleted =
+                sql.number("SELECT id FROM streams INDEXED BY unerased WHERE head <= purged LIMIT 1") == 0;
+        return scrubber.step(nowMillis, deleter.deletions(), purgesDeleted) || more.get();
+    }
+
+    private void forgetTombstones(int tombstonesMax) throws SQLException {
+        long state = counters.get("revision") + deleter.deletions();
+        if (state == tombstonesCheckedAt && tombstonesMax == TOMBSTONES_MAX) {
+            return;
+        }
+        long excess = sql.number(
+                "SELECT revision FROM streams WHERE messages = 0 ORDER BY revision DESC LIMIT 1 OFFSET ?",
+                tombstonesMax);
+        if (excess > 0) {
+            sql.transaction(() -> new ForgottenStreams(sql).forgetUpTo(excess));
+        }
+        tombstonesCheckedAt = state;
+    }
+
+    /** Whether no purged message is left in the file or its log. */
+    boolean isScrubbed() throws SQLException {
+        return scrubber.isScrubbed();
+    }
+}

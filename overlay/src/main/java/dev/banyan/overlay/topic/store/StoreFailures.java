@@ -1,0 +1,54 @@
+package dev.banyan.overlay.topic.store;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+
+/** Sends requests, and remembers for how long each store has failed each kind of them, so that a store that is online but useless blocks nobody. */
+final class StoreFailures implements StoreClient {
+
+    /** Failures that are further apart than this do not show that the store failed in between. */
+    private static final Duration CONTINUOUS = Duration.ofSeconds(30);
+
+    private record Kind(String address, Class<?> request) {}
+
+    private record Period(long sinceNanos, long lastNanos) {}
+
+    private final StoreHost host;
+    private final StoreClient client;
+
+    /** One entry for each recent address and type of request at most. */
+    private final Map<Kind, Period> failing = new ConcurrentHashMap<>();
+
+    StoreFailures(StoreHost host, StoreClient client) {
+        this.host = host;
+        this.client = client;
+    }
+
+    @Override
+    public void ask(KnownStore store, StoreMessage request, Consumer<StoreMessage> response) {
+        long askedNanos = host.nanos();
+        Kind kind = new Kind(store.address(), request.getClass());
+        client.ask(store, request, answer -> {
+            if (answer instanceof StoreMessage.Failed) {
+                failing.values().removeIf(period -> host.hasElapsed(CONTINUOUS, period.lastNanos()));
+                failing.merge(
+                        kind,
+                        new Period(askedNanos, host.nanos()),
+                        (old, next) -> new Period(old.sinceNanos(), next.lastNanos()));
+            } else {
+                failing.remove(kind);
+            }
+            response.accept(answer);
+        });
+    }
+
+    /** Whether some kind of request to a store has failed without exception for this long, and until recently. Any thread. */
+    boolean hasFailedFor(KnownStore store, Duration time) {
+        return failing.entrySet().stream()
+                .anyMatch(entry -> entry.getKey().address().equals(store.address())
+                        && entry.getValue().lastNanos() - entry.getValue().sinceNanos() >= time.toNanos()
+                        && !host.hasElapsed(CONTINUOUS, entry.getValue().lastNanos()));
+    }
+}

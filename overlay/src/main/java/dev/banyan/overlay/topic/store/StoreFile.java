@@ -1,0 +1,325 @@
+package dev.banyan.overlay.topic.store;
+
+import dev.banyan.overlay.base.platform.AtomicFile;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Opens {@code messages.db}, tries again while that fails, and replaces it when it is damaged. Blocks; one thread at a time, unless stated otherwise. */
+final class StoreFile {
+    private static final Logger LOG = LoggerFactory.getLogger(StoreFile.class);
+    private static final Duration RETRY = Duration.ofSeconds(5);
+
+    /** The pause after a slow attempt, such as a migration that did not fit, is this many times as long. */
+    private static final int RETRY_FACTOR = 3;
+
+    /** A disk that damages every file must not keep the other stores busy refilling it. */
+    static final Duration REPLACEMENT_PAUSE = Duration.ofMinutes(10);
+
+    /** The counter that is 1 until a salvage has ended, so that it continues after a restart. */
+    private static final String SALVAGING = "salvaging";
+
+    private record Open(Sqlite sql, MessageDatabase database) {}
+
+    private final StoreHost host;
+    private final Path file;
+
+    /** Only the latest is kept. */
+    private final Path damagedCopy;
+
+    private final BooleanSupplier isOnlyCopy;
+    private final StoreVolume volume;
+    private final StoreSpace space;
+    private final StoreClock clock;
+    private @Nullable Open open;
+    private boolean damaged;
+    private boolean salvaging;
+    private long retryNanos;
+    private long replacedNanos;
+    private volatile String unavailable = "it is not open";
+    private volatile long id;
+    private volatile boolean hasDamagedCopy;
+
+    /** @param isOnlyCopy whether some of the topics have no other store */
+    StoreFile(StoreHost host, Path file, StoreVolume volume, BooleanSupplier isOnlyCopy) {
+        this.host = host;
+        this.file = file;
+        this.damagedCopy = Path.of(file + ".damaged");
+        this.isOnlyCopy = isOnlyCopy;
+        this.volume = volume;
+        this.space = new StoreSpace(
+                host, file, volume, () -> !isOnlyCopy.getAsBoolean() && deleteDamagedCopy("to make room"));
+        this.clock = StoreClock.of(host);
+        this.retryNanos = host.nanos();
+        this.replacedNanos = host.nanos() - REPLACEMENT_PAUSE.toNanos();
+    }
+
+    /** The ID of the database that was last open; 0 if none was. Any thread. */
+    long id() {
+        return id;
+    }
+
+    /** Continues across a replacement of the database. Any thread. */
+    StoreClock clock() {
+        return clock;
+    }
+
+    /** Why the database cannot be used; empty if it can. Any thread. */
+    String unavailable() {
+        return unavailable;
+    }
+
+    /** The path of the file that was set aside; empty if there is none. Any thread. */
+    String damagedCopy() {
+        return hasDamagedCopy ? damagedCopy.toString() : "";
+    }
+
+    MessageDatabase database() throws SQLException {
+        return usable().database();
+    }
+
+    Sqlite connection() throws SQLException {
+        return usable().sql();
+    }
+
+    private Open usable() throws SQLException {
+        if (open == null || !unavailable.isEmpty()) {
+            throw new SQLException(unavailable);
+        }
+        return open;
+    }
+
+    /** See {@link StoreSpace#admit}. */
+    void admit(List<StoreUpdate> updates) throws SQLException {
+        space.admit(connection(), updates);
+    }
+
+    /** Takes note of a failed access, and returns the cause to report. */
+    String failed(Exception e) {
+        if (Sqlite.isDamage(e)) {
+            damaged = true;
+            unavailable = file + " is damaged, and will be replaced: " + e.getMessage();
+        }
+        return unavailable.isEmpty() ? String.valueOf(e.getMessage()) : unavailable;
+    }
+
+    /** Opens the database. A failure is left in {@link #unavailable}. */
+    void open() {
+        attempt(false);
+    }
+
+    /** Repeats a failed {@link #open} or replaces a damaged file, if that is due. Returns whether the database has become usable. */
+    boolean recover() {
+        expireDamagedCopy();
+        boolean due = damaged
+                ? host.hasElapsed(REPLACEMENT_PAUSE, replacedNanos)
+                : open == null && host.nanos() - retryNanos >= 0;
+        if (due) {
+            attempt(damaged);
+        }
+        return due && unavailable.isEmpty();
+    }
+
+    private void expireDamagedCopy() {
+        hasDamagedCopy = Files.exists(damagedCopy);
+        if (!hasDamagedCopy) {
+            return;
+        }
+        long movedMillis = damagedCopy.toFile().lastModified();
+        try {
+            if (host.millis() - movedMillis > host.settings().longestAge().toMillis()) {
+                deleteDamagedCopy("because its messages have expired");
+            } else if (connection().number("SELECT max(stamp) FROM purges")
+                            > TimeUnit.MILLISECONDS.toMicros(movedMillis)
+                    && new StoreCounters(connection()).get(SALVAGING) == 0) {
+                deleteDamagedCopy("because it may contain purged messages");
+            }
+        } catch (SQLException e) {
+            LOG.debug("cannot look for purges: {}", e.getMessage());
+        }
+    }
+
+    private void attempt(boolean replace) {
+        long beganNanos = host.nanos();
+        try {
+            if (replace) {
+                setAside();
+            }
+            Open opened = connect();
+            open = opened;
+            if (salvaging || (Files.exists(damagedCopy) && new StoreCounters(opened.sql()).get(SALVAGING) != 0)) {
+                salvage(opened);
+            }
+            id = opened.database().id();
+            unavailable = "";
+        } catch (IOException | SQLException | RuntimeException e) {
+            close();
+            unavailable = "cannot open " + file + ": " + e.getMessage();
+            failed(e);
+            retryNanos = host.nanos() + Math.max(RETRY.toNanos(), RETRY_FACTOR * (host.nanos() - beganNanos));
+        }
+    }
+
+    private Open connect() throws IOException, SQLException {
+        AtomicFile.at(Objects.requireNonNull(file.getParent()))
+                .withPermissions("rwx------")
+                .createDirectories();
+        Sqlite sql = connectWithEmptyLog();
+        try {
+            if (StoreSchema.isOutdated(sql)) {
+                space.prepareMigration(sql);
+            }
+            MessageDatabase database = new MessageDatabase(sql, host.settings(), clock);
+            if (database.id() == StoreBackup.NO_ID) {
+                // A backup lacks the later messages, so it must not pass for the store that subscribers have read.
+                if (isOnlyCopy.getAsBoolean()) {
+                    database.recordUnknownLoss(host.millis());
+                }
+                StoreSchema.assignId(sql);
+                database = new MessageDatabase(sql, host.settings(), clock);
+                LOG.info("the store of durable topics continues from the backup in {}", file);
+            }
+            return new Open(sql, database);
+        } catch (IOException | SQLException | RuntimeException e) {
+            if (Sqlite.isFull(e)) {
+                space.migrationDidNotFit();
+            }
+            sql.close();
+            throw e;
+        }
+    }
+
+    private Sqlite connectWithEmptyLog() throws IOException, SQLException {
+        StuckLog.finish(file, FileChannel::open);
+        Sqlite sql = new Sqlite(file);
+        long stuckFrames;
+        try {
+            sql.checkpoint();
+            return sql;
+        } catch (SQLException e) {
+            try (sql) {
+                if (!Sqlite.isFull(e)) {
+                    throw e;
+                }
+                stuckFrames = sql.committedFrames();
+            }
+        }
+        // Closing has completed the checkpoint if there is room again.
+        if (Files.exists(Sqlite.logOf(file))) {
+            StuckLog.detach(file, stuckFrames);
+            StuckLog.finish(file, FileChannel::open);
+        }
+        return new Sqlite(file);
+    }
+
+    private void setAside() throws IOException {
+        close();
+        replacedNanos = host.nanos();
+        Files.deleteIfExists(Sqlite.logOf(damagedCopy));
+        AtomicFile.at(damagedCopy).moveFrom(file);
+        damaged = false;
+        hasDamagedCopy = true;
+        salvaging = true;
+        if (Files.exists(Sqlite.logOf(file))) {
+            AtomicFile.at(Sqlite.logOf(damagedCopy)).moveFrom(Sqlite.logOf(file));
+        }
+        Files.setLastModifiedTime(damagedCopy, FileTime.fromMillis(host.millis()));
+        LOG.warn(
+                "moved the damaged store of durable topics to {}; {}; check this node's disk",
+                damagedCopy,
+                isOnlyCopy.getAsBoolean()
+                        ? "no other node has all of its topics, so messages may be lost"
+                        : "unreadable messages will be copied from the other stores");
+    }
+
+    /** Also when there are other stores: one that is offline, full or behind lacks messages and purges of this one. */
+    private void salvage(Open into) throws SQLException {
+        StoreCounters counters = new StoreCounters(into.sql());
+        counters.set(SALVAGING, 1);
+        boolean alone = isOnlyCopy.getAsBoolean();
+        if (alone) {
+            into.database().recordUnknownLoss(host.millis());
+        }
+        long messages = 0;
+        boolean fits = true;
+        try (StoreSalvage salvage = new StoreSalvage(damagedCopy)) {
+            into.database().purges().apply(salvage.purges());
+            List<StoreUpdate> first = alone || hasRoomForBoth() ? salvage.next() : List.of();
+            for (List<StoreUpdate> batch = first; !batch.isEmpty(); batch = salvage.next()) {
+                if (!admitsSalvaged(into, batch)) {
+                    fits = false;
+                    break;
+                }
+                into.database().restoreMarks(salvage.takeMarks());
+                into.database().write(batch, host.millis());
+                messages += batch.stream()
+                        .flatMap(update -> update.chunks().stream())
+                        .mapToLong(chunk -> chunk.last() - chunk.first() + 1)
+                        .sum();
+            }
+        } catch (SQLException e) {
+            LOG.warn("cannot salvage more from {}: {}", damagedCopy, e.getMessage());
+        }
+        counters.set(SALVAGING, fits ? 0 : 1);
+        salvaging = false;
+        LOG.warn("salvaged {} messages from {}", messages, damagedCopy);
+    }
+
+    private boolean admitsSalvaged(Open into, List<StoreUpdate> batch) {
+        try {
+            space.admit(into.sql(), batch);
+            return true;
+        } catch (SQLException full) {
+            LOG.warn(
+                    "no room for the remaining messages of {}; keep that file, free some space, and restart the node to salvage them",
+                    damagedCopy);
+            return false;
+        }
+    }
+
+    private boolean hasRoomForBoth() {
+        return volume.room(Objects.requireNonNull(file.getParent())).spareBytes()
+                > damagedCopy.toFile().length()
+                        + Sqlite.logOf(damagedCopy).toFile().length();
+    }
+
+    private boolean deleteDamagedCopy(String reason) {
+        try {
+            Files.deleteIfExists(Sqlite.logOf(damagedCopy));
+            if (Files.deleteIfExists(damagedCopy)) {
+                hasDamagedCopy = false;
+                LOG.info("deleted {} {}", damagedCopy, reason);
+                return true;
+            }
+        } catch (IOException e) {
+            LOG.debug("cannot delete {}: {}", damagedCopy, e.toString());
+        }
+        return false;
+    }
+
+    void close() {
+        Open closing = open;
+        open = null;
+        if (unavailable.isEmpty()) {
+            unavailable = "it is closed";
+        }
+        try {
+            if (closing != null) {
+                closing.database().close();
+            }
+        } catch (SQLException e) {
+            LOG.warn("cannot close the store of durable topics: {}", e.getMessage());
+        }
+    }
+}

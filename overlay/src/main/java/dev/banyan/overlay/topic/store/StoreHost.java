@@ -1,0 +1,90 @@
+package dev.banyan.overlay.topic.store;
+
+import dev.banyan.overlay.base.platform.AtomicFile;
+import dev.banyan.overlay.engine.live.LiveStreams;
+import dev.banyan.overlay.net.security.MessageSignatures;
+import dev.banyan.overlay.topic.signing.TopicPermissions;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
+
+/**
+ * What durable topics use of their node.
+ *
+ * @param directory for this group's files; empty without a state directory
+ * @param loop runs one task at a time, none of which blocks
+ * @param threads runs tasks that block
+ * @param millisClock milliseconds since 1970
+ */
+record StoreHost(
+        String node,
+        Optional<Path> directory,
+        DurableSettings settings,
+        LiveStreams streams,
+        Executor loop,
+        Executor threads,
+        LongSupplier nanoClock,
+        LongSupplier millisClock,
+        String group,
+        TopicPermissions permissions,
+        MessageSignatures signatures) {
+    /** A node without certificates. */
+    StoreHost(
+            String node,
+            Optional<Path> directory,
+            DurableSettings settings,
+            LiveStreams streams,
+            Executor loop,
+            Executor threads,
+            LongSupplier nanoClock,
+            LongSupplier millisClock) {
+        this(
+                node,
+                directory,
+                settings,
+                streams,
+                loop,
+                threads,
+                nanoClock,
+                millisClock,
+                "",
+                TopicPermissions.NONE,
+                MessageSignatures.none());
+    }
+
+    ListedStores listed() {
+        return new ListedStores(permissions.stores());
+    }
+
+    /** Whether this node lists the publishers or the stores of a topic, or of any topic of a pattern's key. */
+    boolean restricts(String key) {
+        return permissions.publishers().restricts(key) || permissions.stores().restricts(key);
+    }
+
+    long nanos() {
+        return nanoClock.getAsLong();
+    }
+
+    long millis() {
+        return millisClock.getAsLong();
+    }
+
+    boolean hasElapsed(Duration duration, long sinceNanos) {
+        return nanos() - sinceNanos >= duration.toNanos();
+    }
+
+    /** Returns a file of the group, in a directory that exists. Blocks. */
+    Path createPath(String name) throws IOException {
+        Path file = directory
+                .orElseThrow(() -> new IOException("banyan.state-directory is not set"))
+                .resolve(name);
+        AtomicFile.at(Objects.requireNonNull(file.getParent()))
+                .withPermissions("rwx------")
+                .createDirectories();
+        return file;
+    }
+}

@@ -1,0 +1,162 @@
+package dev.banyan.overlay.topic.store;
+
+import dev.banyan.tree.backoff.Backoff;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+
+/** Lists the stores for one subscription, in passes. Passes become rare, and then stop, while nothing suggests that live delivery has missed a stream. */
+final class StoreListing {
+    private static final Backoff BACKOFF = Backoff.of(Duration.ofMillis(250), Duration.ofSeconds(16));
+
+    interface Owner {
+        /** Takes one page. For {@code forgotten}, see {@link ReadPosition#advance}. */
+        void listed(List<StreamSummary> streams, boolean forgotten);
+
+        /** Ends a pass, which is complete if every store that is still awaited has responded. */
+        void passEnded(boolean complete);
+
+        /** A response has been handled. */
+        void advance();
+    }
+
+    private final StoreContext context;
+    private final ReadPosition position;
+    private final Owner owner;
+    private final boolean withContent;
+    private final Queue<KnownStore> remaining = new ArrayDeque<>();
+
+    /** By node, the store that has been listed to its end at least once. */
+    private final Map<String, Long> finished = new HashMap<>();
+
+    private Duration pause = Duration.ZERO;
+    private long endedNanos;
+    /** The lowest clock among the stores that this pass has listed to their end. */
+    private long passClock;
+
+    private long hurriedNanos;
+    private boolean due = true;
+    private boolean complete;
+    private boolean asking;
+
+    /** Whether the outstanding request precedes {@link #relist}. */
+    private boolean stale;
+
+    private boolean cancelled;
+
+    StoreListing(StoreContext context, ReadPosition position, boolean withContent, Owner owner) {
+        this.context = context;
+        this.position = position;
+        this.withContent = withContent;
+        this.owner = owner;
+        this.endedNanos = context.host.nanos();
+        this.hurriedNanos = endedNanos;
+    }
+
+    void hurry() {
+        pause = Duration.ZERO;
+        hurriedNanos = context.host.nanos();
+        due = true;
+    }
+
+    /** Requests one more pass, after the current pause. */
+    void later() {
+        if (!due) {
+            due = true;
+            endedNanos = context.host.nanos();
+        }
+    }
+
+    boolean isAsking() {
+        return asking;
+    }
+
+    boolean isInPass() {
+        return !remaining.isEmpty();
+    }
+
+    /** Counts every store as unlisted until it has answered a later request. */
+    void relist() {
+        finished.clear();
+        stale = true;
+    }
+
+    void cancel() {
+        cancelled = true;
+    }
+
+    /** The stores that have yet to be listed to their end. */
+    List<KnownStore> unlisted() {
+        return context.catalog.of(position.key).stream()
+                .filter(store -> finished.getOrDefault(store.node(), 0L) != store.id())
+                .toList();
+    }
+
+    /** Requests the next page, if one is due. */
+    void next() {
+        if (asking || cancelled || (remaining.isEmpty() && !(due && context.host.hasElapsed(pause, endedNanos)))) {
+            return;
+        }
+        if (remaining.isEmpty()) {
+            List<KnownStore> stores = context.catalog.of(position.key);
+            stores.stream().filter(KnownStore::online).forEach(remaining::add);
+            complete = stores.stream().allMatch(store -> store.online() || !context.isAwaited(store));
+            passClock = Long.MAX_VALUE;
+            // Stores can still obtain earlier messages for as long as nodes retain them.
+            due = !context.host.hasElapsed(context.host.settings().outageMax().multipliedBy(2), hurriedNanos)
+                    || pause.toNanos() < BACKOFF.maxNanos();
+            pause = Duration.ofNanos(BACKOFF.nextNanos(pause.toNanos()));
+        }
+        KnownStore store = remaining.peek();
+        if (store == null) {
+            endPass();
+        } else {
+            asking = true;
+            stale = false;
+            position.startListing(store);
+            // With the log, messages are read in their order instead.
+            boolean inline =
+                    withContent && context.responsiveStores(position.key).isEmpty();
+            context.client.ask(store, position.nextPage(store.id(), inline), response -> received(store, response));
+        }
+    }
+
+    private void received(KnownStore store, StoreMessage response) {
+        asking = false;
+        if (cancelled) {
+            return;
+        }
+        if (response instanceof StoreMessage.Page page) {
+            due |= page.unwritten();
+            owner.listed(page.streams(), position.advance(store.id(), page));
+            if (!page.more() && !stale) {
+                finished.put(store.node(), store.id());
+                passClock = Math.min(passClock, page.clock());
+                remaining.remove();
+            }
+        } else {
+            complete &= !context.isAwaited(store);
+            due = true;
+            if (context.isResponsive(store)) {
+                pause = Duration.ofNanos(BACKOFF.firstNanos());
+            }
+            remaining.remove();
+        }
+        if (remaining.isEmpty()) {
+            endPass();
+        }
+        owner.advance();
+    }
+
+    private void endPass() {
+        endedNanos = context.host.nanos();
+        due |= !complete;
+        if (complete && passClock != Long.MAX_VALUE) {
+            position.listedStamp = passClock;
+        }
+        owner.passEnded(complete);
+    }
+}

@@ -1,0 +1,126 @@
+package dev.banyan.overlay.topic.store;
+
+import dev.banyan.overlay.engine.live.core.TopicFilter;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The order of the stored messages. A <i>mark</i> states that the messages of a stream up to a number existed at a time of the {@link StoreClock}, its
+ * <i>stamp</i>. The stamp of a message is the lowest one among the marks that cover it, so marks can be copied between stores in any order. Blocks; one thread at
+ * a time.
+ */
+final class StoreLog {
+
+    /** A mark of the stream with that row ID. */
+    record Row(long stream, long last, long stamp) {}
+
+    /** A pattern whose literal prefix begins more topics than this is served by a scan of all topics. */
+    private static final int TOPICS_MAX = 512;
+
+    private static final String MARKS = "SELECT stream, last, stamp FROM marks ";
+    private static final String IDS = "(SELECT value FROM json_each(?))";
+
+    private final Sqlite sql;
+
+    StoreLog(Sqlite sql) {
+        this.sql = sql;
+    }
+
+    /** Adds a mark, unless an earlier one covers it, and deletes those that it makes redundant. In the caller's transaction. */
+    void add(long stream, String topic, long last, long stamp) throws SQLException {
+        long known = stampOf(stream, last);
+        if (known != 0 && known <= stamp) {
+            return;
+        }
+        if (known != 0) {
+            sql.update(
+                    "DELETE FROM marks WHERE stream = ? AND last > ? AND last <= ?",
+                    stream,
+                    lastAt(stream, stamp - 1, last),
+                    last);
+        }
+        sql.update(
+                "INSERT INTO marks VALUES (?, ?, ?, (SELECT id FROM topics WHERE name = ?))",
+                stream,
+                last,
+                stamp,
+                topic);
+    }
+
+    /** Returns the stamp of a message; 0 if the store has not heard of it. */
+    long stampOf(long stream, long number) throws SQLException {
+        return sql.number(
+                "SELECT stamp FROM marks WHERE stream = ? AND last >= ? ORDER BY last LIMIT 1", stream, number);
+    }
+
+    /** Returns the number of the last message with at most this stamp; 0 if there is none. */
+    long lastAt(long stream, long stamp) throws SQLException {
+        return lastAt(stream, stamp, Long.MAX_VALUE);
+    }
+
+    private long lastAt(long stream, long stamp, long upTo) throws SQLException {
+        return sql.number(
+                "SELECT last FROM marks WHERE stream = ? AND last <= ? AND +stamp <= ? ORDER BY last DESC LIMIT 1",
+                stream,
+                upTo,
+                stamp);
+    }
+
+    /** Returns the first marks after a stamp. If the keys match many topics, the marks of other topics are among them. */
+    List<Row> after(List<String> keys, long stamp, int limit) throws SQLException {
+        Sqlite.RowReader<Row> reader = row -> new Row(row.getLong(1), row.getLong(2), row.getLong(3));
+        Optional<String> topics = topicIds(keys);
+        return topics.isEmpty()
+                ? sql.query(MARKS + "WHERE stamp > ? ORDER BY stamp LIMIT ?", reader, stamp, limit)
+                : sql.query(
+                        MARKS + "INDEXED BY topic_log WHERE topic IN " + IDS + " AND stamp > ? ORDER BY stamp LIMIT ?",
+                        reader,
+                        topics.get(),
+                        stamp,
+                        limit);
+    }
+
+    /** Like {@link #after}, for the rows of the streams that have changed after a revision. */
+    <T> List<T> changed(List<String> keys, long revision, int limit, Sqlite.RowReader<T> reader) throws SQLException {
+        Optional<String> topics = topicIds(keys);
+        return topics.isEmpty()
+                ? sql.query(
+                        "SELECT * FROM streams WHERE revision > ? ORDER BY revision LIMIT ?", reader, revision, limit)
+                : sql.query(
+                        "SELECT * FROM streams INDEXED BY topic_changes WHERE topic IN (SELECT name FROM topics WHERE id IN "
+                                + IDS + ") AND revision > ? ORDER BY revision LIMIT ?",
+                        reader,
+                        topics.get(),
+                        revision,
+                        limit);
+    }
+
+    /** Returns the IDs of the topics that match, as a JSON array; empty if there may be too many. */
+    private Optional<String> topicIds(List<String> keys) throws SQLException {
+        List<Long> ids = new ArrayList<>();
+        for (String key : keys) {
+            TopicFilter pattern = TopicFilter.ofKey(key);
+            if (pattern == null) {
+                ids.add(sql.number("SELECT id FROM topics WHERE name = ?", key));
+                continue;
+            }
+            String prefix = pattern.text().split("[*>]", -1)[0];
+            // No byte of UTF-8 is as high as 0xff.
+            List<Map.Entry<Long, String>> candidates = sql.query(
+                    "SELECT id, name FROM topics WHERE name >= ?1 AND name < ?1 || CAST(x'ff' AS TEXT) LIMIT ?2",
+                    row -> Map.entry(row.getLong(1), row.getString(2)),
+                    prefix,
+                    TOPICS_MAX + 1);
+            if (candidates.size() > TOPICS_MAX) {
+                return Optional.empty();
+            }
+            candidates.stream()
+                    .filter(topic -> pattern.matches(topic.getValue()))
+                    .forEach(topic -> ids.add(topic.getKey()));
+        }
+        return Optional.of(ids.toString());
+    }
+}

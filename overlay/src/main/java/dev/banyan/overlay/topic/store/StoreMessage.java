@@ -1,0 +1,429 @@
+package dev.banyan.overlay.topic.store;
+
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import dev.banyan.overlay.PublisherId;
+import dev.banyan.overlay.engine.live.core.StreamId;
+import dev.banyan.overlay.engine.live.core.TopicFilter;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The requests to a store, all idempotent, and its responses. The names of types and components are the wire format. */
+@JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
+@JsonSubTypes({
+    @JsonSubTypes.Type(value = StoreMessage.ListStreams.class, name = "list"),
+    @JsonSubTypes.Type(value = StoreMessage.Page.class, name = "page"),
+    @JsonSubTypes.Type(value = StoreMessage.Read.class, name = "read"),
+    @JsonSubTypes.Type(value = StoreMessage.Content.class, name = "content"),
+    @JsonSubTypes.Type(value = StoreMessage.Confirm.class, name = "confirm"),
+    @JsonSubTypes.Type(value = StoreMessage.Confirmed.class, name = "confirmed"),
+    @JsonSubTypes.Type(value = StoreMessage.RaiseClock.class, name = "raise-clock"),
+    @JsonSubTypes.Type(value = StoreMessage.Clock.class, name = "clock"),
+    @JsonSubTypes.Type(value = StoreMessage.ReadLog.class, name = "read-log"),
+    @JsonSubTypes.Type(value = StoreMessage.LogPage.class, name = "log-page"),
+    @JsonSubTypes.Type(value = StoreMessage.ReadMany.class, name = "read-many"),
+    @JsonSubTypes.Type(value = StoreMessage.Contents.class, name = "contents"),
+    @JsonSubTypes.Type(value = StoreMessage.FindStamps.class, name = "find-stamps"),
+    @JsonSubTypes.Type(value = StoreMessage.FindNumbers.class, name = "find-numbers"),
+    @JsonSubTypes.Type(value = StoreMessage.Found.class, name = "found"),
+    @JsonSubTypes.Type(value = StoreMessage.ListPurges.class, name = "list-purges"),
+    @JsonSubTypes.Type(value = StoreMessage.Purges.class, name = "purges"),
+    @JsonSubTypes.Type(value = StoreMessage.ApplyPurges.class, name = "apply-purges"),
+    @JsonSubTypes.Type(value = StoreMessage.Purged.class, name = "purged"),
+    @JsonSubTypes.Type(value = StoreMessage.ClaimKey.class, name = "claim-key"),
+    @JsonSubTypes.Type(value = StoreMessage.KeyState.class, name = "key-state"),
+    @JsonSubTypes.Type(value = StoreMessage.Challenge.class, name = "challenge"),
+    @JsonSubTypes.Type(value = StoreMessage.SignedResponse.class, name = "signed"),
+    @JsonSubTypes.Type(value = StoreMessage.Failed.class, name = "failed")
+})
+sealed interface StoreMessage {
+    /** The start time that excludes no message. */
+    long ANY_TIME = Long.MIN_VALUE;
+
+    /** The most items in one request. */
+    int BATCH_MAX = 512;
+
+    /** Whether this is a request whose response can contain messages. */
+    default boolean readsMessages() {
+        return this instanceof ListStreams || this instanceof Read || this instanceof ReadMany;
+    }
+
+    /** Whether a request from a peer has all its fields, and is within their limits. */
+    default boolean isValid() {
+        return true;
+    }
+
+    /** Whether a text from a peer is a topic name, or the key of a pattern. */
+    static boolean isKey(@Nullable String key) {
+        try {
+            if (key != null && TopicFilter.ofKey(key) == null) {
+                StreamId.checkedTopic(key);
+            }
+            return key != null;
+        } catch (IllegalArgumentException e) {
+            return false;
+        }
+    }
+
+    /** Whether a list from a peer exists, and has only items that pass a test. */
+    static <T> boolean hasOnly(@Nullable List<T> items, Predicate<T> test) {
+        return items != null && items.stream().allMatch(item -> item != null && test.test(item));
+    }
+
+    /** Whether this response has only well-formed chunks, and only of what was requested. */
+    default boolean answers(StoreMessage request) {
+        return false;
+    }
+
+    /**
+     * Lists the streams that have changed after a revision. Within a page, they are in the order of their last messages.
+     *
+     * @param keys topic names, or keys of patterns
+     * @param sinceMicros omits streams whose messages are all older, except those of the publishers in {@code always}
+     */
+    record ListStreams(
+            List<String> keys, long afterRevision, long sinceMicros, Set<PublisherId> always, boolean withContent)
+            implements StoreMessage {
+        @Override
+        public boolean isValid() {
+            return hasOnly(keys, StoreMessage::isKey) && keys.size() <= DurableSettings.PATTERNS_MAX && always != null;
+        }
+
+        boolean covers(String topic) {
+            return keys.stream().anyMatch(key -> {
+                TopicFilter pattern = TopicFilter.ofKey(key);
+                return pattern == null ? key.equals(topic) : pattern.matches(topic);
+            });
+        }
+
+        /** Selects the streams to list. The end of a stream may be newer than its time says, if the store has missed it. */
+        Predicate<StreamSummary> filter() {
+            List<TopicFilter> patterns = keys.stream()
+                    .flatMap(key -> Stream.ofNullable(TopicFilter.ofKey(key)))
+                    .toList();
+            return summary -> (keys.contains(summary.stream().topic())
+                            || patterns.stream()
+                                    .anyMatch(pattern ->
+                                            pattern.matches(summary.stream().topic())))
+                    && (summary.micros() >= sinceMicros
+                            || summary.last() > summary.synced().highest()
+                            || always.contains(summary.stream().publisher()));
+        }
+    }
+
+    /**
+     * Answers {@link ListStreams}.
+     *
+     * @param revision where the next page starts
+     * @param forgottenRevision the highest revision among the expired streams that the store can no longer list
+     * @param forgottenMicros their latest publication time
+     * @param clock the store's own later marks and revisions exceed it; 0 from a store that keeps no order
+     * @param unwritten whether the store holds messages that it has failed to write so far
+     */
+    record Page(
+            List<StreamSummary> streams,
+            long revision,
+            boolean more,
+            long forgottenRevision,
+            long forgottenMicros,
+            StoreEpoch epoch,
+            long clock,
+            boolean unwritten)
+            implements StoreMessage {
+        Page with(List<StreamSummary> some) {
+            return new Page(some, revision, more, forgottenRevision, forgottenMicros, epoch, clock, unwritten);
+        }
+
+        Page withUnwritten(boolean some) {
+            return new Page(streams, revision, more, forgottenRevision, forgottenMicros, epoch, clock, some);
+        }
+
+        @Override
+        public boolean answers(StoreMessage request) {
+            return request instanceof ListStreams list
+                    && epoch != null
+                    && hasOnly(
+                            streams,
+                            summary -> summary.isValid()
+                                    && list.covers(summary.stream().topic()));
+        }
+    }
+
+    /** Reads the first stored messages within a range. */
+    record Read(StreamKey stream, long from, long to, long sinceMicros) implements StoreMessage {
+        @Override
+        public boolean isValid() {
+            return stream != null && stream.isValid();
+        }
+    }
+
+    /**
+     * Answers {@link Read}.
+     *
+     * @param chunks without a hole between them
+     * @param last the highest number that the store knows to exist
+     * @param tooEarly the messages up to this number precede the start time
+     * @param removed null for nothing
+     */
+    record Content(
+            List<Chunk> chunks,
+            long last,
+            long tooEarly,
+            @Nullable Removed removed) implements StoreMessage {
+        @Override
+        public boolean answers(StoreMessage request) {
+            return request instanceof Read read
+                    && hasOnly(chunks, chunk -> chunk.isWellFormed() && chunk.last() >= read.from());
+        }
+    }
+
+    /** Asks for a response when a range is synced, or its write has failed, or a few seconds have passed. */
+    record Confirm(StreamKey stream, long from, long to) implements StoreMessage {
+        @Override
+        public boolean isValid() {
+            return stream != null && stream.isValid();
+        }
+    }
+
+    /**
+     * Answers {@link Confirm}.
+     *
+     * @param failedUpTo the highest number that could not be written; 0 for none
+     * @param clock exceeds the stamps of the synced messages; 0 from a store that keeps no order
+     */
+    record Confirmed(NumberRanges synced, long failedUpTo, String cause, long clock) implements StoreMessage {
+        @Override
+        public boolean answers(StoreMessage request) {
+            return request instanceof Confirm && synced != null && synced.isValid() && cause != null;
+        }
+    }
+
+    /** Makes the store's later stamps exceed a time, and asks for its clock. It does not wait for the disk. */
+    record RaiseClock(long micros) implements StoreMessage {}
+
+    /** Answers {@link RaiseClock}. */
+    record Clock(long micros) implements StoreMessage {
+        @Override
+        public boolean answers(StoreMessage request) {
+            return request instanceof RaiseClock;
+        }
+    }
+
+    /**
+     * Reads the {@link StoreLog} of the streams that a listing would include.
+     *
+     * @param clock as in {@link RaiseClock}
+     */
+    record ReadLog(ListStreams streams, long afterStamp, long clock) implements StoreMessage {
+        @Override
+        public boolean isValid() {
+            return streams != null && streams.isValid();
+        }
+    }
+
+    /** A mark of the {@link StoreLog}. Its stream is an index into {@link LogPage#streams}. */
+    record Mark(int stream, long last, long stamp) {}
+
+    /**
+     * Answers {@link ReadLog}.
+     *
+     * @param marks in the order of their stamps
+     * @param upTo where the next page starts; the store's clock if there are no more
+     */
+    record LogPage(List<StreamSummary> streams, List<Mark> marks, long upTo, boolean more) implements StoreMessage {
+        @Override
+        public boolean answers(StoreMessage request) {
+            return request instanceof ReadLog read
+                    && (!more || upTo > read.afterStamp())
+                    && hasOnly(
+                            streams,
+                            summary -> summary.isValid()
+                                    && read.streams().covers(summary.stream().topic()))
+                    && hasOnly(
+                            marks,
+                            mark -> mark.stream() >= 0
+                                    && mark.stream() < streams.size()
+                                    && mark.stamp() > 0
+                                    && mark.last() > 0
+                                    && mark.last() <= streams.get(mark.stream()).last());
+        }
+    }
+
+    /** Performs as many of the reads as fit one response. */
+    record ReadMany(List<Read> reads) implements StoreMessage {
+        @Override
+        public boolean isValid() {
+            return hasOnly(reads, Read::isValid);
+        }
+    }
+
+    /** Answers the first reads of a {@link ReadMany}. */
+    record Contents(List<Content> contents) implements StoreMessage {
+        @Override
+        public boolean answers(StoreMessage request) {
+            return request instanceof ReadMany many
+                    && hasOnly(contents, content -> true)
+                    && contents.size() <= many.reads().size()
+                    && IntStream.range(0, contents.size())
+                            .allMatch(i -> contents.get(i).answers(many.reads().get(i)));
+        }
+    }
+
+    /** Asks for the stamp of the first message that each read wants. */
+    record FindStamps(List<Read> reads) implements StoreMessage {
+        @Override
+        public boolean isValid() {
+            return hasOnly(reads, Read::isValid);
+        }
+    }
+
+    /** Asks for the number of each stream's last message with at most this stamp. */
+    record FindNumbers(List<StreamKey> streams, long stamp) implements StoreMessage {
+        @Override
+        public boolean isValid() {
+            return hasOnly(streams, StreamKey::isValid);
+        }
+    }
+
+    /** Answers {@link FindStamps} and {@link FindNumbers}, with 0 where there is no such message. */
+    record Found(List<Long> values) implements StoreMessage {
+        @Override
+        public boolean answers(StoreMessage request) {
+            int asked = request instanceof FindStamps stamps
+                    ? stamps.reads().size()
+                    : request instanceof FindNumbers numbers ? numbers.streams().size() : -1;
+            return hasOnly(values, value -> true) && values.size() == asked;
+        }
+    }
+
+    /**
+     * Lists the purges in the order in which the store learned them, or in reverse.
+     *
+     * @param clock as in {@link RaiseClock}
+     */
+    record ListPurges(long afterSequence, boolean newestFirst, long clock) implements StoreMessage {}
+
+    /**
+     * Answers {@link ListPurges}.
+     *
+     * @param sequence where the next page starts
+     */
+    record Purges(List<Purge> purges, long sequence, boolean more, long clock) implements StoreMessage {
+        @Override
+        public boolean answers(StoreMessage request) {
+            return request instanceof ListPurges && hasOnly(purges, Purge::isValid);
+        }
+    }
+
+    /** Applies the purges that the store lacks, and asks how far it is. */
+    record ApplyPurges(List<Purge> purges) implements StoreMessage {
+        @Override
+        public boolean isValid() {
+            return hasOnly(purges, Purge::isValid) && purges.size() <= BATCH_MAX;
+        }
+    }
+
+    /**
+     * Answers {@link ApplyPurges}.
+     *
+     * @param completeUpTo those of the purges with at most this stamp have left no message in the store's files
+     * @param unmatched the keys of the purges that match no topic of which the store has heard
+     * @param refused by key, why the store has not applied a purge
+     */
+    record Purged(long completeUpTo, List<String> unmatched, Map<String, String> refused) implements StoreMessage {
+        @Override
+        public boolean answers(StoreMessage request) {
+            return request instanceof ApplyPurges && unmatched != null && refused != null;
+        }
+    }
+
+    /**
+     * Asks for the right to publish the messages of an idempotency key; see {@link KeyClaims}.
+     *
+     * @param count the number of messages in the request
+     * @param isRenewal whether the node is already publishing
+     */
+    record ClaimKey(String topic, String key, int count, String node, boolean isRenewal) implements StoreMessage {
+        ClaimKey renewal() {
+            return new ClaimKey(topic, key, count, node, true);
+        }
+
+        @Override
+        public boolean isValid() {
+            return isKey(topic)
+                    && key != null
+                    && key.length() <= MessageKeys.KEY_LENGTH_MAX
+                    && count > 0
+                    && isKey(node);
+        }
+    }
+
+    /**
+     * Answers {@link ClaimKey}.
+     *
+     * @param detail the holder of the claim, or the cause of a failure
+     * @param publication null unless the verdict is {@code PUBLISHED}
+     */
+    record KeyState(Verdict verdict, String detail, MessageKeys.@Nullable Publication publication)
+            implements StoreMessage {
+        enum Verdict {
+            GRANTED,
+            /** Granted, after the claim of another node has lapsed. */
+            TAKEN_OVER,
+            /** Another node has the claim. */
+            HELD,
+            PUBLISHED,
+            /** The store may not yet know of an earlier claim or message. */
+            STARTING,
+            /** The store cannot write. */
+            FAILING
+        }
+
+        static KeyState of(Verdict verdict, String detail) {
+            return new KeyState(verdict, detail, null);
+        }
+
+        static KeyState of(MessageKeys.Publication publication) {
+            return new KeyState(Verdict.PUBLISHED, "", publication);
+        }
+
+        @Override
+        public boolean answers(StoreMessage request) {
+            return request instanceof ClaimKey
+                    && verdict != null
+                    && detail != null
+                    && (verdict != Verdict.PUBLISHED || (publication != null && publication.isValid()));
+        }
+    }
+
+    /** An encoded request whose response must be a {@link SignedResponse}. */
+    @SuppressWarnings("ArrayRecordComponent") // Never compared.
+    record Challenge(byte[] nonce, byte[] request) implements StoreMessage {
+        @Override
+        public boolean isValid() {
+            return nonce != null && request != null;
+        }
+    }
+
+    /** Answers {@link Challenge} with an encoded response; see {@link ResponseSignatures}. */
+    @SuppressWarnings("ArrayRecordComponent") // Never compared.
+    record SignedResponse(byte[] response, String store, long clock, byte[] proof) implements StoreMessage {
+        @Override
+        public boolean isValid() {
+            return response != null && store != null && proof != null;
+        }
+    }
+
+    /** Answers any request, and stands in for a response that did not arrive. */
+    record Failed(String cause) implements StoreMessage {
+        @Override
+        public boolean answers(StoreMessage request) {
+            return cause != null;
+        }
+    }
+}

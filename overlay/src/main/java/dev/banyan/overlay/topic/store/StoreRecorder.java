@@ -1,0 +1,112 @@
+package dev.banyan.overlay.topic.store;
+
+import dev.banyan.overlay.engine.live.core.EndCause;
+import dev.banyan.overlay.engine.live.core.GapReason;
+import dev.banyan.overlay.engine.live.core.SlowPolicy;
+import dev.banyan.overlay.engine.live.core.StartAt;
+import dev.banyan.overlay.engine.live.core.TopicFilter;
+import java.time.Duration;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Writes the live messages of one pattern to the store. Publishers wait for a slow disk, but not for one that fails. */
+final class StoreRecorder implements ChunkFeed.Receiver {
+    private static final Logger LOG = LoggerFactory.getLogger(StoreRecorder.class);
+    private static final int WINDOW_BYTES = 4 << 20;
+
+    private final StoreHost host;
+    private final TopicStore store;
+    private final BiConsumer<StreamKey, Runnable> admission;
+    private final TopicFilter pattern;
+    private @Nullable ChunkFeed feed;
+    private long unsyncedBytes;
+    private String lastFailure = "";
+    private boolean left;
+
+    /** @param admission runs each write, in order; see {@link ClockHandshake#submit} */
+    StoreRecorder(StoreHost host, TopicStore store, BiConsumer<StreamKey, Runnable> admission, TopicFilter pattern) {
+        this.admission = admission;
+        this.host = host;
+        this.store = store;
+        this.pattern = pattern;
+    }
+
+    /** Subscribes, also after a failure, but not after the node has left its group. */
+    void tick() {
+        if (feed == null && !left) {
+            feed = new ChunkFeed(
+                    host,
+                    listener -> host.streams().subscribe(pattern.key(), new StartAt(1), SlowPolicy.BLOCK, listener),
+                    WINDOW_BYTES,
+                    this);
+        }
+    }
+
+    @Override
+    public long heldBytes() {
+        return unsyncedBytes;
+    }
+
+    @Override
+    public void received(StreamKey stream, Chunk chunk) {
+        unsyncedBytes += chunk.bytes().length;
+        write(StoreUpdate.received(stream, chunk), synced -> {
+            unsyncedBytes -= chunk.bytes().length;
+            if (feed != null) {
+                feed.grant();
+            }
+        });
+    }
+
+    @Override
+    public void jumped(StreamKey stream, long number, GapReason reason) {
+        reached(stream, number, false);
+    }
+
+    @Override
+    public void ended(StreamKey stream, long last, EndCause cause) {
+        reached(stream, last, cause == EndCause.CLOSED);
+    }
+
+    private void reached(StreamKey stream, long last, boolean closed) {
+        if (last > 0) {
+            write(StoreUpdate.reached(stream, last, closed), synced -> {});
+        }
+    }
+
+    private void write(StoreUpdate update, Consumer<Boolean> done) {
+        admission.accept(update.stream(), () -> store.write(List.of(update), done));
+    }
+
+    @Override
+    public void interrupted() {
+        store.interrupted();
+    }
+
+    /** The store may have forgotten a stream whose messages have expired. */
+    @Override
+    public OptionalLong oldestMicros(String topic) {
+        Duration age = host.settings().rule(host.settings().ruleOf(topic)).maxAge();
+        return OptionalLong.of(TimeUnit.MILLISECONDS.toMicros(
+                host.millis() - age.plus(host.permissions().clockSkew()).toMillis()));
+    }
+
+    @Override
+    public void closed(String reason, boolean failure) {
+        if (failure) {
+            store.interrupted();
+        }
+        feed = null;
+        left = !failure;
+        if (failure && !reason.equals(lastFailure)) {
+            lastFailure = reason;
+            LOG.warn("the store has lost its subscription to {}: {}; subscribing again", pattern.text(), reason);
+        }
+    }
+}

@@ -1,0 +1,190 @@
+package dev.banyan.overlay.topic.store;
+
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Copies from one other store the marks, and then the messages, that this one lacks. The revision advances only when a whole page is synced, so a failure repeats the page. */
+final class StoreRepair {
+    private static final Duration INTERVAL = Duration.ofSeconds(1);
+
+    private record Hole(StreamSummary source, long from, long to) {}
+
+    private final StoreHost host;
+    private final TopicStore store;
+    private final StoreClient client;
+    private final KnownStore peer;
+
+    /** The peer as the database records its progress, which starts again if the topics for which it is listed change. */
+    private final KnownStore recorded;
+
+    private @Nullable Runnable next = this::resume;
+    private long pausedNanos;
+    private long marksCopiedUpTo;
+    private long storeId;
+    /** The revision after which the current page begins. */
+    private long listedAfter;
+
+    StoreRepair(StoreHost host, TopicStore store, StoreClient client, KnownStore peer) {
+        this.host = host;
+        this.store = store;
+        this.client = client;
+        this.peer = peer;
+        this.recorded = peer.withId(peer.id() + host.listed().digestFor(peer.node()));
+        this.pausedNanos = host.nanos() - INTERVAL.toNanos();
+    }
+
+    void tick() {
+        Runnable step = next;
+        if (step != null && host.hasElapsed(INTERVAL, pausedNanos)) {
+            next = null;
+            step.run();
+        }
+    }
+
+    private void pause(Runnable step) {
+        next = step;
+        pausedNanos = host.nanos();
+    }
+
+    /** What one round has learned about the database does not hold for its replacement. */
+    private <T> void access(TopicStore.Access<T> access, Consumer<T> result, Consumer<String> failed) {
+        long id = storeId;
+        store.<Runnable>access(
+                database -> {
+                    if (database.id() != id) {
+                        return () -> pause(this::resume);
+                    }
+                    T value = access.apply(database);
+                    return () -> result.accept(value);
+                },
+                Runnable::run,
+                failed);
+    }
+
+    private void resume() {
+        storeId = store.id();
+        access(database -> database.marksCopiedFrom(recorded), this::readLog, cause -> pause(this::resume));
+    }
+
+    /** The request and the response also keep the two clocks in step. */
+    private void readLog(long stamp) {
+        long clock = store.clock().next();
+        client.ask(peer, new StoreMessage.ReadLog(listing(0), stamp, clock), response -> {
+            if (!(response instanceof StoreMessage.LogPage page)) {
+                pause(this::resume);
+            } else if (page.marks().isEmpty() && !page.more()) {
+                store.clock().observe(page.upTo());
+                logCopied(Math.min(clock, page.upTo()));
+            } else {
+                access(
+                        database -> {
+                            database.copyMarks(recorded, page);
+                            return page.more()
+                                    ? (Runnable) () -> readLog(page.upTo())
+                                    : () -> logCopied(Math.min(clock, page.upTo()));
+                        },
+                        Runnable::run,
+                        cause -> pause(this::resume));
+            }
+        });
+    }
+
+    private void logCopied(long clock) {
+        marksCopiedUpTo = clock;
+        resumeListing();
+    }
+
+    /** Returns a stamp up to which this store has all marks that the peer has made. */
+    long marksCopiedUpTo() {
+        return marksCopiedUpTo;
+    }
+
+    private void resumeListing() {
+        access(database -> database.copiedFrom(recorded), this::list, cause -> pause(this::resume));
+    }
+
+    private StoreMessage.ListStreams listing(long revision) {
+        return new StoreMessage.ListStreams(host.settings().keys(), revision, StoreMessage.ANY_TIME, Set.of(), true);
+    }
+
+    private void list(long revision) {
+        listedAfter = revision;
+        client.ask(peer, listing(revision), response -> {
+            if (!(response instanceof StoreMessage.Page page) || page.revision() == revision) {
+                pause(this::resume);
+            } else if (page.more()) {
+                copy(page);
+            } else {
+                // The newest messages are probably on their way here.
+                pause(() -> copy(page));
+            }
+        });
+    }
+
+    private void copy(StoreMessage.Page page) {
+        write(
+                page.streams().stream()
+                        .map(source -> StoreUpdate.copied(source, source.content()))
+                        .toList(),
+                () -> access(
+                        database -> holes(database, page),
+                        holes -> fill(holes, page.revision()),
+                        cause -> pause(this::resume)));
+    }
+
+    private void write(List<StoreUpdate> updates, Runnable then) {
+        store.write(updates, synced -> {
+            if (synced) {
+                then.run();
+            } else {
+                pause(this::resume);
+            }
+        });
+    }
+
+    private static Deque<Hole> holes(MessageDatabase database, StoreMessage.Page page) throws SQLException {
+        Deque<Hole> holes = new ArrayDeque<>();
+        for (StreamSummary source : page.streams()) {
+            NumberRanges own = database.synced(source.stream());
+            for (NumberRanges.Range range : source.synced().ranges()) {
+                own.missing(range.from(), range.to())
+                        .forEach(missing -> holes.add(new Hole(source, missing.from(), missing.to())));
+            }
+        }
+        return holes;
+    }
+
+    private void fill(Deque<Hole> holes, long revision) {
+        Hole hole = holes.poll();
+        if (hole == null) {
+            access(
+                    database -> database.copied(recorded, listedAfter, revision),
+                    copied -> resume(),
+                    cause -> pause(this::resume));
+            return;
+        }
+        client.ask(
+                peer,
+                new StoreMessage.Read(hole.source().stream(), hole.from(), hole.to(), StoreMessage.ANY_TIME),
+                response -> {
+                    if (!(response instanceof StoreMessage.Content content)) {
+                        pause(this::resume);
+                        return;
+                    }
+                    List<Chunk> chunks = content.chunks();
+                    long reached = chunks.isEmpty()
+                            ? (content.last() >= hole.from() ? content.last() : hole.to())
+                            : chunks.get(chunks.size() - 1).last();
+                    if (reached < hole.to()) {
+                        holes.addFirst(new Hole(hole.source(), reached + 1, hole.to()));
+                    }
+                    write(List.of(StoreUpdate.copied(hole.source(), chunks)), () -> fill(holes, revision));
+                });
+    }
+}

@@ -1,0 +1,166 @@
+package dev.banyan.overlay.topic.store;
+
+import dev.banyan.overlay.PublisherId;
+import java.nio.file.Path;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the chunks of a damaged database that can be reached and pass their checksum, in the order of their arrival. Blocks; one thread at a time. */
+final class StoreSalvage implements AutoCloseable {
+    private static final int BATCH_BYTES = 1 << 20;
+
+    /** More than the rows of one page. Beyond so many unreadable rows, the search takes steps that double. */
+    private static final int SINGLE_STEPS_MAX = 4096;
+
+    private static final int STREAMS_MAX = 200_000;
+
+    private final Sqlite sql;
+    private @Nullable Map<Long, StreamKey> indexed;
+    private long after;
+    private boolean ended;
+
+    /** The streams whose last chunk has not been read. Their ends come last, because an earlier one would give all of a stream's messages one stamp. */
+    private final Map<StreamKey, StoreUpdate> unfinished = new HashMap<>();
+
+    private final List<UnwrittenUpdates.Arrival> marks = new ArrayList<>();
+
+    StoreSalvage(Path file) throws SQLException {
+        this.sql = Sqlite.damaged(file);
+    }
+
+    /** Returns the next chunks; none at the end. */
+    List<StoreUpdate> next() {
+        List<StoreUpdate> batch = new ArrayList<>();
+        long bytes = 0;
+        long step = 1;
+        for (int failures = 0; !ended && bytes < BATCH_BYTES; ) {
+            try {
+                List<StoredChunk> found =
+                        sql.query("SELECT * FROM chunks WHERE id > ? ORDER BY id LIMIT 1", StoredChunk::read, after);
+                ended = found.isEmpty();
+                for (StoredChunk stored : found) {
+                    after = Math.max(after + 1, stored.id());
+                    long purged = purgedOf(stored.stream());
+                    if (stored.intact() && stored.chunk().last() > purged) {
+                        update(stored.stream(), stored.chunk().slice(purged + 1, Long.MAX_VALUE))
+                                .ifPresent(update -> {
+                                    batch.add(update);
+                                    readMarks(stored, update.stream());
+                                });
+                        bytes += batch.isEmpty() ? 0 : stored.chunk().bytes().length + MessageDatabase.ROW_BYTES;
+                    }
+                }
+                failures = 0;
+                step = 1;
+            } catch (SQLException | RuntimeException unreadable) {
+                step = ++failures > SINGLE_STEPS_MAX ? 2 * step : 1;
+                after += step;
+                ended = after < 0;
+            }
+        }
+        if (ended) {
+            batch.addAll(unfinished.values());
+            unfinished.clear();
+        }
+        return batch;
+    }
+
+    /** Returns the purges that can be read, which a store that is offline has yet to learn. */
+    List<Purge> purges() {
+        List<Purge> purges = new ArrayList<>();
+        try {
+            sql.query("SELECT * FROM purges LIMIT ?", row -> purges.add(StorePurges.read(row)), StorePurges.PURGES_MAX);
+        } catch (SQLException | RuntimeException unreadable) {
+            return purges;
+        }
+        return purges;
+    }
+
+    /** Returns the marks of the last result of {@link #next}. Without them, its messages would follow the later ones of other stores. */
+    List<UnwrittenUpdates.Arrival> takeMarks() {
+        List<UnwrittenUpdates.Arrival> taken = List.copyOf(marks);
+        marks.clear();
+        return taken;
+    }
+
+    private void readMarks(StoredChunk stored, StreamKey key) {
+        long last = stored.chunk().last();
+        try {
+            marks.addAll(sql.query(
+                    "SELECT last, stamp FROM marks WHERE stream = ? AND last >= ? AND last < ? ORDER BY last",
+                    row -> new UnwrittenUpdates.Arrival(key, row.getLong(1), row.getLong(2)),
+                    stored.stream(),
+                    stored.chunk().first(),
+                    last));
+            marks.add(new UnwrittenUpdates.Arrival(key, last, new StoreLog(sql).stampOf(stored.stream(), last)));
+        } catch (SQLException | RuntimeException unreadable) {
+            // The messages get new stamps.
+        }
+    }
+
+    /** A purge deletes its messages some time after it is recorded. */
+    private long purgedOf(long stream) {
+        try {
+            return sql.number("SELECT purged FROM streams WHERE id = ?", stream);
+        } catch (SQLException unknown) {
+            return 0;
+        }
+    }
+
+    private Optional<StoreUpdate> update(long stream, Chunk chunk) {
+        try {
+            return sql
+                    .query(
+                            "SELECT topic, node, life, number, last, closed FROM streams WHERE id = ?",
+                            row -> StoreUpdate.reached(key(row), row.getLong(5), row.getBoolean(6)),
+                            stream)
+                    .stream()
+                    .findFirst()
+                    .map(end -> update(end, chunk));
+        } catch (SQLException | RuntimeException unreadable) {
+            return Optional.ofNullable(index().get(stream)).map(key -> StoreUpdate.received(key, chunk));
+        }
+    }
+
+    private StoreUpdate update(StoreUpdate end, Chunk chunk) {
+        boolean isLast = chunk.last() >= end.last();
+        if (isLast) {
+            unfinished.remove(end.stream());
+        } else if (unfinished.size() < STREAMS_MAX) {
+            unfinished.put(end.stream(), end);
+        }
+        return new StoreUpdate(end.stream(), List.of(chunk), chunk.last(), isLast && end.closed(), chunk.micros());
+    }
+
+    /** The unique index of the streams is a second copy of their keys. */
+    private Map<Long, StreamKey> index() {
+        if (indexed == null) {
+            Map<Long, StreamKey> keys = new HashMap<>();
+            indexed = keys;
+            try {
+                sql.query(
+                        "SELECT topic, node, life, number, id FROM streams ORDER BY 1, 2, 3, 4 LIMIT ?",
+                        row -> keys.put(row.getLong(5), key(row)) == null,
+                        STREAMS_MAX);
+            } catch (SQLException | RuntimeException unreadable) {
+                return keys;
+            }
+        }
+        return indexed;
+    }
+
+    private static StreamKey key(ResultSet row) throws SQLException {
+        return new StreamKey(row.getString(1), new PublisherId(row.getString(2), row.getLong(3), row.getInt(4)));
+    }
+
+    @Override
+    public void close() throws SQLException {
+        sql.close();
+    }
+}

@@ -1,0 +1,90 @@
+package dev.banyan.overlay.topic.store;
+
+import java.sql.SQLException;
+import java.util.concurrent.TimeUnit;
+
+/** Removes what deleted messages have left in the file and its log, and returns free pages to the file system. Blocks; one thread at a time. */
+final class StoreScrubber {
+    /** The counter that purges raise, and that is 0 once they have left nothing in the file or its log. */
+    static final String UNSCRUBBED = "unscrubbed";
+
+    private static final int FREE_PAGES_MAX = 1024;
+
+    /** In one transaction, whose log must fit on a disk that is nearly full. */
+    private static final int SHRINK_BYTES = 1 << 20;
+
+    /** The log holds earlier versions of pages until it is truncated. */
+    private static final long TRUNCATE_INTERVAL_MILLIS = TimeUnit.SECONDS.toMillis(10);
+
+    /** Between the passes over the file that follow expiry. A purge starts one at once. */
+    private static final long PASS_INTERVAL_MILLIS = TimeUnit.HOURS.toMillis(1);
+
+    private final Sqlite sql;
+    private final StoreCounters counters;
+    private long truncatedDeletions = -1;
+    private long truncatedMillis;
+    private long passDeletions = -1;
+    private long passMillis;
+
+    /** The value of {@link #UNSCRUBBED} that the current pass accounts for. */
+    private long passPurges;
+
+    /** Where the current pass continues; 0 if there is none. */
+    private long page;
+
+    StoreScrubber(Sqlite sql) {
+        this.sql = sql;
+        this.counters = new StoreCounters(sql);
+    }
+
+    boolean isScrubbed() throws SQLException {
+        return counters.get(UNSCRUBBED) == 0;
+    }
+
+    /**
+     * Takes one step, and returns whether more are due.
+     *
+     * @param deletions changes whenever messages are deleted
+     * @param purgesDeleted whether no purged message is still stored
+     */
+    boolean step(long nowMillis, long deletions, boolean purgesDeleted) throws SQLException {
+        passMillis = passMillis == 0 ? nowMillis : passMillis;
+        long purges = purgesDeleted ? counters.get(UNSCRUBBED) : 0;
+        boolean expired = deletions != passDeletions && Math.abs(nowMillis - passMillis) >= PASS_INTERVAL_MILLIS;
+        if (purges > passPurges || (page == 0 && (purges > 0 || expired))) {
+            page = UnusedSpace.FIRST_PAGE;
+            passPurges = purges;
+            passDeletions = deletions;
+            passMillis = nowMillis;
+        }
+        if (page != 0) {
+            continuePass();
+            return page != 0;
+        }
+        // Not during a pass, because it moves pages into the part that is done.
+        if (sql.number("PRAGMA freelist_count") > FREE_PAGES_MAX && sql.number("PRAGMA auto_vacuum") != 0) {
+            sql.shrink(SHRINK_BYTES);
+            sql.checkpoint();
+            return true;
+        }
+        if (deletions != truncatedDeletions && Math.abs(nowMillis - truncatedMillis) >= TRUNCATE_INTERVAL_MILLIS) {
+            sql.script("PRAGMA wal_checkpoint(TRUNCATE)");
+            truncatedDeletions = deletions;
+            truncatedMillis = nowMillis;
+        }
+        return false;
+    }
+
+    private void continuePass() throws SQLException {
+        page = UnusedSpace.clear(sql, page);
+        if (page == 0 && passPurges > 0) {
+            // The checkpoint of this write also syncs the cleared pages.
+            counters.add("scrubs", 1);
+            sql.script("PRAGMA wal_checkpoint(TRUNCATE)");
+            if (counters.get(UNSCRUBBED) == passPurges) {
+                counters.set(UNSCRUBBED, 0);
+            }
+            passPurges = 0;
+        }
+    }
+}

@@ -1,0 +1,100 @@
+package dev.banyan.overlay.topic.store;
+
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+
+/** Asks one store after the other for the next messages of a stream. */
+final class StoreSearch {
+    /** Whether messages that were not found can still turn up. Ordered by how long to wait. */
+    enum Outlook {
+        /** Every store is past them. */
+        GONE,
+        /** Some store has not heard of them yet. */
+        IN_FLIGHT,
+        /** Some store that may have them is offline, or has been failing for long. */
+        UNREACHABLE,
+        /** Some store that may have them has only just failed to respond. */
+        FAILING
+    }
+
+    /**
+     * The outcome.
+     *
+     * @param chunks the earliest messages that some store has
+     * @param tooEarly see {@link StoreMessage.Content#tooEarly}
+     * @param missingTo the end of the missing range to which the outlook applies
+     */
+    record Finding(List<Chunk> chunks, long tooEarly, long missingTo, Outlook outlook) {}
+
+    private final StoreContext context;
+    private final StoreMessage.Read request;
+    private final Consumer<Finding> done;
+    private final Iterator<KnownStore> stores;
+    private List<Chunk> earliest = List.of();
+    private long missingTo;
+    private Removed removed = Removed.NONE;
+    private Outlook outlook = Outlook.GONE;
+
+    StoreSearch(StoreContext context, StoreMessage.Read request, Consumer<Finding> done) {
+        this.context = context;
+        this.request = request;
+        this.done = done;
+        this.stores = context.catalog.of(request.stream().topic()).iterator();
+        this.missingTo = request.to();
+    }
+
+    void next() {
+        while (stores.hasNext()) {
+            KnownStore store = stores.next();
+            if (store.online()) {
+                context.client.ask(store, request, response -> received(store, response));
+                return;
+            }
+            missed(store);
+        }
+        Finding finding = removed.upTo() >= request.from()
+                ? new Finding(earliest, 0, Math.min(missingTo, removed.upTo()), Outlook.GONE)
+                : new Finding(earliest, 0, missingTo, outlook);
+        context.host.loop().execute(() -> done.accept(finding));
+    }
+
+    private void missed(KnownStore store) {
+        if (context.isResponsive(store)) {
+            outlook = Outlook.FAILING;
+        } else if (context.isAwaited(store) && outlook != Outlook.FAILING) {
+            outlook = Outlook.UNREACHABLE;
+        }
+    }
+
+    private void received(KnownStore store, StoreMessage response) {
+        if (response instanceof StoreMessage.Content content) {
+            long first = content.chunks().isEmpty()
+                    ? Long.MAX_VALUE
+                    : content.chunks().get(0).first();
+            if (first <= request.from() || content.tooEarly() >= request.from()) {
+                done.accept(new Finding(content.chunks(), content.tooEarly(), 0, Outlook.GONE));
+                return;
+            }
+            Removed reported = Objects.requireNonNullElse(content.removed(), Removed.NONE);
+            if (reported.purged() >= request.from()) {
+                done.accept(new Finding(content.chunks(), 0, reported.purged(), Outlook.GONE));
+                return;
+            }
+            removed = reported.upTo() > removed.upTo() ? reported : removed;
+            if (first - 1 <= missingTo) {
+                earliest = content.chunks();
+                missingTo = first - 1;
+            }
+            if (content.last() >= request.from()) {
+                missingTo = Math.min(missingTo, content.last());
+            } else if (outlook == Outlook.GONE) {
+                outlook = Outlook.IN_FLIGHT;
+            }
+        } else {
+            missed(store);
+        }
+        next();
+    }
+}

@@ -1,0 +1,157 @@
+package dev.banyan.overlay.topic.store;
+
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Keeps {@code messages.db} out of the node's disk reserve. A write that does not fit is refused; lack of disk space never deletes a message.
+ * Blocks; one thread at a time.
+ */
+final class StoreSpace {
+    /** The file stops growing this far from the reserve, so that the log has room for a large transaction. */
+    private static final long HEADROOM_BYTES_MAX = 10 << 20;
+
+    private static final int HEADROOM_DIVISOR = 8;
+
+    /** Deleted in one transaction, which needs about as much log. */
+    private static final long STEP_BYTES_MAX = 1 << 20;
+
+    private static final long STEP_BYTES_MIN = 64 << 10;
+
+    /** Half of what a migration takes at any size: 19 pages for its tables and indexes, and 43 pages of log. */
+    private static final long MIGRATION_BASE_BYTES = 512 << 10;
+
+    /** What a migration adds for each chunk and each stream. */
+    private static final int MIGRATION_ROW_BYTES = 72;
+
+    /** Streams with long names take more. */
+    private static final int MIGRATION_ROW_BYTES_MAX = 8 * MIGRATION_ROW_BYTES;
+
+    private static final Duration RECLAIM_PAUSE = Duration.ofSeconds(10);
+
+    private final StoreHost host;
+    private final Path file;
+    private final Path directory;
+    private final StoreVolume volume;
+    private final BooleanSupplier deleteDamagedCopy;
+    private long migrationRowBytes = MIGRATION_ROW_BYTES;
+    private long reclaimFailedNanos;
+
+    /** @param deleteDamagedCopy returns whether it has freed space */
+    StoreSpace(StoreHost host, Path file, StoreVolume volume, BooleanSupplier deleteDamagedCopy) {
+        this.host = host;
+        this.file = file;
+        this.directory = Objects.requireNonNull(file.getParent());
+        this.volume = volume;
+        this.deleteDamagedCopy = deleteDamagedCopy;
+        this.reclaimFailedNanos = host.nanos() - RECLAIM_PAUSE.toNanos();
+    }
+
+    /** Fails unless a write fits, if necessary after the node has evicted its dispensable content. */
+    void admit(Sqlite sql, List<StoreUpdate> updates) throws SQLException {
+        // Pages can be half empty.
+        long bytes = 2
+                * updates.stream()
+                        .flatMap(update -> update.chunks().stream())
+                        .mapToLong(chunk -> (long) chunk.bytes().length + MessageDatabase.ROW_BYTES)
+                        .sum();
+        if (bytes == 0 || mayGrow(sql, bytes)) {
+            return;
+        }
+        // The next transaction then starts at the beginning of the log.
+        sql.checkpoint();
+        // At the size limit, a write frees as much as it takes.
+        boolean atLimit = storedBytes(sql) + bytes / 2 > host.settings().maxBytes();
+        if (atLimit || mayGrow(sql, bytes) || reclaim(headroomBytes(room()) + 2 * bytes)) {
+            return;
+        }
+        if (sql.reusableBytes() < bytes && room().spareBytes() < 2 * bytes - sql.reusableBytes()) {
+            throw new SQLException("the disk is full; free some space in " + directory
+                    + " (see 'banyan store usage'), delete messages with 'banyan topic purge', or set"
+                    + " banyan.topic.durable-max-bytes or durable-max-age to delete the oldest ones");
+        }
+    }
+
+    private boolean mayGrow(Sqlite sql, long bytes) throws SQLException {
+        StoreVolume.Room room = room();
+        long onlyInLog = Math.max(0, sql.sizeBytes() - file.toFile().length());
+        return room.spareBytes() - onlyInLog >= headroomBytes(room) + 2 * bytes;
+    }
+
+    /** Makes room for a migration, or fails. */
+    void prepareMigration(Sqlite sql) throws SQLException {
+        long added = MIGRATION_BASE_BYTES
+                + migrationRowBytes
+                        * sql.number("SELECT (SELECT count(*) FROM chunks) + (SELECT count(*) FROM streams)");
+        // The log of the migration is temporary, so it may use the reserve.
+        long wanted = added + Math.max(headroomBytes(room()), added - room().reserveBytes());
+        if (room().spareBytes() >= wanted) {
+            return;
+        }
+        sql.truncateLog();
+        if (room().spareBytes() >= wanted || reclaim(wanted)) {
+            return;
+        }
+        shrink(sql, wanted - room().spareBytes());
+        if (room().freeBytes() < 2 * added) {
+            throw new SQLException(
+                    "its migration needs " + 2 * added + " bytes, but the disk has " + room().freeBytes()
+                            + "; free some space, or set banyan.topic.durable-max-bytes below the store's size to delete the oldest messages");
+        }
+    }
+
+    /** Returns up to so many bytes to the file system. Deletes only the messages beyond {@code banyan.topic.durable-max-bytes}. */
+    private void shrink(Sqlite sql, long bytes) throws SQLException {
+        StoreExpiry expiry = new StoreExpiry(sql, host.settings());
+        long target = sql.sizeBytes() - bytes;
+        for (long size = sql.sizeBytes(); size > target; size = sql.sizeBytes()) {
+            long excess = storedBytes(sql) - host.settings().maxBytes();
+            if (sql.reusableBytes() > 0) {
+                sql.shrink(stepBytes());
+                if (sql.sizeBytes() == size) {
+                    return;
+                }
+            } else if (excess <= 0 || !expiry.evictUnmigrated(Math.min(excess, stepBytes()))) {
+                return;
+            }
+            sql.truncateLog();
+        }
+    }
+
+    /** Has the next {@link #prepareMigration} make more room. */
+    void migrationDidNotFit() {
+        migrationRowBytes = Math.min(2 * migrationRowBytes, MIGRATION_ROW_BYTES_MAX);
+    }
+
+    private boolean reclaim(long spareBytes) {
+        if (!host.hasElapsed(RECLAIM_PAUSE, reclaimFailedNanos)) {
+            return false;
+        }
+        boolean enough = volume.reclaim(directory, spareBytes)
+                || (deleteDamagedCopy.getAsBoolean() && room().spareBytes() >= spareBytes);
+        if (!enough) {
+            reclaimFailedNanos = host.nanos();
+        }
+        return enough;
+    }
+
+    private StoreVolume.Room room() {
+        return volume.room(directory);
+    }
+
+    private static long storedBytes(Sqlite sql) throws SQLException {
+        return new StoreCounters(sql).get("bytes");
+    }
+
+    private static long headroomBytes(StoreVolume.Room room) {
+        return Math.min(HEADROOM_BYTES_MAX, room.sizeBytes() / HEADROOM_DIVISOR);
+    }
+
+    private long stepBytes() {
+        return Math.max(STEP_BYTES_MIN, Math.min(STEP_BYTES_MAX, room().freeBytes() / 4));
+    }
+}

@@ -1,0 +1,18 @@
+package dev.banyan.overlay.topic.store;
+
+import java.util.List;
+
+/** An addition to a store's copy of a stream. Updates are idempotent and commute. The components are those of {@link StreamSummary}. */
+record StoreUpdate(StreamKey stream, List<Chunk> chunks, long last, boolean closed, long micros) {
+    static StoreUpdate received(StreamKey stream, Chunk chunk) {
+        return new StoreUpdate(stream, List.of(chunk), chunk.last(), false, chunk.micros());
+    }
+
+    static StoreUpdate reached(StreamKey stream, long last, boolean closed) {
+        return new StoreUpdate(stream, List.of(), last, closed, StreamSummary.UNKNOWN_TIME);
+    }
+
+    static StoreUpdate copied(StreamSummary source, List<Chunk> chunks) {
+        return new StoreUpdate(source.stream(), chunks, source.last(), source.closed(), source.micros());
+    }
+}

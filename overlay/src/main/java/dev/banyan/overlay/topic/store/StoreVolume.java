@@ -1,0 +1,44 @@
+package dev.banyan.overlay.topic.store;
+
+import dev.banyan.overlay.base.storage.DiskBudget;
+import dev.banyan.overlay.base.storage.FreeSpace;
+import java.nio.file.Path;
+
+/** The file systems of a store and its backups, as the node's {@link DiskBudget} sees them. Blocks; any thread. */
+interface StoreVolume {
+    /** The space on one file system. */
+    record Room(long sizeBytes, long freeBytes, long reserveBytes) {
+        /** For a file system that does not report its space. */
+        static final Room UNLIMITED = new Room(Long.MAX_VALUE / 2, Long.MAX_VALUE / 2, 0);
+
+        /** Negative if the reserve is breached. */
+        long spareBytes() {
+            return freeBytes - reserveBytes;
+        }
+    }
+
+    Room room(Path directory);
+
+    /** Evicts the node's dispensable content, and returns whether so many bytes are then free beyond the reserve. */
+    default boolean reclaim(Path directory, long spareBytes) {
+        return false;
+    }
+
+    static StoreVolume of(DiskBudget budget) {
+        return new StoreVolume() {
+            @Override
+            public Room room(Path directory) {
+                long size = directory.toFile().getTotalSpace();
+                return FreeSpace.of(directory.toFile()).stream()
+                        .mapToObj(free -> new Room(size, free, budget.settings().reserveOf(size)))
+                        .findAny()
+                        .orElse(Room.UNLIMITED);
+            }
+
+            @Override
+            public boolean reclaim(Path directory, long spareBytes) {
+                return budget.restoreReserve(directory, spareBytes);
+            }
+        };
+    }
+}

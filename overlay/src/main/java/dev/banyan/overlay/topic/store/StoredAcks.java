@@ -1,0 +1,273 @@
+package dev.banyan.overlay.topic.store;
+
+import dev.banyan.overlay.OverlayException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Waits until enough stores have synced the messages of one publisher, and the others have passed the {@link ClockFence}. One request per store is outstanding,
+ * and its response covers all messages.
+ */
+public final class StoredAcks implements StoreContext.Activity {
+    private record Waiting(long from, long to, long sinceNanos, CompletableFuture<Integer> copies) {}
+
+    /**
+     * The results for a range of messages, which wait for the fence.
+     *
+     * @param stamp at least that of the messages; 0 if they have none
+     */
+    private record Decided(long from, long to, long stamp, List<Runnable> results) {}
+
+    /** What one run of a store has said. */
+    private static final class Replica {
+        StoreMessage.Confirmed confirmed = new StoreMessage.Confirmed(NumberRanges.NONE, 0, "", 0);
+        boolean asked;
+
+        /** Outlives {@link #failure}, so that a timeout can name it. */
+        String lastFailure = "";
+
+        /** Why the last request failed, until the next tick repeats it. */
+        @Nullable
+        String failure;
+
+        boolean has(Waiting waiting) {
+            return confirmed.synced().contains(waiting.from(), waiting.to());
+        }
+
+        boolean refuses(Waiting waiting) {
+            return confirmed.failedUpTo() >= waiting.from()
+                    && !confirmed.synced().contains(waiting.from(), Math.min(waiting.to(), confirmed.failedUpTo()));
+        }
+    }
+
+    private final StoreContext context;
+    private final StreamKey stream;
+    private final int required;
+    private final Duration timeout;
+    private final Executor callbacks;
+
+    /** The publisher bounds it by {@link #pending}. */
+    private final Queue<Waiting> line = new ConcurrentLinkedQueue<>();
+
+    private final AtomicInteger pending = new AtomicInteger();
+    private final AtomicBoolean woken = new AtomicBoolean();
+    private final Map<KnownStore, Replica> replicas = new LinkedHashMap<>();
+    /** Its results count as {@link #pending}. */
+    private final Deque<Decided> decided = new ArrayDeque<>();
+
+    private final Runnable fenceResponded = this::advance;
+
+    /** The stores whose stamps may be compared with those of this topic. */
+    private List<KnownStore> fenced = List.of();
+
+    private boolean active;
+    private @Nullable String stopped;
+
+    StoredAcks(StoreContext context, StreamKey stream, int required, Duration timeout, Executor callbacks) {
+        this.context = context;
+        this.stream = stream;
+        this.required = required;
+        this.timeout = timeout;
+        this.callbacks = callbacks;
+    }
+
+    /** Completes {@code copies} with the number of stores that have synced a range of messages, once they are enough. Any thread, in the order of {@code to}. */
+    public void await(long from, long to, CompletableFuture<Integer> copies) {
+        await(from, to, context.host.nanos(), copies);
+    }
+
+    /** As {@link #await(long, long, CompletableFuture)}, with a timeout that began earlier. */
+    public void await(long from, long to, long sinceNanos, CompletableFuture<Integer> copies) {
+        pending.incrementAndGet();
+        line.add(new Waiting(from, to, sinceNanos, copies));
+        if (woken.compareAndSet(false, true)) {
+            context.host.loop().execute(this::wake);
+        }
+    }
+
+    /** Fails what is not confirmed, because the publisher has failed. Any thread. */
+    public void fail(String reason) {
+        context.host.loop().execute(() -> {
+            stopped = reason;
+            advance();
+        });
+    }
+
+    /** Returns the number of incomplete results of {@link #await}. Any thread. */
+    public int pending() {
+        return pending.get();
+    }
+
+    private void wake() {
+        woken.set(false);
+        if (active) {
+            advance();
+        } else {
+            active = true;
+            context.add(this);
+            storesChanged();
+        }
+    }
+
+    @Override
+    public void storesChanged() {
+        List<KnownStore> stores = context.catalog.of(stream.topic());
+        replicas.keySet().retainAll(stores);
+        stores.forEach(store -> replicas.computeIfAbsent(store, any -> new Replica()));
+        fenced =
+                context
+                        .catalog
+                        .sharingTopicsWith(stores.stream()
+                                .flatMap(store -> store.patterns().stream())
+                                .toList())
+                        .stream()
+                        .filter(KnownStore::online)
+                        .toList();
+        advance();
+    }
+
+    @Override
+    public void tick() {
+        advance();
+        if (line.isEmpty() && decided.isEmpty()) {
+            active = false;
+            context.remove(this);
+        }
+        replicas.values().forEach(replica -> replica.failure = null);
+        replicas.forEach(this::ask);
+    }
+
+    @Override
+    public void stop() {
+        stopped = "this node has left the group";
+        advance();
+    }
+
+    private void advance() {
+        List<Runnable> results = new ArrayList<>();
+        long from = Long.MAX_VALUE;
+        long to = 0;
+        while (!line.isEmpty() && decide(line.element(), results)) {
+            from = Math.min(from, line.element().from());
+            to = line.remove().to();
+        }
+        if (!results.isEmpty()) {
+            long stamp = replicas.values().stream()
+                    .mapToLong(replica -> replica.confirmed.clock())
+                    .max()
+                    .orElse(0);
+            decided.add(new Decided(from, to, stamp, results));
+        }
+        while (!decided.isEmpty() && (stopped != null || hasPassedFence(decided.element()))) {
+            List<Runnable> released = decided.remove().results();
+            pending.addAndGet(-released.size());
+            callbacks.execute(() -> released.forEach(Runnable::run));
+        }
+        replicas.forEach(this::ask);
+    }
+
+    /** A store that has the messages stamps later ones higher anyway. */
+    private boolean hasPassedFence(Decided messages) {
+        // Asking for the newest stamp lets all that wait share the request.
+        long newest = Math.max(messages.stamp(), decided.getLast().stamp());
+        boolean passed = true;
+        for (KnownStore store : fenced) {
+            Replica replica = replicas.get(store);
+            if (replica == null || !replica.confirmed.synced().contains(messages.from(), messages.to())) {
+                passed &= context.fence.hasPassed(store, messages.stamp(), newest, fenceResponded);
+            }
+        }
+        return passed;
+    }
+
+    private boolean decide(Waiting waiting, List<Runnable> results) {
+        int having = 0;
+        int refusing = 0;
+        for (Replica replica : replicas.values()) {
+            having += replica.has(waiting) ? 1 : 0;
+            refusing += replica.refuses(waiting) ? 1 : 0;
+        }
+        int copies = having;
+        if (copies >= required) {
+            results.add(() -> waiting.copies().complete(copies));
+            return true;
+        }
+        boolean hopeless = replicas.size() < required
+                ? context.hasDiscovered(waiting.sinceNanos())
+                : replicas.size() - refusing < required;
+        if (stopped == null && !hopeless && !context.host.hasElapsed(timeout, waiting.sinceNanos())) {
+            return false;
+        }
+        String text = "message " + waiting.to() + " of publisher " + stream.publisher() + " on topic " + stream.topic()
+                + " is stored on " + copies + " of the " + required + " required nodes: " + cause(waiting)
+                + "; subscribers may still receive it";
+        results.add(() -> waiting.copies().completeExceptionally(new OverlayException(text)));
+        return true;
+    }
+
+    private String cause(Waiting waiting) {
+        if (stopped != null) {
+            return stopped;
+        }
+        if (replicas.size() < required) {
+            return (replicas.isEmpty()
+                            ? "no node stores the topic"
+                            : "the topic is stored only by "
+                                    + replicas.keySet().stream()
+                                            .map(KnownStore::node)
+                                            .collect(Collectors.joining(", ")))
+                    + " (" + context.settingsOf(stream.topic()) + ")" + context.unlistedStoresOf(stream.topic());
+        }
+        List<String> causes = new ArrayList<>();
+        replicas.forEach((store, replica) -> {
+            if (replica.refuses(waiting)) {
+                causes.add(store.node() + " cannot write: " + replica.confirmed.cause());
+            } else if (!store.online()) {
+                causes.add(store.node() + " is offline");
+            } else if (!replica.has(waiting)) {
+                causes.add(store.node() + " has not confirmed it"
+                        + (replica.lastFailure.isEmpty() ? "" : ": " + replica.lastFailure));
+            }
+        });
+        return String.join(", ", causes);
+    }
+
+    private void ask(KnownStore store, Replica replica) {
+        if (replica.asked || replica.failure != null || !store.online()) {
+            return;
+        }
+        line.stream()
+                .filter(waiting -> !replica.has(waiting) && !replica.refuses(waiting))
+                .findFirst()
+                .ifPresent(waiting -> {
+                    replica.asked = true;
+                    context.client.ask(
+                            store, new StoreMessage.Confirm(stream, waiting.from(), waiting.to()), response -> {
+                                replica.asked = false;
+                                if (response instanceof StoreMessage.Confirmed confirmed) {
+                                    replica.confirmed = confirmed;
+                                } else {
+                                    replica.failure = response instanceof StoreMessage.Failed failed
+                                            ? failed.cause()
+                                            : "its response is invalid";
+                                }
+                                replica.lastFailure = Objects.requireNonNullElse(replica.failure, "");
+                                advance();
+                            });
+                });
+    }
+}

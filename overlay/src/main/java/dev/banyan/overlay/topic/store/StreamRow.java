@@ -1,0 +1,50 @@
+package dev.banyan.overlay.topic.store;
+
+import dev.banyan.overlay.PublisherId;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/** A row of the table {@code streams}. */
+record StreamRow(long id, StreamSummary summary, long bytes, long expired, long expiredMicros, Removed removed) {
+    static StreamRow read(ResultSet row) throws SQLException {
+        StreamKey key = new StreamKey(
+                row.getString("topic"),
+                new PublisherId(row.getString("node"), row.getLong("life"), row.getInt("number")));
+        NumberRanges synced = NumberRanges.decode(Objects.requireNonNullElse(row.getBytes("synced"), new byte[0]));
+        Removed removed = new Removed(row.getLong("purged"), row.getLong("trimmed"));
+        StreamSummary summary = new StreamSummary(
+                key,
+                row.getLong("revision"),
+                // Removed messages count as synced, so that they are neither recorded nor copied again.
+                removed.upTo() == 0 ? synced : synced.plus(1, removed.upTo()),
+                row.getLong("last"),
+                row.getBoolean("closed"),
+                row.getLong("micros"),
+                0,
+                List.of(),
+                removed.ifAny());
+        return new StreamRow(
+                row.getLong("id"),
+                summary,
+                row.getLong("bytes"),
+                row.getLong("expired"),
+                row.getLong("expired_micros"),
+                removed);
+    }
+
+    static Optional<StreamRow> find(Sqlite sql, StreamKey key) throws SQLException {
+        return sql
+                .query(
+                        "SELECT * FROM streams WHERE topic = ? AND node = ? AND life = ? AND number = ?",
+                        StreamRow::read,
+                        key.topic(),
+                        key.publisher().node(),
+                        key.publisher().life(),
+                        key.publisher().number())
+                .stream()
+                .findFirst();
+    }
+}

@@ -1,0 +1,51 @@
+package dev.banyan.overlay.topic.store;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a store knows of one stream.
+ *
+ * @param revision of the store, when it last added to the stream
+ * @param synced the messages that the store has synced, including those that have expired since
+ * @param last the highest number that is known to exist
+ * @param micros the latest publication time; {@link #UNKNOWN_TIME} if the store has seen no message
+ * @param stamp of the last message, see {@link StoreLog}; 0 from a store that keeps no order
+ * @param content all stored messages, if they are few and were requested
+ * @param removed null for nothing
+ */
+record StreamSummary(
+        StreamKey stream,
+        long revision,
+        NumberRanges synced,
+        long last,
+        boolean closed,
+        long micros,
+        long stamp,
+        List<Chunk> content,
+        @Nullable Removed removed) {
+    static final long UNKNOWN_TIME = Long.MIN_VALUE;
+
+    /** Whether a record from a peer has all its fields, and only well-formed chunks. */
+    boolean isValid() {
+        return stream != null
+                && stream.isValid()
+                && synced != null
+                && synced.isValid()
+                && StoreMessage.hasOnly(content, Chunk::isWellFormed);
+    }
+
+    StreamSummary reaching(long number) {
+        return number <= last
+                ? this
+                : new StreamSummary(stream, revision, synced, number, closed, micros, stamp, content, removed);
+    }
+
+    StreamSummary with(long lastStamp, List<Chunk> chunks) {
+        return new StreamSummary(stream, revision, synced, last, closed, micros, lastStamp, chunks, removed);
+    }
+
+    StreamSummary without(Removed messages) {
+        return new StreamSummary(stream, revision, synced, last, closed, micros, stamp, content, messages.ifAny());
+    }
+}

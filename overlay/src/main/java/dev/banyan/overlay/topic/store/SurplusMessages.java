@@ -1,0 +1,89 @@
+package dev.banyan.overlay.topic.store;
+
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Finds the messages of a topic that precede its last {@link RetentionRule#maxMessages}, in the order of the {@link StoreLog}. Blocks; one thread at a time.
+ */
+final class SurplusMessages {
+    /** The marks that one search reads. */
+    private static final int MARKS_MAX = 4096;
+
+    private record Mark(long stream, long last, long head, long streamLast) {}
+
+    private final Sqlite sql;
+    private final DurableSettings settings;
+
+    // The last result of hiddenUpTo, because one response asks for many streams of a topic.
+    private String cachedTopic = "";
+    private long cachedChanges;
+    private Map<Long, Long> cached = Map.of();
+
+    SurplusMessages(Sqlite sql, DurableSettings settings) {
+        this.sql = sql;
+        this.settings = settings;
+    }
+
+    /** Returns some topics that have a surplus, after a name. */
+    List<String> topics(String after, int limit) throws SQLException {
+        List<String> topics = new ArrayList<>();
+        for (int rule = 1; rule <= settings.retention().size(); rule++) {
+            topics.addAll(sql.query(
+                    "SELECT topic FROM topic_counts INDEXED BY counts WHERE rule = ? AND messages > ? AND topic > ? ORDER BY topic LIMIT ?",
+                    row -> row.getString(1),
+                    rule,
+                    settings.rule(rule).maxMessages(),
+                    after,
+                    limit));
+        }
+        return topics.stream().sorted().limit(limit).toList();
+    }
+
+    /** Returns the number up to which a stream's messages are surplus, and are not served although they may still be stored. */
+    long hiddenUpTo(String topic, long stream) throws SQLException {
+        if (settings.retention().isEmpty()) {
+            return 0;
+        }
+        long changes = sql.number("SELECT total_changes()");
+        if (changes != cachedChanges || !topic.equals(cachedTopic)) {
+            cached = find(topic, Long.MAX_VALUE);
+            cachedTopic = topic;
+            cachedChanges = changes;
+        }
+        return cached.getOrDefault(stream, 0L);
+    }
+
+    /** Returns, by the row ID of each stream, its last surplus message with at most this stamp. */
+    Map<Long, Long> find(String topic, long stampMax) throws SQLException {
+        long surplus = sql.number("SELECT messages FROM topic_counts WHERE topic = ?", topic)
+                - settings.rule(settings.ruleOf(topic)).maxMessages();
+        Map<Long, Long> upTo = new LinkedHashMap<>();
+        if (surplus <= 0) {
+            return upTo;
+        }
+        List<Mark> marks = sql.query(
+                """
+                SELECT stream, marks.last, head, streams.last FROM marks INDEXED BY topic_log CROSS JOIN streams ON streams.id = stream
+                WHERE marks.topic = (SELECT id FROM topics WHERE name = ?1) AND marks.last >= head AND stamp <= ?2
+                AND stamp >= (SELECT min(head_stamp) FROM streams WHERE topic = ?1 AND head_stamp IS NOT NULL)
+                ORDER BY stamp LIMIT ?3""",
+                row -> new Mark(row.getLong(1), row.getLong(2), row.getLong(3), row.getLong(4)),
+                topic,
+                stampMax,
+                Math.min(surplus, MARKS_MAX));
+        // A hole counts as messages, so the result can be too small but never too large.
+        for (Mark mark : marks) {
+            long before = upTo.getOrDefault(mark.stream(), mark.head() - 1);
+            long taken = Math.min(surplus, Math.min(mark.last(), mark.streamLast()) - before);
+            if (taken > 0) {
+                upTo.put(mark.stream(), before + taken);
+                surplus -= taken;
+            }
+        }
+        return upTo;
+    }
+}

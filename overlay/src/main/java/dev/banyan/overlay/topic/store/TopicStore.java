@@ -1,0 +1,402 @@
+package dev.banyan.overlay.topic.store;
+
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.base.storage.DurableBackup;
+import dev.banyan.overlay.group.status.DurableStatus;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs this node's {@link MessageDatabase} off the loop. Updates that arrive during one sync share the next. Callbacks run on the loop. */
+final class TopicStore {
+    private static final Logger LOG = LoggerFactory.getLogger(TopicStore.class);
+    private static final Duration CONFIRM_WAIT = Duration.ofSeconds(2);
+    private static final Duration EXPIRY_INTERVAL = Duration.ofSeconds(1);
+    private static final int REQUESTS_MAX = 8192;
+    private static final int FAILED_STREAMS_MAX = 4096;
+
+    @FunctionalInterface
+    interface Access<T> {
+        T apply(MessageDatabase database) throws SQLException;
+    }
+
+    private record Write(List<StoreUpdate> updates, Consumer<Boolean> done) {}
+
+    private record Waiter(StoreMessage.Confirm request, long sinceNanos, Consumer<StoreMessage> response) {}
+
+    private record FailedWrite(long upTo, String cause) {}
+
+    private final StoreHost host;
+    private final StoreFile file;
+    private final StoreThread disk;
+    private final StoreBackup backup;
+
+    /** Bounded by the credit of the recorders, and by one write for each repair. */
+    private final Queue<Write> writes = new ConcurrentLinkedQueue<>();
+
+    private final StoreHealth health = new StoreHealth();
+    private volatile boolean closed;
+
+    private volatile PeerProgress peers = PeerProgress.NONE;
+
+    /** At most {@link #REQUESTS_MAX}. */
+    private final Queue<Runnable> heldReads = new ArrayDeque<>();
+
+    private boolean holdsReads;
+    private int requestCount;
+    private boolean maintaining;
+    private boolean recovering;
+    private Runnable recovered = () -> {};
+    private long maintainedNanos;
+
+    // On the disk thread.
+    private long run = ThreadLocalRandom.current().nextLong();
+    private final KeyClaims claims;
+    private boolean interruptionUnsaved;
+    private UnwrittenUpdates unwritten = new UnwrittenUpdates();
+    private final List<Waiter> waiters = new ArrayList<>();
+    private final Map<StreamKey, FailedWrite> failedWrites = new LinkedHashMap<>();
+
+    TopicStore(StoreHost host, StoreFile file, StoreVolume volume) {
+        this.host = host;
+        this.file = file;
+        this.disk = new StoreThread(host.threads());
+        this.backup = new StoreBackup(host, file, volume, disk);
+        this.maintainedNanos = host.nanos();
+        this.claims = new KeyClaims(maintainedNanos);
+    }
+
+    StoreClock clock() {
+        return file.clock();
+    }
+
+    /** A store whose file cannot be opened answers with failures until it can. Blocks. */
+    static TopicStore open(StoreHost host, StoreVolume volume, BooleanSupplier isOnlyCopy) {
+        Path directory = host.directory()
+                .orElseThrow(() -> new OverlayException(
+                        "cannot open the store for banyan.topic.durable: banyan.state-directory is not set"));
+        StoreFile file = new StoreFile(host, directory.resolve("messages.db"), volume, isOnlyCopy);
+        file.open();
+        return new TopicStore(host, file, volume);
+    }
+
+    /** Changes when the database is replaced; 0 until it has been opened. Any thread. */
+    long id() {
+        return file.id();
+    }
+
+    /** Sets the task that runs when the database has become usable, before any response from it. */
+    void onRecovery(Runnable task) {
+        recovered = task;
+    }
+
+    /** Records that messages may have passed the store unnoticed, so that subscriptions do not rely on it for that time. Any thread. */
+    void interrupted() {
+        disk.execute(() -> {
+            run++;
+            interruptionUnsaved = true;
+            heartbeat();
+        });
+    }
+
+    private void heartbeat() {
+        try {
+            file.database().heartbeat(host.millis(), interruptionUnsaved);
+            interruptionUnsaved = false;
+        } catch (SQLException e) {
+            // The next one repeats it, and writes of messages report the state of the disk.
+            LOG.debug("cannot record that the store is running: {}", e.getMessage());
+        }
+    }
+
+    boolean isAvailable() {
+        return file.unavailable().isEmpty();
+    }
+
+    /** Any thread. */
+    DurableStatus.Store status() {
+        String unavailable = file.unavailable();
+        return new DurableStatus.Store(
+                unavailable.isEmpty() ? health.current() : unavailable, health.count(), file.damagedCopy());
+    }
+
+    /** See {@link StoreBackup#writeTo}. Any thread. */
+    CompletableFuture<DurableBackup> backUp(Path target) {
+        return backup.writeTo(target);
+    }
+
+    <T> void access(Access<T> access, Consumer<T> result, Consumer<String> failed) {
+        disk.execute(() -> {
+            try {
+                T value = access.apply(file.database());
+                host.loop().execute(() -> result.accept(value));
+            } catch (SQLException | RuntimeException e) {
+                String cause = report(e, false);
+                host.loop().execute(() -> failed.accept(cause));
+            }
+        });
+    }
+
+    private String report(Exception e, boolean ofWrite) {
+        String cause = file.failed(e);
+        if (!closed) {
+            health.add(cause, ofWrite);
+        }
+        return cause;
+    }
+
+    /** @param done gets whether the updates are synced */
+    void write(List<StoreUpdate> updates, Consumer<Boolean> done) {
+        writes.add(new Write(updates, done));
+        disk.execute(this::commit);
+    }
+
+    private void commit() {
+        List<Write> batch = new ArrayList<>();
+        for (Write write = writes.poll(); write != null; write = writes.poll()) {
+            batch.add(write);
+        }
+        if (batch.isEmpty()) {
+            return;
+        }
+        List<StoreUpdate> updates =
+                batch.stream().flatMap(write -> write.updates().stream()).toList();
+        boolean synced = tryWrite(updates);
+        Set<StreamKey> touched = updates.stream().map(StoreUpdate::stream).collect(Collectors.toSet());
+        waiters.removeIf(waiter -> touched.contains(waiter.request().stream()) && answer(waiter));
+        host.loop().execute(() -> batch.forEach(write -> write.done().accept(synced)));
+    }
+
+    private boolean tryWrite(List<StoreUpdate> updates) {
+        try {
+            MessageDatabase database = file.database();
+            if (unwritten.hasOverflowed()) {
+                database.recordUnknownLoss(host.millis());
+            }
+            List<StoreUpdate> all = unwritten.followedBy(updates);
+            file.admit(all);
+            database.write(all, unwritten.arrivals(), host.millis());
+            unwritten = new UnwrittenUpdates();
+            if (all.stream().anyMatch(update -> !update.chunks().isEmpty())) {
+                health.written();
+            }
+            return true;
+        } catch (SQLException | RuntimeException e) {
+            String cause = report(e, true);
+            run++;
+            for (StoreUpdate update : updates) {
+                // Another kind of failure may be caused by the update, and would recur with every write.
+                unwritten.add(
+                        e instanceof SQLException
+                                ? update
+                                : StoreUpdate.reached(update.stream(), update.last(), update.closed()),
+                        clock().next());
+                failedWrites.merge(
+                        update.stream(),
+                        new FailedWrite(update.last(), cause),
+                        (one, other) -> one.upTo() > other.upTo() ? one : other);
+                if (failedWrites.size() > FAILED_STREAMS_MAX) {
+                    failedWrites.remove(failedWrites.keySet().iterator().next());
+                }
+            }
+            return false;
+        }
+    }
+
+    void copiedMarks(PeerProgress progress) {
+        peers = progress;
+    }
+
+    /** Delays the requests for messages, because the store may have missed a purge. */
+    void holdReads(boolean hold) {
+        holdsReads = hold;
+        while (!hold && !heldReads.isEmpty()) {
+            heldReads.remove().run();
+        }
+    }
+
+    /** See {@link PurgeGate#apply}. Call it from an {@link Access}. */
+    Map<String, String> applyPurges(MessageDatabase stored, List<Purge> purges) throws SQLException {
+        return new PurgeGate(host, clock()).apply(stored.purges(), purges);
+    }
+
+    private StoreMessage purge(MessageDatabase stored, StoreMessage.ApplyPurges request) throws SQLException {
+        Map<String, String> refused = applyPurges(stored, request.purges());
+        return new StoreMessage.Purged(
+                stored.expiry().isScrubbed() ? peers.online() : 0,
+                stored.purges().unmatched(request.purges()),
+                refused);
+    }
+
+    private StoreMessage claim(MessageDatabase stored, StoreMessage.ClaimKey request) throws SQLException {
+        return claims.claim(
+                host.nanos(),
+                request,
+                stored.keys().find(request.topic(), request.key()),
+                stored.hasRunBefore(),
+                unwritten.isEmpty() ? "" : health.current());
+    }
+
+    void serve(StoreMessage request, Consumer<StoreMessage> caller) {
+        if (request == null || !request.isValid()) {
+            host.loop().execute(() -> caller.accept(new StoreMessage.Failed("the request is malformed")));
+            return;
+        }
+        if (holdsReads && request.readsMessages() && heldReads.size() < REQUESTS_MAX) {
+            heldReads.add(() -> serve(request, caller));
+            return;
+        }
+        Consumer<StoreMessage> response = message -> {
+            requestCount--;
+            caller.accept(message);
+        };
+        Consumer<String> failed = cause -> response.accept(new StoreMessage.Failed(cause));
+        String unavailable = file.unavailable();
+        if (++requestCount > REQUESTS_MAX) {
+            host.loop().execute(() -> failed.accept("it has more than " + REQUESTS_MAX + " requests"));
+        } else if (!unavailable.isEmpty() && !(request instanceof StoreMessage.RaiseClock)) {
+            // Not through the disk thread, which may be salvaging.
+            host.loop()
+                    .execute(() -> response.accept(
+                            request instanceof StoreMessage.Confirm confirm
+                                    ? new StoreMessage.Confirmed(
+                                            NumberRanges.NONE, confirm.to(), unavailable, clock().next())
+                                    : new StoreMessage.Failed(unavailable)));
+        } else if (request instanceof StoreMessage.ListStreams list) {
+            access(
+                    stored -> stored.list(list, run, host.millis()).withUnwritten(!unwritten.isEmpty()),
+                    response,
+                    failed);
+        } else if (request instanceof StoreMessage.Read read) {
+            access(stored -> stored.read(read), response, failed);
+        } else if (request instanceof StoreMessage.ReadMany reads) {
+            access(stored -> stored.read(reads), response, failed);
+        } else if (request instanceof StoreMessage.ReadLog read) {
+            access(stored -> stored.readLog(read), response, failed);
+        } else if (request instanceof StoreMessage.FindStamps find) {
+            access(stored -> stored.findStamps(find), response, failed);
+        } else if (request instanceof StoreMessage.FindNumbers find) {
+            access(stored -> stored.findNumbers(find), response, failed);
+        } else if (request instanceof StoreMessage.ListPurges list) {
+            access(stored -> stored.purges().list(list), response, failed);
+        } else if (request instanceof StoreMessage.ApplyPurges apply) {
+            access(stored -> purge(stored, apply), response, failed);
+        } else if (request instanceof StoreMessage.ClaimKey claim) {
+            access(stored -> claim(stored, claim), response, failed);
+        } else if (request instanceof StoreMessage.RaiseClock raise) {
+            clock().observe(raise.micros());
+            host.loop().execute(() -> response.accept(new StoreMessage.Clock(clock().next())));
+        } else if (request instanceof StoreMessage.Confirm confirm) {
+            Waiter waiter = new Waiter(confirm, host.nanos(), response);
+            disk.execute(() -> {
+                if (!answer(waiter)) {
+                    waiters.add(waiter);
+                }
+            });
+        } else {
+            host.loop().execute(() -> failed.accept("it does not know the request"));
+        }
+    }
+
+    /** The messages of an unlisted publisher never arrive, so it need not wait for its timeout. */
+    private FailedWrite failureOf(StoreMessage.Confirm request) {
+        StreamKey stream = request.stream();
+        String publisher = stream.publisher().node();
+        return host.permissions().publishers().permits(stream.topic(), publisher)
+                ? failedWrites.getOrDefault(stream, new FailedWrite(0, ""))
+                : new FailedWrite(request.to(), "its banyan.topic.from does not list " + publisher + " for the topic");
+    }
+
+    /** Returns false if the waiter is to wait longer. */
+    private boolean answer(Waiter waiter) {
+        StoreMessage.Confirm request = waiter.request();
+        try {
+            NumberRanges synced = file.database().synced(request.stream());
+            FailedWrite failed = failureOf(request);
+            if (!synced.contains(request.from(), request.to())
+                    && failed.upTo() < request.to()
+                    && !host.hasElapsed(CONFIRM_WAIT, waiter.sinceNanos())) {
+                return false;
+            }
+            host.loop()
+                    .execute(() -> waiter.response()
+                            .accept(new StoreMessage.Confirmed(synced, failed.upTo(), failed.cause(), clock().next())));
+        } catch (SQLException | RuntimeException e) {
+            String cause = report(e, false);
+            host.loop().execute(() -> waiter.response().accept(new StoreMessage.Failed(cause)));
+        }
+        return true;
+    }
+
+    void tick() {
+        if (!maintaining && host.hasElapsed(EXPIRY_INTERVAL, maintainedNanos)) {
+            recover();
+            maintain(true);
+        }
+    }
+
+    /** Not during a backup, which needs the connection to stay open. */
+    private void recover() {
+        if (!recovering) {
+            recovering = true;
+            disk.executeAlone(() -> {
+                if (!closed && file.recover()) {
+                    run++;
+                    health.written();
+                    host.loop().execute(() -> recovered.run());
+                }
+                if (!isAvailable()) {
+                    waiters.removeIf(this::answer);
+                }
+                host.loop().execute(() -> recovering = false);
+            });
+        }
+    }
+
+    private void maintain(boolean due) {
+        maintaining = due;
+        maintainedNanos = host.nanos();
+        if (due) {
+            access(
+                    stored -> {
+                        if (!unwritten.isEmpty()) {
+                            tryWrite(List.of());
+                        }
+                        waiters.removeIf(this::answer);
+                        boolean more = stored.expiry()
+                                .expire(host.millis(), peers.orderedUpTo(clock().next()), StoreExpiry.TOMBSTONES_MAX);
+                        more |= stored.keys().expire(host.millis(), MessageKeys.KEYS_MAX);
+                        heartbeat();
+                        health.maintained();
+                        return more;
+                    },
+                    this::maintain,
+                    cause -> maintain(false));
+        }
+    }
+
+    /** Completes after the pending writes. */
+    CompletableFuture<Void> close() {
+        return CompletableFuture.runAsync(
+                () -> {
+                    closed = true;
+                    file.close();
+                },
+                disk::executeAlone);
+    }
+}

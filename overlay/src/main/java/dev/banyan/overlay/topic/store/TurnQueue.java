@@ -1,0 +1,316 @@
+package dev.banyan.overlay.topic.store;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * Delivers ranges of messages in the order in which they were added: from a stream's buffer where it can, and otherwise from the stores. One request is
+ * outstanding at a time. A stream that needs an offline store loses its place, so that it does not delay the others.
+ */
+final class TurnQueue {
+
+    static final Duration IN_FLIGHT_MAX = Duration.ofSeconds(30);
+
+    private static final class Turn {
+        final MergedStream stream;
+        final long from;
+        final boolean stored;
+
+        /** Whether it has its place from the arrival of live chunks, which the stored order can override. */
+        final boolean live;
+
+        /** Whether it is a further attempt for a stalled stream. */
+        boolean retry;
+
+        long upTo;
+        boolean prefetched;
+        List<Chunk> content = List.of();
+
+        Turn(MergedStream stream, long from, long upTo, boolean live) {
+            this.stream = stream;
+            this.from = from;
+            this.upTo = upTo;
+            this.stored = stream.stored;
+            this.live = live;
+        }
+
+        boolean isDone() {
+            return stream.sent >= upTo;
+        }
+    }
+
+    private final StoreContext context;
+    private final MergedStream.Output output;
+    private final Consumer<MergedStream> served;
+    private final Runnable responded;
+    private final Deque<Turn> turns = new ArrayDeque<>();
+    private final Set<MergedStream> stalled = new LinkedHashSet<>();
+
+    private int storedTurns;
+    private int retries;
+    private boolean reading;
+    private boolean paused;
+    private boolean cancelled;
+
+    /**
+     * @param served is called when a turn of a stream has ended
+     * @param responded has {@link #serve} called again
+     */
+    TurnQueue(StoreContext context, MergedStream.Output output, Consumer<MergedStream> served, Runnable responded) {
+        this.context = context;
+        this.output = output;
+        this.served = served;
+        this.responded = responded;
+    }
+
+    /** Adds the messages of a stream up to a number, except those that have a turn already. */
+    void add(MergedStream stream, long upTo, boolean live) {
+        long from = stream.firstUnqueued();
+        if (upTo < from) {
+            return;
+        }
+        stream.queued = upTo;
+        if (!live) {
+            stream.goal = upTo;
+        }
+        Turn last = turns.peekLast();
+        if (last != null && last.stream.equals(stream) && last.live == live && !last.retry) {
+            last.upTo = upTo;
+        } else {
+            append(new Turn(stream, from, upTo, live));
+        }
+    }
+
+    /** Gives a stream another turn for what it was to deliver. */
+    void repeat(MergedStream stream) {
+        stream.queued = stream.sent;
+        add(stream, stream.bookmark.known, false);
+    }
+
+    private void append(Turn turn) {
+        turns.add(turn);
+        count(turn, 1);
+    }
+
+    private void count(Turn turn, int sign) {
+        storedTurns += turn.stored && !turn.retry ? sign : 0;
+        retries += turn.retry ? sign : 0;
+    }
+
+    /** Removes the turns of live chunks, and returns their streams. */
+    Set<MergedStream> withdrawLive() {
+        Set<MergedStream> withdrawn = new LinkedHashSet<>();
+        for (Iterator<Turn> all = turns.iterator(); all.hasNext(); ) {
+            Turn turn = all.next();
+            if (turn.live) {
+                all.remove();
+                count(turn, -1);
+                turn.stream.queued = turn.stream.goal;
+                withdrawn.add(turn.stream);
+            }
+        }
+        return withdrawn;
+    }
+
+    int size() {
+        return turns.size();
+    }
+
+    /** Whether a stored stream waits for its turn. Stalled ones do not count. */
+    boolean hasStoredTurns() {
+        return storedTurns > 0;
+    }
+
+    /** The streams that wait for a store. */
+    Set<MergedStream> stalled() {
+        return stalled;
+    }
+
+    /** Tries the stores again for all that they could not supply. */
+    void retry() {
+        paused = false;
+        if (retries == 0) {
+            for (MergedStream stream : stalled) {
+                Turn turn = new Turn(stream, stream.sent + 1, stream.goal, false);
+                turn.retry = true;
+                turn.prefetched = true;
+                append(turn);
+            }
+        }
+    }
+
+    /** Delivers until the listener has been sent this many bytes, or a request is necessary. */
+    void serve(long grantedBytes) {
+        while (!cancelled && !reading && !paused && !turns.isEmpty()) {
+            Turn turn = turns.element();
+            MergedStream stream = turn.stream;
+            if (turn.isDone()) {
+                end(turn);
+                if (turn.retry) {
+                    stalled.remove(stream);
+                    // It may have lost further turns meanwhile.
+                    long goal = stream.goal;
+                    if (goal > stream.sent) {
+                        turns.addFirst(new Turn(stream, stream.sent + 1, goal, false));
+                        count(turns.element(), 1);
+                    }
+                }
+            } else if (!turn.retry && stalled.contains(stream)) {
+                stall(turn);
+            } else if (output.sentBytes >= grantedBytes) {
+                return;
+            } else if ((stream.bookmark.early || !stream.skipPurged()) && !sendHeld(turn)) {
+                fill(turn);
+            }
+        }
+    }
+
+    private static boolean sendHeld(Turn turn) {
+        List<Chunk> content = turn.content;
+        turn.content = List.of();
+        content.forEach(chunk -> turn.stream.send(chunk, turn.upTo));
+        return !content.isEmpty() || turn.stream.sendBuffered(turn.upTo);
+    }
+
+    private void end(Turn turn) {
+        if (turns.removeFirstOccurrence(turn)) {
+            count(turn, -1);
+        }
+        served.accept(turn.stream);
+    }
+
+    private void stall(Turn turn) {
+        turn.stream.goal = Math.max(turn.stream.goal, turn.upTo);
+        stalled.add(turn.stream);
+        end(turn);
+    }
+
+    private void fill(Turn turn) {
+        MergedStream stream = turn.stream;
+        if (stream.stored) {
+            if (turn.prefetched || !prefetch(turn)) {
+                search(turn);
+            }
+        } else if (stream.bookmark.early && stream.live && stream.holeEnd() == stream.bookmark.known) {
+            // Only the next message shows whether the missing ones are wanted.
+            end(turn);
+        } else {
+            stream.giveUpTo(holeEnd(turn));
+        }
+    }
+
+    private static long holeEnd(Turn turn) {
+        return Math.min(turn.upTo, turn.stream.holeEnd());
+    }
+
+    /** Requests the messages of the next turns from one store, because a replay of many publishers changes stream with almost every message. */
+    private boolean prefetch(Turn first) {
+        first.prefetched = true;
+        KnownStore store = context.responsiveStores(first.stream.bookmark.stream.topic()).stream()
+                .findFirst()
+                .orElse(null);
+        if (store == null) {
+            return false;
+        }
+        Set<MergedStream> early = new HashSet<>();
+        // Finding a start time is costly, and its result serves all turns of the stream.
+        List<Turn> batch = turns.stream()
+                .limit(StoreMessage.BATCH_MAX)
+                .filter(turn -> turn.equals(first) || (turn.stored && !turn.live && !turn.prefetched && !turn.isDone()))
+                .filter(turn -> !turn.stream.bookmark.early || early.add(turn.stream))
+                .toList();
+        List<StoreMessage.Read> reads = batch.stream()
+                .map(turn -> turn.equals(first)
+                        ? turn.stream.read(turn.stream.sent + 1, holeEnd(turn))
+                        : turn.stream.read(Math.max(turn.from, turn.stream.sent + 1), turn.upTo))
+                .toList();
+        reading = true;
+        context.client.ask(
+                store,
+                new StoreMessage.ReadMany(reads),
+                response -> resume(() -> {
+                    if (response instanceof StoreMessage.Contents found) {
+                        for (int i = 0; i < found.contents().size(); i++) {
+                            batch.get(i).prefetched = true;
+                            batch.get(i).content = found.contents().get(i).chunks();
+                            batch.get(i).stream.skipTo(found.contents().get(i).tooEarly());
+                        }
+                    }
+                }));
+        return true;
+    }
+
+    private void search(Turn turn) {
+        reading = true;
+        long sent = turn.stream.sent;
+        new StoreSearch(
+                        context,
+                        turn.stream.read(sent + 1, holeEnd(turn)),
+                        finding -> resume(() -> found(turn, sent, finding)))
+                .next();
+    }
+
+    private void resume(Runnable result) {
+        reading = false;
+        if (!cancelled) {
+            result.run();
+            responded.run();
+        }
+    }
+
+    private void found(Turn turn, long sentBefore, StoreSearch.Finding finding) {
+        MergedStream stream = turn.stream;
+        stream.skipTo(finding.tooEarly());
+        finding.chunks().forEach(chunk -> stream.send(chunk, turn.upTo));
+        if (stream.sent > sentBefore || stream.skipPurged() || stream.holeEnd() <= stream.sent) {
+            return;
+        }
+        if (finding.outlook() == StoreSearch.Outlook.FAILING && !turn.retry) {
+            paused = true;
+        } else if (mayTurnUp(stream, finding.outlook())) {
+            stall(turn);
+        } else {
+            stream.giveUpTo(Math.min(finding.missingTo(), stream.holeEnd()));
+            // Asking again could find them expired too, and so on forever.
+            finding.chunks().forEach(chunk -> stream.send(chunk, turn.upTo));
+        }
+    }
+
+    private boolean mayTurnUp(MergedStream stream, StoreSearch.Outlook outlook) {
+        if (outlook != StoreSearch.Outlook.IN_FLIGHT) {
+            stream.inFlightSinceNanos = OptionalLong.empty();
+            return outlook != StoreSearch.Outlook.GONE;
+        }
+        long since = stream.inFlightSinceNanos.orElse(context.host.nanos());
+        stream.inFlightSinceNanos = OptionalLong.of(since);
+        return !context.host.hasElapsed(IN_FLIGHT_MAX, since);
+    }
+
+    /** Whether only stalled streams are left. */
+    boolean isIdle() {
+        return turns.size() == retries;
+    }
+
+    /** Stops all requests. */
+    void cancel() {
+        cancelled = true;
+    }
+
+    /** Hands over what is held and in order, regardless of credit. */
+    void flush() {
+        for (Turn turn : turns) {
+            boolean sending = true;
+            while (sending) {
+                sending = !turn.isDone() && sendHeld(turn);
+            }
+        }
+    }
+}

@@ -1,0 +1,155 @@
+package dev.banyan.overlay.topic.store;
+
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
+import java.sql.SQLException;
+import java.util.BitSet;
+import java.util.HashSet;
+import java.util.Set;
+
+/**
+ * Overwrites the unused bytes of a database file, which SQLite's {@code secure_delete} does not fully cover: a row that moves to another page can leave a copy
+ * behind, and release 0.2.0 left all deleted rows. {@code VACUUM} would stop the store and need twice its space. The layout is that of the <a
+ * href="https://www.sqlite.org/fileformat2.html">SQLite file format</a>. Only bytes that SQLite never reads change, so a crash is harmless. Blocks; one thread
+ * at a time.
+ */
+final class UnusedSpace {
+    /** The first pointer map. Each is followed by the pages whose types it lists. */
+    static final long FIRST_PAGE = 2;
+
+    private static final int MAP_ENTRY_BYTES = 5;
+    private static final byte ROOT_PAGE = 1;
+    private static final byte FREE_PAGE = 2;
+    private static final byte TREE_PAGE = 5;
+    private static final Set<Integer> LEAF_TYPES = Set.of(10, 13);
+    private static final Set<Integer> INTERIOR_TYPES = Set.of(2, 5);
+    private static final int LEAF_HEADER_BYTES = 8;
+    private static final int INTERIOR_HEADER_BYTES = 12;
+    private static final int TRUNK_HEADER_BYTES = 8;
+    private static final int FREEBLOCK_HEADER_BYTES = 4;
+    private static final int FIRST_TRUNK_OFFSET = 32;
+    private static final long LOCK_BYTE_OFFSET = 1 << 30;
+
+    private final RandomAccessFile file;
+    private final int pageBytes;
+    private final long pageCount;
+
+    private UnusedSpace(RandomAccessFile file, int pageBytes, long pageCount) {
+        this.file = file;
+        this.pageBytes = pageBytes;
+        this.pageCount = pageCount;
+    }
+
+    /**
+     * Clears the pages of one pointer map, outside a transaction.
+     *
+     * @param map {@link #FIRST_PAGE}, or an earlier result
+     * @return the next map; 0 at the end of the file
+     */
+    static long clear(Sqlite sql, long map) throws SQLException {
+        if (sql.number("PRAGMA auto_vacuum") == 0) {
+            throw new SQLException("cannot erase deleted messages, because auto_vacuum has been turned off");
+        }
+        // The file is current only while the log is empty.
+        if (sql.number("PRAGMA wal_checkpoint(TRUNCATE)") != 0) {
+            return map;
+        }
+        try {
+            return new UnusedSpace(sql.rawFile(), (int) sql.number("PRAGMA page_size"), sql.number("PRAGMA page_count"))
+                    .clearMap(map);
+        } catch (IOException e) {
+            throw new SQLException("cannot erase deleted messages: " + e.getMessage(), e);
+        } finally {
+            // A cached page would write its old bytes back.
+            sql.script("PRAGMA shrink_memory");
+        }
+    }
+
+    private long clearMap(long nominal) throws IOException {
+        long lockPage = LOCK_BYTE_OFFSET / pageBytes + 1;
+        long map = nominal == lockPage ? nominal + 1 : nominal;
+        long next = nominal + pageBytes / MAP_ENTRY_BYTES + 1;
+        if (map > pageCount) {
+            return 0;
+        }
+        ByteBuffer types = read(map, pageBytes);
+        Set<Long> trunks = freelistTrunks();
+        for (long page = map + 1; page < next && page <= pageCount; page++) {
+            byte type = page == lockPage ? 0 : types.get((int) (page - map - 1) * MAP_ENTRY_BYTES);
+            if (type == ROOT_PAGE || type == TREE_PAGE) {
+                clearTreePage(page, read(page, pageBytes));
+            } else if (type == FREE_PAGE) {
+                ByteBuffer content = read(page, pageBytes);
+                long used = trunks.contains(page)
+                        ? TRUNK_HEADER_BYTES + Integer.BYTES * unsignedInt(content, Integer.BYTES)
+                        : 0;
+                zero(page, content, (int) Math.min(used, pageBytes), pageBytes);
+            }
+        }
+        return next > pageCount ? 0 : next;
+    }
+
+    /** The free pages that list the other ones. */
+    private Set<Long> freelistTrunks() throws IOException {
+        Set<Long> trunks = new HashSet<>();
+        long trunk = unsignedInt(read(1, FIRST_TRUNK_OFFSET + Integer.BYTES), FIRST_TRUNK_OFFSET);
+        while (trunk > 0 && trunk <= pageCount && trunks.add(trunk)) {
+            trunk = unsignedInt(read(trunk, Integer.BYTES), 0);
+        }
+        return trunks;
+    }
+
+    /** Clears the gap between the cell pointers and the cells, and the freeblocks. A page that looks damaged is left for the salvage. */
+    private void clearTreePage(long page, ByteBuffer content) throws IOException {
+        // A root page keeps the rows that it had as a leaf.
+        boolean isInterior = INTERIOR_TYPES.contains((int) content.get(0));
+        int headerBytes = isInterior ? INTERIOR_HEADER_BYTES : LEAF_HEADER_BYTES;
+        int pointersEnd = headerBytes + Character.BYTES * content.getChar(3);
+        int cellsStart = content.getChar(5);
+        if (!(isInterior || LEAF_TYPES.contains((int) content.get(0)))
+                || pointersEnd > cellsStart
+                || cellsStart > pageBytes) {
+            return;
+        }
+        BitSet cells = new BitSet(pageBytes);
+        for (int pointer = headerBytes; pointer < pointersEnd; pointer += Character.BYTES) {
+            cells.set(content.getChar(pointer));
+        }
+        if (cells.previousSetBit(cellsStart - 1) >= 0) {
+            return;
+        }
+        zero(page, content, pointersEnd, cellsStart);
+        int floor = cellsStart;
+        for (int block = content.getChar(1);
+                block >= floor && block <= pageBytes - FREEBLOCK_HEADER_BYTES;
+                block = content.getChar(block)) {
+            floor = block + Math.max(FREEBLOCK_HEADER_BYTES, content.getChar(block + Character.BYTES));
+            if (floor > pageBytes || cells.previousSetBit(floor - 1) >= block) {
+                return;
+            }
+            zero(page, content, block + FREEBLOCK_HEADER_BYTES, floor);
+        }
+    }
+
+    private void zero(long page, ByteBuffer content, int from, int to) throws IOException {
+        for (int at = from; at < to; at++) {
+            if (content.get(at) != 0) {
+                file.seek((page - 1) * pageBytes + at);
+                file.write(new byte[to - at]);
+                return;
+            }
+        }
+    }
+
+    private ByteBuffer read(long page, int bytes) throws IOException {
+        byte[] content = new byte[bytes];
+        file.seek((page - 1) * pageBytes);
+        file.readFully(content);
+        return ByteBuffer.wrap(content);
+    }
+
+    private static long unsignedInt(ByteBuffer bytes, int offset) {
+        return Integer.toUnsignedLong(bytes.getInt(offset));
+    }
+}

@@ -1,0 +1,70 @@
+package dev.banyan.overlay.topic.store;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** The updates of failed writes, which the next write includes. Messages that do not fit are reduced to their numbers, and so become gaps. Not thread-safe. */
+final class UnwrittenUpdates {
+    static final int STREAMS_MAX = 4096;
+    static final int BYTES_MAX = 4 << 20;
+    private static final int CHUNK_OVERHEAD_BYTES = 1024;
+
+    /** States that a stream's messages up to a number had reached the store at a stamp, so that a later purge covers them. */
+    record Arrival(StreamKey stream, long last, long stamp) {}
+
+    private final List<Arrival> arrivals = new ArrayList<>();
+    private final List<StoreUpdate> messages = new ArrayList<>();
+    private final Map<StreamKey, StoreUpdate> extents = new LinkedHashMap<>();
+    private long bytes;
+    private boolean overflowed;
+
+    void add(StoreUpdate update, long stamp) {
+        if (extents.size() >= STREAMS_MAX && !extents.containsKey(update.stream())) {
+            overflowed = true;
+            return;
+        }
+        StoreUpdate known = extents.getOrDefault(update.stream(), update);
+        extents.put(
+                update.stream(),
+                new StoreUpdate(
+                        update.stream(),
+                        List.of(),
+                        Math.max(known.last(), update.last()),
+                        known.closed() || update.closed(),
+                        Math.max(known.micros(), update.micros())));
+        long cost = update.chunks().stream()
+                .mapToLong(chunk -> chunk.bytes().length + CHUNK_OVERHEAD_BYTES)
+                .sum();
+        if (cost > 0 && bytes + cost <= BYTES_MAX) {
+            messages.add(update);
+            arrivals.add(new Arrival(update.stream(), update.last(), stamp));
+            bytes += cost;
+        }
+    }
+
+    List<Arrival> arrivals() {
+        return arrivals;
+    }
+
+    boolean isEmpty() {
+        return extents.isEmpty();
+    }
+
+    /** Whether there were more streams than it can name. */
+    boolean hasOverflowed() {
+        return overflowed;
+    }
+
+    /** Returns these updates, followed by newer ones. */
+    List<StoreUpdate> followedBy(List<StoreUpdate> newer) {
+        return isEmpty()
+                ? newer
+                : Stream.of(messages, extents.values(), newer)
+                        .flatMap(Collection::stream)
+                        .toList();
+    }
+}

@@ -1,0 +1,214 @@
+package dev.banyan.overlay.topic.store;
+
+import dev.banyan.overlay.topic.signing.BatchReader;
+import dev.banyan.overlay.topic.signing.BatchVerifier;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Removes from the responses of stores all messages of restricted topics that a permitted publisher has not signed. A store that returns a forged message
+ * then looks like one that lacks it, so the caller turns to the other stores.
+ */
+final class VerifyingClient implements StoreClient {
+    /** How far a read continues beyond its range in search of the signature of its last messages. */
+    private static final int READ_AHEAD = 1024;
+
+    private final StoreHost host;
+    private final BatchVerifier verifier;
+    private final StoreClient client;
+
+    VerifyingClient(StoreHost host, BatchVerifier verifier, StoreClient client) {
+        this.host = host;
+        this.verifier = verifier;
+        this.client = client;
+    }
+
+    @Override
+    public void ask(KnownStore store, StoreMessage request, Consumer<StoreMessage> response) {
+        if (host.permissions().publishers().isEmpty()) {
+            client.ask(store, request, response);
+        } else if (request instanceof StoreMessage.Read read && isRestricted(read.stream())) {
+            new Verification(store, read).ask(read, response);
+        } else {
+            client.ask(store, request, unverified -> response.accept(verified(store, request, unverified)));
+        }
+    }
+
+    private boolean isRestricted(StreamKey stream) {
+        return verifier.restricts(stream.topic());
+    }
+
+    private boolean isPermitted(StreamSummary summary) {
+        return host.permissions()
+                .publishers()
+                .permits(summary.stream().topic(), summary.stream().publisher().node());
+    }
+
+    private StoreMessage verified(KnownStore store, StoreMessage request, StoreMessage response) {
+        if (response instanceof StoreMessage.Page page) {
+            return page.with(page.streams().stream()
+                    .flatMap(summary -> verified(store, summary).stream())
+                    .toList());
+        }
+        if (response instanceof StoreMessage.LogPage page) {
+            return withoutUnlisted(page);
+        }
+        if (response instanceof StoreMessage.Contents found && request instanceof StoreMessage.ReadMany many) {
+            return new StoreMessage.Contents(IntStream.range(0, found.contents().size())
+                    .mapToObj(i -> verified(
+                            store, many.reads().get(i), found.contents().get(i)))
+                    .toList());
+        }
+        return response;
+    }
+
+    private Optional<StreamSummary> verified(KnownStore store, StreamSummary summary) {
+        if (!isPermitted(summary)) {
+            verifier.rejectedAsUnlisted(summary.stream().toStreamId(), 1);
+            return Optional.empty();
+        }
+        if (summary.content().isEmpty()) {
+            return Optional.of(summary);
+        }
+        StoreMessage.Content content = verified(
+                store,
+                new StoreMessage.Read(summary.stream(), 1, summary.last(), StoreMessage.ANY_TIME),
+                new StoreMessage.Content(summary.content(), summary.last(), 0, null));
+        return Optional.of(summary.with(summary.stamp(), content.chunks()));
+    }
+
+    /** Messages whose signature is not in the response are left to a later {@link StoreMessage.Read}. */
+    private StoreMessage.Content verified(KnownStore store, StoreMessage.Read read, StoreMessage.Content content) {
+        if (!isRestricted(read.stream())) {
+            return content;
+        }
+        Verification verification = new Verification(store, read);
+        verification.add(content);
+        return verification.result();
+    }
+
+    private StoreMessage.LogPage withoutUnlisted(StoreMessage.LogPage page) {
+        List<StreamSummary> streams = new ArrayList<>();
+        int[] indexes = new int[page.streams().size()];
+        for (int i = 0; i < indexes.length; i++) {
+            StreamSummary summary = page.streams().get(i);
+            indexes[i] = isPermitted(summary) ? streams.size() : -1;
+            if (indexes[i] >= 0) {
+                streams.add(summary.with(summary.stamp(), List.of()));
+            }
+        }
+        return new StoreMessage.LogPage(
+                streams,
+                page.marks().stream()
+                        .filter(mark -> indexes[mark.stream()] >= 0)
+                        .map(mark -> new StoreMessage.Mark(indexes[mark.stream()], mark.last(), mark.stamp()))
+                        .toList(),
+                page.upTo(),
+                page.more());
+    }
+
+    /** The verification of one read. */
+    private final class Verification {
+        private final KnownStore store;
+        private final StoreMessage.Read read;
+        private final BatchReader reader;
+        private final List<Chunk> authentic = new ArrayList<>();
+        private StoreMessage.@Nullable Content first;
+        private long storedMillis;
+
+        /** The last number that the store has returned; 0 if none. */
+        private long reached;
+
+        Verification(KnownStore store, StoreMessage.Read read) {
+            this.store = store;
+            this.read = read;
+            this.reader = verifier.storedReader(read.stream().toStreamId(), this::storedAt, run -> {
+                long next = authentic.isEmpty()
+                        ? read.from()
+                        : authentic.get(authentic.size() - 1).last() + 1;
+                if (next <= read.to() && run.last() >= next && run.first() <= read.to()) {
+                    authentic.add(new Chunk(
+                                    run.first(),
+                                    run.last(),
+                                    run.micros(),
+                                    storedMillis,
+                                    ByteBufUtil.getBytes(Unpooled.wrappedBuffer(run.bytes())))
+                            .slice(next, read.to()));
+                }
+            });
+        }
+
+        /** Only this node's store and the listed ones are believed, because other responses are not signed. */
+        private Instant storedAt() {
+            String topic = read.stream().topic();
+            boolean trusted = store.node().equals(host.node())
+                    || (host.permissions().stores().restricts(topic)
+                            && host.permissions().stores().permits(topic, store.node()));
+            return trusted && storedMillis > 0 ? Instant.ofEpochMilli(storedMillis) : Instant.MAX;
+        }
+
+        void ask(StoreMessage.Read request, Consumer<StoreMessage> response) {
+            client.ask(store, request, answer -> {
+                if (!(answer instanceof StoreMessage.Content content)) {
+                    response.accept(answer);
+                    return;
+                }
+                long before = reached;
+                add(content);
+                if (authentic.isEmpty() && reached > before && settled() < Math.min(reached, read.to())) {
+                    ask(
+                            new StoreMessage.Read(
+                                    read.stream(), reached + 1, reached + READ_AHEAD, StoreMessage.ANY_TIME),
+                            response);
+                } else {
+                    response.accept(result());
+                }
+            });
+        }
+
+        void add(StoreMessage.Content content) {
+            first = first == null ? content : first;
+            for (Chunk chunk : content.chunks()) {
+                if (chunk.first() > reached) {
+                    // The reader would drop what it holds, although a signature can follow a hole.
+                    if (reader.heldCount() == 0) {
+                        reader.begin(chunk.first() - 1);
+                    }
+                    storedMillis = chunk.storedMillis();
+                    reader.add(chunk.bytes(), 0, chunk.bytes().length);
+                    reached = chunk.last();
+                }
+            }
+            // Otherwise every reader would wait for the signatures of messages that precede the restriction.
+            if (reached >= content.last()
+                    && storedMillis > 0
+                    && host.millis() - storedMillis
+                            > host.permissions().clockSkew().toMillis()) {
+                reader.end();
+            }
+        }
+
+        /** The last number that no further signature can make authentic. */
+        private long settled() {
+            return reached - reader.heldCount();
+        }
+
+        /** Without authentic messages, it reports only the examined ones as missing, because later ones may be authentic. */
+        StoreMessage.Content result() {
+            StoreMessage.Content content = Objects.requireNonNull(first);
+            return new StoreMessage.Content(
+                    authentic,
+                    authentic.isEmpty() && reached > 0 ? Math.min(settled(), content.last()) : content.last(),
+                    read.sinceMicros() == StoreMessage.ANY_TIME ? 0 : content.tooEarly(),
+                    content.removed());
+        }
+    }
+}

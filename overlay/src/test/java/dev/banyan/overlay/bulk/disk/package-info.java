@@ -1,5 +1,0 @@
-/** Tests of the file work of bulk transfers. */
-@NullMarked
-package dev.banyan.overlay.bulk.disk;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package dev.banyan.overlay.bulk.transfer;
-
-import org.jspecify.annotations.NullMarked;

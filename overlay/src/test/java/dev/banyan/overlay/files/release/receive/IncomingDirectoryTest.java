@@ -1,0 +1,231 @@
+package dev.banyan.overlay.files.release.receive;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.banyan.overlay.base.platform.FileStatus;
+import dev.banyan.overlay.engine.bulk.disk.CommitListener;
+import dev.banyan.overlay.engine.bulk.disk.DirectFile;
+import dev.banyan.overlay.engine.bulk.disk.FileOpener;
+import dev.banyan.overlay.engine.bulk.disk.IncomingFile;
+import dev.banyan.overlay.engine.bulk.transfer.UntrustedText;
+import dev.banyan.overlay.files.release.SampleTree;
+import dev.banyan.overlay.files.release.store.ContentId;
+import dev.banyan.overlay.files.release.store.StoredVersion;
+import dev.banyan.overlay.files.release.store.Versions;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.io.File;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Instant;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Contents that arrive before the table, as those of an update do. */
+class IncomingDirectoryTest {
+    private static final int FILE_BYTES = 500_000;
+    private static final int FILES = 10;
+
+    @TempDir
+    private Path temp;
+
+    private Path original;
+    private Path in;
+
+    @BeforeEach
+    void makeRelease() throws IOException {
+        original = Files.createDirectory(temp.resolve("app"));
+        in = Files.createDirectory(temp.resolve("in"));
+        byte[] content = new byte[FILE_BYTES];
+        for (int file = 0; file < FILES; file++) {
+            new Random(file).nextBytes(content);
+            Files.write(original.resolve("data" + file), content);
+        }
+    }
+
+    private static void bringAllButTheTable(Passage passage, IncomingFile store) throws IOException {
+        for (int index = 1; index < passage.header.chunkCount(); index++) {
+            passage.bring(index, store);
+        }
+    }
+
+    private long bytesOnDisk() throws IOException {
+        try (Stream<Path> files = Files.walk(in)) {
+            return files.map(Path::toFile).mapToLong(File::length).sum();
+        }
+    }
+
+    @Test
+    void aReleaseNeedsItsSizeOnlyOnce() throws IOException {
+        AtomicLong peak = new AtomicLong();
+        FileOpener measuring = (path, options, attributes) -> {
+            peak.accumulateAndGet(bytesOnDisk(), Math::max);
+            return FileOpener.SYSTEM.open(path, options, attributes);
+        };
+        Passage passage = Passage.of(original);
+        IncomingFile store = passage.open(in, measuring);
+        bringAllButTheTable(passage, store);
+        passage.bring(0, store);
+        store.finish(passage.header.metadata(), CommitListener.UNHEARD);
+        store.close();
+
+        assertThat(peak.get()).isBetween((long) FILES * FILE_BYTES, FILES * FILE_BYTES + 2_000_000L);
+        assertThat(SampleTree.listing(in.resolve("app"))).isEqualTo(SampleTree.listing(original));
+    }
+
+    @Test
+    void chunksThatArriveOutOfOrderAreNotReadBackForTheContentId() throws IOException {
+        AtomicLong reads = new AtomicLong();
+        FileOpener counting = (path, options, attributes) -> {
+            if (String.valueOf(path.getFileName()).startsWith("data") && !options.contains(StandardOpenOption.WRITE)) {
+                reads.incrementAndGet();
+            }
+            return FileOpener.SYSTEM.open(path, options, attributes);
+        };
+        Passage passage = Passage.of(original);
+
+        passage.complete(passage.open(in, counting));
+
+        assertThat(reads).as("each file is opened once, to sync it").hasValue(FILES);
+        StoredVersion version =
+                new Versions(in.resolve("app"), FileOpener.SYSTEM).current().orElseThrow();
+        assertThat(version.metadata().content()).isEqualTo(ContentId.of(version, FileOpener.SYSTEM));
+    }
+
+    @Test
+    void aLargeFileArrivesInRunsOfChunksThatAreNotAlignedWithIt() throws IOException {
+        byte[] large = new byte[(int) DirectFile.CACHED_BYTES + 3_000_001];
+        new Random(1).nextBytes(large);
+        Files.write(original.resolve("data5-large"), large);
+        Passage passage = Passage.of(original);
+        IncomingFile store = passage.open(in, FileOpener.SYSTEM);
+        int runBytes = 20 * Passage.CHUNK_BYTES;
+        int runs = (int) ((passage.header.fileBytes() - 1) / runBytes) + 1;
+
+        // The manifest comes third, and the other runs in reverse.
+        for (int run : IntStream.concat(IntStream.of(2, 1, 0), IntStream.iterate(runs - 1, n -> n > 2, n -> n - 1))
+                .toArray()) {
+            long position = (long) run * runBytes;
+            int length = (int) Math.min(runBytes, passage.header.fileBytes() - position);
+            ByteBuf bytes = Unpooled.buffer(length);
+            passage.sent.content().read(position, length, bytes);
+            store.write(position, bytes);
+        }
+
+        assertThat(store.isUntouched()).isTrue();
+        store.finish(passage.header.metadata(), CommitListener.UNHEARD);
+        store.close();
+        assertThat(Files.mismatch(in.resolve("app/data5-large"), original.resolve("data5-large")))
+                .isEqualTo(-1);
+        StoredVersion version =
+                new Versions(in.resolve("app"), FileOpener.SYSTEM).current().orElseThrow();
+        assertThat(version.metadata().content()).isEqualTo(ContentId.of(version, FileOpener.SYSTEM));
+    }
+
+    /** The first file is complete after the 40th chunk, and the second one is not. */
+    @ParameterizedTest
+    @CsvSource({"data0, false", "data0, true", "data1, false"})
+    void aFileThatAnotherProgramModifiesOrRemovesIsNoticed(String name, boolean removes) throws IOException {
+        Passage passage = Passage.of(original);
+        IncomingFile store = passage.open(in, FileOpener.SYSTEM);
+        for (int index = 0; index < passage.header.chunkCount(); index++) {
+            passage.bring(index, store);
+            if (index == 40) {
+                try (Stream<Path> files = Files.walk(in)) {
+                    tamper(files.filter(file -> file.endsWith(name)).findFirst().orElseThrow(), removes);
+                }
+            }
+        }
+
+        assertThat(store.isUntouched()).isFalse();
+        store.discard();
+    }
+
+    @Test
+    void aTruncationThatCoincidesWithAWriteIsNoticed() throws IOException {
+        AtomicBoolean truncated = new AtomicBoolean();
+        FileOpener losingOneWrite = (path, options, attributes) -> {
+            if (path.endsWith("data3") && !truncated.getAndSet(true)) {
+                Files.createFile(path);
+                return FileOpener.SYSTEM.open(temp.resolve("lost"), options, attributes);
+            }
+            return FileOpener.SYSTEM.open(path, options, attributes);
+        };
+        Passage passage = Passage.of(original);
+        IncomingFile store = passage.open(in, losingOneWrite);
+        for (int index = 0; index < passage.header.chunkCount(); index++) {
+            passage.bring(index, store);
+        }
+
+        assertThat(store.isUntouched()).isFalse();
+        store.discard();
+    }
+
+    private static void tamper(Path file, boolean removes) throws IOException {
+        Instant before = FileStatus.changed(file);
+        do {
+            Files.write(file, new byte[] {1, 2, 3}, StandardOpenOption.WRITE);
+        } while (FileStatus.changed(file).equals(before)); // File times can be coarse.
+        if (removes) {
+            Files.delete(file);
+        }
+    }
+
+    @Test
+    void aFailureWhileContentsAreMovedIsNotForgottenWhenTheTableArrivesAgain() throws IOException {
+        AtomicBoolean failed = new AtomicBoolean();
+        FileOpener failingOnce = (path, options, attributes) -> {
+            if (path.endsWith("data5") && !failed.getAndSet(true)) {
+                throw new IOException("No space left on device");
+            }
+            return FileOpener.SYSTEM.open(path, options, attributes);
+        };
+        Passage passage = Passage.of(original);
+        IncomingFile store = passage.open(in, failingOnce);
+        bringAllButTheTable(passage, store);
+
+        assertThatThrownBy(() -> passage.bring(0, store)).hasMessageContaining("disk full");
+        assertThatThrownBy(() -> passage.bring(0, store)).hasMessageContaining("disk full");
+        store.discard();
+    }
+
+    @Test
+    void theCauseSurvivesAPathThatIsTooLongForTheRecipient() throws IOException {
+        Files.createDirectories(original.resolve(("d".repeat(199) + "/").repeat(4)));
+        Path deep = Files.createDirectories(in.resolve(("e".repeat(199) + "/").repeat(17)));
+
+        assertThatThrownBy(() -> Passage.of(original).complete(deep))
+                .satisfies(failure -> assertThat(UntrustedText.reason(failure.getMessage()))
+                        .startsWith("cannot write")
+                        .endsWith("File name too long"));
+    }
+
+    @Test
+    void aManifestThatIsCorruptedAfterItsVerificationWritesNothingOutsideTheCopy() throws IOException {
+        Passage passage = Passage.of(original);
+        IncomingFile store = passage.open(in, FileOpener.SYSTEM);
+        passage.bring(0, store);
+        try (DirectoryStream<Path> parts = Files.newDirectoryStream(in, "*.part")) {
+            for (Path part : parts) {
+                String manifest = Files.readString(part, StandardCharsets.ISO_8859_1);
+                Files.writeString(part, manifest.replace("data0", "../a0"), StandardCharsets.ISO_8859_1);
+            }
+        }
+
+        assertThatThrownBy(() -> passage.bring(1, store)).hasMessageContaining("was corrupted");
+        store.discard();
+    }
+}

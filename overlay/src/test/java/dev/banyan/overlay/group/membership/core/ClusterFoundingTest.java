@@ -1,0 +1,167 @@
+package dev.banyan.overlay.group.membership.core;
+
+import static dev.banyan.overlay.group.membership.core.TestMembership.SETTINGS;
+import static dev.banyan.overlay.group.membership.core.TestMembership.starting;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Which node founds the cluster, and when. */
+class ClusterFoundingTest {
+    private static final List<String> THREE = List.of("a:1", "b:1", "c:1");
+
+    /** In seconds; 0 if not within an hour. */
+    private static int foundsAfter(MembershipCore starting) {
+        return foundsAfter(starting, second -> PortState.CLOSED);
+    }
+
+    /** @param ports the state of all other ports in each second */
+    private static int foundsAfter(MembershipCore starting, IntFunction<PortState> ports) {
+        for (int second = 1; second < 3600; second++) {
+            if (foundsAt(starting, second, ports.apply(second))) {
+                return second;
+            }
+        }
+        return 0;
+    }
+
+    private static boolean foundsAt(MembershipCore starting, int second, PortState ports) {
+        long now = TimeUnit.SECONDS.toNanos(second);
+        List<MembershipEffect> effects = new ArrayList<>(starting.tick(now));
+        for (MembershipEffect effect : List.copyOf(effects)) {
+            if (effect instanceof MembershipEffect.CheckPorts check) {
+                check.addresses().forEach(at -> effects.addAll(starting.portChecked(now, at, ports)));
+            }
+        }
+        return effects.contains(new MembershipEffect.Found());
+    }
+
+    @Test
+    void aRestartedSeedWaitsForRunningSeedsWhoseResponsesGoToItsFormerAddress() {
+        for (String self : THREE) {
+            String other = THREE.get((THREE.indexOf(self) + 1) % 3);
+            for (MembershipCore seed : List.of(starting(self, THREE), starting(self, THREE, other))) {
+                assertThat(IntStream.range(1, 120)).noneMatch(second -> foundsAt(seed, second, PortState.OPEN));
+                long now = TimeUnit.SECONDS.toNanos(120);
+                assertThat(seed.waitsFor(now)).contains("founds no cluster yet", "reach " + self, "DNS");
+                assertThat(seed.met(now, other, new ClusterSize(2, other)))
+                        .containsExactly(new MembershipEffect.Join(other));
+            }
+        }
+    }
+
+    @Test
+    void seedsTakeTurnsAgainWhenASilentSeedHasStopped() {
+        assertThat(THREE)
+                .map(self -> foundsAfter(starting(self, THREE), at -> at < 60 ? PortState.OPEN : PortState.CLOSED))
+                .containsExactly(63, 67, 71);
+    }
+
+    @Test
+    void aListenerThatNeverRespondsDelaysAColdStartForALimitedTime() {
+        assertThat(foundsAfter(starting("a:1", THREE), second -> PortState.OPEN))
+                .isEqualTo(3 + 150 + 3);
+    }
+
+    @Test
+    void onlyANewFirstSeedDoesNotWaitForNamesToResolve() {
+        assertThat(List.of(starting("a:1", THREE), starting("a:1", THREE, "b:1"), starting("b:1", THREE)))
+                .map(seed -> foundsAfter(seed, second -> PortState.UNCERTAIN))
+                .containsExactly(3, 3 + 15 + 3, 5 + 15 + 5);
+    }
+
+    @Test
+    void seedsOfAnotherAuthorityDelayAColdStartOnlyAsAMajority() {
+        MembershipCore right = starting("a:1", THREE);
+        right.met(0, "b:1", new ClusterSize(0, "b:1"));
+        right.looked("c:1", Optional.of("another CA"));
+        assertThat(foundsAfter(right, second -> PortState.OPEN)).isEqualTo(3);
+
+        MembershipCore wrong = starting("c:1", THREE);
+        wrong.looked("a:1", Optional.of("another CA"));
+        wrong.looked("b:1", Optional.of("another CA"));
+        assertThat(foundsAfter(wrong, second -> PortState.OPEN)).isGreaterThan(150);
+    }
+
+    @Test
+    void seedsFoundTheClusterOneAfterTheOtherSoThatOneOfThemIsEnough() {
+        List<String> seeds = List.of("a:1", "b:1", "c:1");
+        assertThat(foundsAfter(starting("a:1", seeds)))
+                .as("the others may have been slow")
+                .isEqualTo(3);
+        assertThat(foundsAfter(starting("b:1", seeds))).isEqualTo(5);
+        assertThat(foundsAfter(starting("c:1", seeds))).isEqualTo(10);
+        assertThat(foundsAfter(starting("x:1", seeds))).as("a newcomer").isZero();
+    }
+
+    @Test
+    void membersOfAFormerLifeFindEachOtherWithoutAnySeed() {
+        assertThat(foundsAfter(starting("d:1", List.of("a:1"), "c:1", "a:1"))).isEqualTo(10);
+        assertThat(foundsAfter(starting("c:1", List.of("a:1"), "a:1", "d:1"))).isEqualTo(5);
+        assertThat(foundsAfter(starting("d:1", List.of(), "c:1")))
+                .as("it founded the cluster")
+                .isEqualTo(3);
+    }
+
+    @Test
+    void nobodyFoundsAClusterWhileSomebodyAnswersThatItIsInOne() {
+        MembershipCore second = starting("b:1", List.of("a:1", "b:1"));
+        assertThat(second.size().members()).as("draws nobody").isZero();
+        assertThat(second.tick(1)).containsExactly(new MembershipEffect.Probe(List.of("a:1")));
+        second.met(TimeUnit.SECONDS.toNanos(2), "a:1", new ClusterSize(1, "a:1"));
+        assertThat(foundsAfter(second))
+                .as("a has gone meanwhile")
+                .isEqualTo(2 + 2 * (int) SETTINGS.hailEvery().toSeconds() + 1);
+    }
+
+    @Test
+    void theFirstSeedDoesNotWaitForOthersThatHaveNoClusterForIt() {
+        MembershipCore first = starting("a:1", List.of("a:1", "b:1", "c:1"));
+        first.met(0, "b:1", new ClusterSize(0, "b:1"));
+        first.unfit("c:1", "c is too old: upgrade it");
+        assertThat(foundsAfter(first)).isEqualTo(1);
+    }
+
+    @Test
+    void aSeedLeavesFoundingToAnEarlierSeedThatStartsJustBeforeItsTurn() {
+        MembershipCore second = starting("b:1", THREE);
+        second.met(TimeUnit.SECONDS.toNanos(4), "a:1", new ClusterSize(0, "a:1"));
+        second.met(TimeUnit.SECONDS.toNanos(4), "c:1", new ClusterSize(0, "c:1"));
+
+        assertThat(IntStream.range(5, 60).filter(at -> foundsAt(second, at, PortState.OPEN)))
+                .containsExactly(4 + 5);
+    }
+
+    @Test
+    void anEarlierSeedThatKeepsSearchingDelaysFoundingForALimitedTime() {
+        MembershipCore second = starting("b:1", THREE);
+
+        int founded = foundsAfter(second, at -> {
+            second.met(TimeUnit.SECONDS.toNanos(at), "a:1", new ClusterSize(0, "a:1"));
+            return PortState.CLOSED;
+        });
+
+        assertThat(founded).as("found-after, stagger and turn").isEqualTo(15 + 11 + 5);
+    }
+
+    @Test
+    void aQueuedProbeDoesNotShowThatItsSenderIsStillWithoutACluster() {
+        MembershipCore first = starting("a:1", List.of("a:1", "b:1"));
+        first.probedBy(0, "b:1", new ClusterSize(0, "b:1"));
+
+        assertThat(IntStream.range(1, 60)).noneMatch(at -> foundsAt(first, at, PortState.OPEN));
+    }
+
+    @Test
+    void anotherNodeThatLooksForAClusterIsNoAnswer() {
+        MembershipCore second = starting("b:1", List.of("a:1", "b:1"));
+        second.met(TimeUnit.SECONDS.toNanos(2), "c:1", new ClusterSize(0, "c:1"));
+        assertThat(foundsAfter(second)).isEqualTo(5);
+    }
+}

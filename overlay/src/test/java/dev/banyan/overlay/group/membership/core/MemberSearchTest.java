@@ -1,0 +1,102 @@
+package dev.banyan.overlay.group.membership.core;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.banyan.tree.protocol.NodeId;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class MemberSearchTest {
+    private final MemberSearch search = new MemberSearch(node(3));
+
+    /** Lower numbers are older. */
+    private static NodeId node(int number) {
+        return new NodeId("n" + number, 1, "host:" + number);
+    }
+
+    private static List<String> cluster(int size) {
+        return IntStream.rangeClosed(1, size).mapToObj(n -> node(n).address()).toList();
+    }
+
+    @Test
+    void mergesAllAnswers() {
+        search.answered(List.of(node(2), node(3)));
+        search.answered(List.of(node(1)));
+
+        assertThat(search.members()).containsExactlyInAnyOrder(node(1), node(2), node(3));
+    }
+
+    @Test
+    void asksAllOtherNodesInTurnAndStartsOver() {
+        assertThat(search.nextRound(cluster(5))).containsExactly("host:1", "host:2", "host:4");
+        assertThat(search.nextRound(cluster(5))).containsExactly("host:5");
+        assertThat(search.nextRound(cluster(5))).containsExactly("host:1", "host:2", "host:4");
+    }
+
+    @Test
+    void afterAnAnswerAsksOnlyNodesOlderThanAllKnownMembers() {
+        search.answered(List.of(node(2)));
+        assertThat(search.tryAsk("host:4")).isFalse();
+        assertThat(search.nextRound(cluster(5))).containsExactly("host:1");
+
+        search.answered(List.of(node(1)));
+        assertThat(search.nextRound(cluster(5))).isEmpty();
+    }
+
+    @Test
+    void limitsTheQuestionsThatClusterEventsCause() {
+        assertThat(cluster(9).stream().filter(search::tryAsk)).containsExactly("host:1", "host:2", "host:4");
+    }
+
+    @Test
+    void stopsAfterTheLastRoundButAcceptsALateAnswer() {
+        for (int round = 1; round < MemberSearch.ROUNDS_MAX; round++) {
+            assertThat(search.nextRound(cluster(3))).isNotEmpty();
+        }
+        assertThat(search.nextRound(cluster(3))).isEmpty();
+
+        search.answered(List.of(node(1)));
+
+        assertThat(search.members()).contains(node(1));
+    }
+
+    @Test
+    void aListingOfOnlyThisNodeKeepsTheAnswers() {
+        search.answered(List.of(node(2)));
+        search.listed(List.of(node(3)));
+
+        assertThat(search.members()).containsExactlyInAnyOrder(node(2), node(3));
+        assertThat(search.isFinished()).isFalse();
+    }
+
+    @Test
+    void aLateAnswerDoesNotRestoreAMemberThatLeftTheListing() {
+        search.listed(List.of(node(1), node(3)));
+        search.listed(List.of(node(3)));
+        search.answered(List.of(node(1)));
+
+        assertThat(search.members()).containsExactly(node(3));
+        assertThat(search.isFinished()).isTrue();
+    }
+
+    @Test
+    void limitsTheNumberOfIntroducedMembers() {
+        search.answered(IntStream.range(1, 2 * MemberSearch.INTRODUCED_MAX)
+                .mapToObj(MemberSearchTest::node)
+                .toList());
+
+        assertThat(search.members()).hasSize(MemberSearch.INTRODUCED_MAX + 1);
+    }
+
+    @Test
+    void forgetsAMemberThatFailsBeforeAnyListingNamesIt() {
+        NodeId self = new NodeId("b", 1, "host:2");
+        MemberSearch young = new MemberSearch(self);
+        young.answered(List.of(new NodeId("a", 1, "host:1")));
+
+        young.lost("host:1");
+
+        assertThat(young.members()).containsExactly(self);
+    }
+}

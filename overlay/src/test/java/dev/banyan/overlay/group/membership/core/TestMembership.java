@@ -1,0 +1,27 @@
+package dev.banyan.overlay.group.membership.core;
+
+import dev.banyan.tree.protocol.NodeId;
+import java.time.Duration;
+import java.util.List;
+
+/** The settings and the starting nodes of the membership tests. */
+final class TestMembership {
+    static final MembershipSettings SETTINGS = new MembershipSettings(
+            Duration.ofSeconds(60),
+            Duration.ofSeconds(15),
+            Duration.ofSeconds(10),
+            Duration.ofSeconds(10),
+            Duration.ofSeconds(30),
+            100);
+
+    static final Duration FIRST_TURN = Duration.ofSeconds(3);
+
+    private TestMembership() {}
+
+    static MembershipCore starting(String self, List<String> seeds, String... former) {
+        MembershipCore starting =
+                new MembershipCore(new NodeId("n", 1, self), seeds, List.of(former), SETTINGS, FIRST_TURN);
+        starting.started(0);
+        return starting;
+    }
+}
