@@ -5,7 +5,6 @@ import dev.banyan.overlay.engine.live.core.LiveSettings;
 import dev.banyan.overlay.engine.state.core.StateSettings;
 import dev.banyan.overlay.group.core.SiteSettings;
 import dev.banyan.overlay.net.link.LinkSettings;
-import dev.banyan.overlay.topic.TopicSettings;
 import dev.banyan.tree.attach.AttachSettings;
 import dev.banyan.tree.config.Section;
 import dev.banyan.tree.member.BuilderSettings;
@@ -44,7 +43,6 @@ public record GroupSettings(
         BuilderSettings builder,
         CoordinatorSettings directory,
         LiveSettings live,
-        TopicSettings topic,
         StateSettings state,
         SortedMap<String, String> labels,
         SiteSettings siteLabel,
@@ -90,7 +88,6 @@ public record GroupSettings(
                 BuilderSettings.from(tree),
                 directory,
                 streams,
-                TopicSettings.from(banyan.section("topic"), streams),
                 StateSettings.from(banyan.section("state"), controlBytesMax),
                 LabelText.from(banyan),
                 SiteSettings.from(banyan),

@@ -30,7 +30,7 @@ final class CertificateRenewal {
         this.self = settings.name();
         this.tls = wiring.tls();
         this.renewal = wiring.credentials().flatMap(NodeCredentials::renewal);
-        TopicPermissions topics = settings.group().topic().permissions();
+        TopicPermissions topics = settings.topic().permissions();
         this.declaration = Declaration.of(
                 wiring.linkAddress(),
                 settings.hook().from(),

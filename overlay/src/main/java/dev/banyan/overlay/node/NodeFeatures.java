@@ -55,6 +55,7 @@ final class NodeFeatures {
                         settings.stateDirectory(),
                         storage.budget())),
                 new DeploymentWatch(settings.name(), settings.deploy(), records, stored),
+                settings.topic(),
                 signing(settings, records, stored),
                 disk,
                 storage.budget(),
@@ -69,7 +70,7 @@ final class NodeFeatures {
                         ? CompletableFuture.completedFuture(true)
                         : service.received();
         SigningDirectory directory = new SigningDirectory(
-                settings.name(), settings.group().topic().permissions().publishers(), new SigningDirectory.Records() {
+                settings.name(), settings.topic().permissions().publishers(), new SigningDirectory.Records() {
                     @Override
                     public CompletableFuture<?> write(String key, byte[] body) {
                         return service.write(key, body, author -> false);

@@ -161,7 +161,6 @@ final class StatusReporter {
                 group.unsignedMembers(),
                 group.durableTopics().storedPatterns(),
                 node.settings()
-                        .group()
                         .topic()
                         .permissions()
                         .namesOutside(

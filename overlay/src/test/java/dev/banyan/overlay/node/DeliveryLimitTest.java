@@ -169,8 +169,7 @@ class DeliveryLimitTest {
     @Test
     void aMessageWithoutRoomForMoreHeadersMovesWholeAndWithoutAForgedOrigin() {
         Headers large = Headers.of("large", "x".repeat(Headers.BYTES_MAX - 40));
-        String longest =
-                "x".repeat(nodes.node("a").settings().group().topic().messageBytesMax() - MessageFormat.HEADER_BYTES);
+        String longest = "x".repeat(nodes.node("a").settings().topic().messageBytesMax() - MessageFormat.HEADER_BYTES);
         store("headers", large.with(DeliveryLimit.TOPIC, "no"), "poison");
         store("body", Headers.NONE, longest);
 

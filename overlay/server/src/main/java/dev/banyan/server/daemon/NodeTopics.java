@@ -13,8 +13,8 @@ import dev.banyan.overlay.Topic;
 import dev.banyan.overlay.TopicCodec;
 import dev.banyan.overlay.TopicDelivery;
 import dev.banyan.overlay.base.storage.DurableBackup;
-import dev.banyan.overlay.group.GroupSettings;
 import dev.banyan.overlay.group.status.DurableReport;
+import dev.banyan.overlay.node.config.NodeSettings;
 import dev.banyan.overlay.node.member.GroupMember;
 import dev.banyan.overlay.topic.TopicSettings;
 import dev.banyan.server.admin.TopicBackend;
@@ -33,10 +33,10 @@ import org.apache.pekko.stream.javadsl.Source;
 /** Executes the admin API's requests about topics. Thread-safe. */
 final class NodeTopics implements TopicBackend {
     private final String nodeName;
-    private final GroupSettings settings;
+    private final NodeSettings settings;
     private final GroupMember group;
 
-    NodeTopics(String nodeName, GroupSettings settings, GroupMember group) {
+    NodeTopics(String nodeName, NodeSettings settings, GroupMember group) {
         this.nodeName = nodeName;
         this.settings = settings;
         this.group = group;
@@ -59,7 +59,7 @@ final class NodeTopics implements TopicBackend {
 
     @Override
     public Duration topicRetention() {
-        return settings.live().retain();
+        return settings.group().live().retain();
     }
 
     @Override

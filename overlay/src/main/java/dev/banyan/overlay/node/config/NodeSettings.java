@@ -20,6 +20,7 @@ import dev.banyan.overlay.net.link.emulation.EmulatedNetwork;
 import dev.banyan.overlay.net.link.emulation.PlacedNetwork;
 import dev.banyan.overlay.net.security.NodeNames;
 import dev.banyan.overlay.net.security.SecuritySettings;
+import dev.banyan.overlay.topic.TopicSettings;
 import dev.banyan.tree.config.Names;
 import dev.banyan.tree.config.Section;
 import io.netty.util.internal.PlatformDependent;
@@ -68,6 +69,7 @@ public record NodeSettings(
         LinkSettings link,
         MembershipSettings membership,
         GroupSettings group,
+        TopicSettings topic,
         SendSettings send,
         BulkSettings bulk,
         TransferSettings transfer,
@@ -127,6 +129,7 @@ public record NodeSettings(
                 LinkSettings.from(banyan.section("link"), edge.isEdge()),
                 MembershipSettings.from(banyan.section("membership")),
                 group,
+                TopicSettings.from(banyan.section("topic"), group.live()),
                 SendSettings.from(bulk, group.fanOut()),
                 BulkSettings.from(bulk),
                 TransferSettings.from(bulk, PlatformDependent.maxDirectMemory()),
@@ -154,7 +157,7 @@ public record NodeSettings(
 
     private static void refuseSignatureSettings(Section banyan, NodeSettings settings) {
         String remedy = "; set banyan.security.certificate, key and trusted";
-        settings.group().topic().permissions().firstRestriction().ifPresent(key -> {
+        settings.topic().permissions().firstRestriction().ifPresent(key -> {
             throw banyan.bad("topic." + key, "must be empty without certificates, which prove a node's name" + remedy);
         });
     }

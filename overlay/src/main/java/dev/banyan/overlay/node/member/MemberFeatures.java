@@ -98,8 +98,8 @@ final class MemberFeatures {
                 name,
                 services.stateDirectory()
                         .map(directory -> directory.resolve("topics").resolve(name)),
-                settings.topic().durable(),
-                settings.topic().permissions(),
+                services.topic().durable(),
+                services.topic().permissions(),
                 host.signatures(),
                 services.budget(),
                 streams,
@@ -146,13 +146,13 @@ final class MemberFeatures {
                 self, state.questions(), () -> services.fetch().get().store().map(cache -> cache.pins())));
         this.interruptions = new InterruptionWatch(streams);
         this.topics = new Topics(
-                name, streams, settings.topic(), host.nanoClock(), addressees, durableTopics, state.questions());
+                name, streams, services.topic(), host.nanoClock(), addressees, durableTopics, state.questions());
         this.deployments = new Lazy<>(this::startDeployments);
         events.onEvent(lifecycle::onEvent);
     }
 
     private SignedStreams signedStreams(GroupHost host) {
-        TopicSettings topic = host.settings().topic();
+        TopicSettings topic = services.topic();
         if (host.signatures().canSign()) {
             state.questions().respondTo(SIGNED_TOPICS, patterns -> {
                 services.signing().require(patterns);

@@ -7,6 +7,7 @@ import dev.banyan.overlay.deploy.DeploymentWatch;
 import dev.banyan.overlay.engine.bulk.disk.DiskPool;
 import dev.banyan.overlay.files.fetch.FetchResources;
 import dev.banyan.overlay.files.patch.PatchResources;
+import dev.banyan.overlay.topic.TopicSettings;
 import dev.banyan.overlay.topic.signing.SigningDirectory;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -18,6 +19,7 @@ public record NodeServices(
         Lazy<FetchResources> fetch,
         Lazy<PatchResources> patches,
         DeploymentWatch deployments,
+        TopicSettings topic,
         SigningDirectory signing,
         DiskPool disk,
         DiskBudget budget,

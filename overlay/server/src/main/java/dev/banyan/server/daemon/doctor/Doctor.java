@@ -126,8 +126,7 @@ public final class Doctor {
     }
 
     private void signatures(NodeSettings settings, Optional<NodeStatus> running) {
-        List<String> durable =
-                new ArrayList<>(settings.group().topic().durable().patterns());
+        List<String> durable = new ArrayList<>(settings.topic().durable().patterns());
         boolean hasOthers = running.map(NodeStatus::place)
                 .filter(place -> place.attached()
                         && (place.parent() != null || !place.children().isEmpty()))
@@ -139,7 +138,7 @@ public final class Doctor {
         if (hasOthers) {
             findings.addAll(SignatureCheck.deployers(settings));
         }
-        findings.addAll(SignatureCheck.stores(settings.group().topic().permissions(), durable));
+        findings.addAll(SignatureCheck.stores(settings.topic().permissions(), durable));
     }
 
     private void problem(String check, String text) {
