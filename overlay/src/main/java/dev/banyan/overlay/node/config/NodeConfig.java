@@ -3,9 +3,6 @@ package dev.banyan.overlay.node.config;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
-import com.typesafe.config.ConfigOrigin;
-import com.typesafe.config.ConfigParseOptions;
-import com.typesafe.config.ConfigSyntax;
 import com.typesafe.config.ConfigValueFactory;
 import dev.banyan.overlay.OverlaySettings;
 import dev.banyan.overlay.files.hook.HookProgram;
@@ -20,12 +17,8 @@ import dev.banyan.tree.config.ApplicationLoader;
 import dev.banyan.tree.config.KnownKeys;
 import dev.banyan.tree.config.Names;
 import dev.banyan.tree.config.Section;
-import dev.banyan.tree.config.TextFile;
-import java.io.IOException;
 import java.net.MalformedURLException;
 import java.net.URL;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,7 +26,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,15 +48,6 @@ public final class NodeConfig {
     /** Accepted and ignored, because configuration files of earlier releases contain them. */
     private static final List<String> RETIRED =
             List.of("banyan.receive.require-signature", "banyan.security.require-signatures");
-
-    /** Typesafe's advice about quoting is for whoever knows the grammar, and longer than the error. */
-    private static final Pattern ADVICE = Pattern.compile("\\s*\\(if you (intended|want) .*", Pattern.DOTALL);
-
-    /** A drive letter that is not quoted, or whose backslash is not doubled. */
-    private static final Pattern DRIVE = Pattern.compile("[=\\[,]\\s*[A-Za-z]:[\\\\/]|\"[A-Za-z]:\\\\[^\\\\]");
-
-    /** Far more than all settings together, so that a wrong file does not fill the memory. */
-    private static final int BYTES_MAX = 16 << 20;
 
     private static @Nullable Config placeholders;
 
@@ -197,94 +180,12 @@ public final class NodeConfig {
     }
 
     private static Config parse(Path file) {
-        refuseUnreadable(file);
-        try {
-            // Typesafe looks for includes beside a file only where its path has a directory.
-            return ConfigText.parse(
-                    file.toAbsolutePath(),
-                    ConfigParseOptions.defaults()
-                            .setSyntax(ConfigSyntax.CONF)
-                            .setAllowMissing(false)
-                            .setOriginDescription(file.toString()));
-        } catch (ConfigException.Parse | ConfigException.BadPath e) {
-            throw new ConfigException.Generic(syntaxError(file, e), e);
-        } catch (ConfigException.IO e) {
-            throw new ConfigException.Generic(unreadable(file, e), e);
-        }
-    }
-
-    /** The file itself was there a moment ago; mostly it is one that it includes. */
-    private static String unreadable(Path file, ConfigException error) {
-        String which = error.origin() == null ? file.toString() : error.origin().description();
-        return which.equals(file.toString())
-                ? file + ": cannot be read: " + error.getMessage()
-                : file + ": includes " + which + ", which cannot be read; copy it into the same directory";
-    }
-
-    private static void refuseUnreadable(Path file) {
         if (!Files.exists(file)) {
             throw new ConfigException.Generic(
                     file
                             + ": no such file; specify a node's configuration file, such as conf/node-1.conf, or create one with 'banyan init' or 'banyan join'");
         }
-        if (Files.isDirectory(file)) {
-            throw new ConfigException.Generic(file + ": is a directory; specify a file");
-        }
-        if (!Files.isReadable(file)) {
-            throw new ConfigException.Generic(file + ": permission denied; make it readable by this user");
-        }
-        requireUtf8(file);
-    }
-
-    /**
-     * Checks a HOCON file, in which the parser would replace the characters that it cannot decode. Skips a pipe, which can be read only once.
-     *
-     * @throws ConfigException if the file has another encoding
-     */
-    public static void requireUtf8(Path file) {
-        if (!Files.isRegularFile(file)) {
-            return;
-        }
-        try {
-            Charset charset = TextFile.read(file, BYTES_MAX).charset();
-            if (!charset.equals(StandardCharsets.UTF_8)) {
-                throw new ConfigException.Generic(file + ": is encoded in " + charset + "; save it as UTF-8");
-            }
-        } catch (IOException e) {
-            throw new ConfigException.Generic(file + ": " + e.getMessage(), e);
-        }
-    }
-
-    private static String syntaxError(Path file, ConfigException error) {
-        String where = error.origin() == null ? file.toString() : error.origin().description();
-        String message = String.valueOf(error.getMessage());
-        String what = message.startsWith(where + ": ") ? message.substring(where.length() + 2) : message;
-        // What it says of whatever it meets where a key might stand.
-        String plain =
-                what.replace("expecting a close parentheses ')' here, not:", "expected a key or a closing '}', got");
-        return where + ": syntax error: "
-                + ADVICE.matcher(plain).replaceFirst("").replaceAll("\\s*\\R\\s*", " ")
-                + (isAtWindowsPath(file, error) ? "; " + Section.WINDOWS_PATH_ADVICE : "");
-    }
-
-    private static boolean isAtWindowsPath(Path file, ConfigException error) {
-        ConfigOrigin origin = error.origin();
-        if (origin == null
-                || origin.lineNumber() < 1
-                || !origin.description().startsWith(file + ":")
-                || !Files.isRegularFile(file)) {
-            return false;
-        }
-        try {
-            return TextFile.read(file, BYTES_MAX)
-                    .text()
-                    .lines()
-                    .skip(origin.lineNumber() - 1)
-                    .limit(1)
-                    .anyMatch(line -> DRIVE.matcher(line).find());
-        } catch (IOException e) {
-            return false;
-        }
+        return ConfigFile.parse(file);
     }
 
     /** Returns whether this is a valid node name. */

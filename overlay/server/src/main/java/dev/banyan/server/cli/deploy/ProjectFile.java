@@ -3,14 +3,12 @@ package dev.banyan.server.cli.deploy;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
-import com.typesafe.config.ConfigParseOptions;
-import com.typesafe.config.ConfigSyntax;
 import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueType;
 import dev.banyan.overlay.DeployHook;
 import dev.banyan.overlay.DeployOptions;
-import dev.banyan.overlay.node.config.NodeConfig;
+import dev.banyan.overlay.node.config.ConfigFile;
 import dev.banyan.server.cli.options.DirectoryArguments;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -120,15 +118,8 @@ record ProjectFile(Path file, Config config) {
     }
 
     static ProjectFile read(Path file) {
-        NodeConfig.requireUtf8(file);
-        ProjectFile project = new ProjectFile(
-                file.toAbsolutePath(),
-                ConfigFactory.parseFile(
-                                file.toFile(),
-                                ConfigParseOptions.defaults()
-                                        .setAllowMissing(false)
-                                        .setSyntax(ConfigSyntax.CONF))
-                        .resolve());
+        ProjectFile project =
+                new ProjectFile(file.toAbsolutePath(), ConfigFile.parse(file).resolve());
         project.name();
         project.hooks();
         project.images();
@@ -163,11 +154,7 @@ record ProjectFile(Path file, Config config) {
                     throw new IllegalArgumentException("the command is empty; remove the key");
                 }
                 hooks.put(
-                        hook,
-                        isList
-                                ? section.getStringList(key)
-                                : List.of(
-                                        "/bin/sh", "-ec", section.getString(key).replace("\r\n", "\n")));
+                        hook, isList ? section.getStringList(key) : List.of("/bin/sh", "-ec", section.getString(key)));
                 DeployOptions.defaults().withHooks(hooks);
             } catch (IllegalArgumentException e) {
                 throw new ConfigException.BadValue(

@@ -1,0 +1,147 @@
+package dev.banyan.overlay.node.config;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigIncludeContext;
+import com.typesafe.config.ConfigIncluder;
+import com.typesafe.config.ConfigIncluderFile;
+import com.typesafe.config.ConfigObject;
+import com.typesafe.config.ConfigOrigin;
+import com.typesafe.config.ConfigParseOptions;
+import com.typesafe.config.ConfigSyntax;
+import dev.banyan.tree.config.Section;
+import dev.banyan.tree.config.TextFile;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Parses a HOCON file and the files that it includes, reading each with {@link TextFile}. The library's own reader
+ * replaces undecodable bytes and treats a bare CR as a space, so one comment would hide all settings after it.
+ */
+public final class ConfigFile {
+    /** Keeps a wrong file from filling the memory. */
+    private static final int BYTES_MAX = 16 << 20;
+
+    /** The parser's advice on quoting, which assumes knowledge of the grammar and is longer than the error. */
+    private static final Pattern ADVICE = Pattern.compile("\\s*\\(if you (intended|want) .*", Pattern.DOTALL);
+
+    /** A drive letter that is not quoted, or whose backslash is not doubled. */
+    private static final Pattern DRIVE = Pattern.compile("[=\\[,]\\s*[A-Za-z]:[\\\\/]|\"[A-Za-z]:\\\\[^\\\\]");
+
+    private ConfigFile() {}
+
+    /**
+     * Returns the unresolved content of a file.
+     *
+     * @throws ConfigException if a file cannot be read or parsed; the message names it, and may quote its content
+     */
+    public static Config parse(Path file) {
+        return parse(file, ConfigParseOptions.defaults().setSyntax(ConfigSyntax.CONF));
+    }
+
+    private static Config parse(Path file, ConfigParseOptions options) {
+        String text = read(file);
+        try {
+            return ConfigFactory.parseString(
+                    text, options.setOriginDescription(file.toString()).setIncluder(new Includes(file, null)));
+        } catch (ConfigException.Parse | ConfigException.BadPath e) {
+            throw new ConfigException.Generic(syntaxError(file, text, e), e);
+        } catch (StackOverflowError e) {
+            throw new ConfigException.Generic(file + ": lists or objects are nested too deeply; check the brackets");
+        }
+    }
+
+    private static String read(Path file) {
+        if (!Files.exists(file)) {
+            throw new ConfigException.Generic(file + ": no such file");
+        }
+        if (Files.isDirectory(file)) {
+            throw new ConfigException.Generic(file + ": is a directory; specify a file");
+        }
+        if (!Files.isReadable(file)) {
+            throw new ConfigException.Generic(file + ": permission denied; make it readable by this user");
+        }
+        try {
+            return TextFile.read(file, BYTES_MAX).text().replaceAll("\r\n?", "\n");
+        } catch (IOException e) {
+            throw new ConfigException.Generic(file + ": " + e.getMessage(), e);
+        }
+    }
+
+    private static String syntaxError(Path file, String text, ConfigException error) {
+        ConfigOrigin origin = error.origin();
+        String where = origin == null ? file.toString() : origin.description();
+        String message = String.valueOf(error.getMessage());
+        String what = message.startsWith(where + ": ") ? message.substring(where.length() + 2) : message;
+        // The parser says this of any token that stands in the place of a key.
+        String plain =
+                what.replace("expecting a close parentheses ')' here, not:", "expected a key or a closing '}', got");
+        boolean isAtWindowsPath = origin != null
+                && origin.lineNumber() > 0
+                && text.lines().skip(origin.lineNumber() - 1).limit(1).anyMatch(DRIVE.asPredicate());
+        return where + ": syntax error: "
+                + ADVICE.matcher(plain).replaceFirst("").replaceAll("\\s*\\R\\s*", " ")
+                + (isAtWindowsPath ? "; " + Section.WINDOWS_PATH_ADVICE : "");
+    }
+
+    /**
+     * Resolves {@code include "name"} and {@code include file("name")}.
+     *
+     * @param standard the library's includer, for URLs and the class path
+     */
+    private record Includes(Path including, @Nullable ConfigIncluder standard)
+            implements ConfigIncluder, ConfigIncluderFile {
+        /** A name without one of these stands for all three files, in descending precedence. */
+        private static final List<String> EXTENSIONS = List.of(".conf", ".json", ".properties");
+
+        @Override
+        public ConfigIncluder withFallback(ConfigIncluder fallback) {
+            return standard == null ? new Includes(including, fallback) : this;
+        }
+
+        @Override
+        public ConfigObject include(ConfigIncludeContext context, String name) {
+            File sibling = new File(name).isAbsolute()
+                    ? new File(name)
+                    : new File(including.toFile().getParent(), name);
+            try {
+                return find(sibling, context)
+                        .orElseGet(() -> Objects.requireNonNull(standard).include(context, name));
+            } catch (ConfigException.IO e) {
+                throw missing(name);
+            }
+        }
+
+        @Override
+        public ConfigObject includeFile(ConfigIncludeContext context, File file) {
+            Optional<ConfigObject> found = find(file, context);
+            if (found.isEmpty() && !context.parseOptions().getAllowMissing()) {
+                throw missing(file.getPath());
+            }
+            return found.orElse(ConfigFactory.empty().root());
+        }
+
+        private static Optional<ConfigObject> find(File file, ConfigIncludeContext context) {
+            List<String> suffixes = EXTENSIONS.stream().anyMatch(file.getName()::endsWith) ? List.of("") : EXTENSIONS;
+            return suffixes.stream()
+                    .map(suffix -> new File(file + suffix))
+                    .filter(File::canRead)
+                    .map(one -> parse(one.toPath(), context.parseOptions().setSyntaxFromFilename(one.getName())))
+                    .reduce(Config::withFallback)
+                    .map(Config::root);
+        }
+
+        private ConfigException missing(String name) {
+            return new ConfigException.Generic(
+                    including + ": includes " + name + ", which cannot be read; copy it into the same directory");
+        }
+    }
+}
