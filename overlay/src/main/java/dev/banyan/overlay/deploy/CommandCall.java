@@ -11,6 +11,7 @@ import dev.banyan.overlay.deploy.core.Generation;
 import dev.banyan.overlay.deploy.core.Intent;
 import dev.banyan.overlay.deploy.core.Ledger;
 import dev.banyan.overlay.deploy.core.Selectors;
+import dev.banyan.overlay.deploy.records.DeploymentKey;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.List;

@@ -2,10 +2,16 @@ package dev.banyan.overlay.deploy;
 
 import dev.banyan.overlay.base.platform.NameRules;
 import dev.banyan.overlay.base.text.WarningBackoff;
+import dev.banyan.overlay.deploy.common.DeployContext;
+import dev.banyan.overlay.deploy.common.DeployMessages;
+import dev.banyan.overlay.deploy.common.DeployedName;
+import dev.banyan.overlay.deploy.common.RootRequests;
 import dev.banyan.overlay.deploy.core.Environments;
 import dev.banyan.overlay.deploy.core.Report;
 import dev.banyan.overlay.deploy.core.Standing;
 import dev.banyan.overlay.deploy.core.SupplyPlan;
+import dev.banyan.overlay.deploy.image.NeededImages;
+import dev.banyan.overlay.deploy.records.DeploymentKey;
 import dev.banyan.overlay.engine.bulk.disk.SafeName;
 import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.files.release.VersionSupply;

@@ -10,6 +10,7 @@ import dev.banyan.overlay.deploy.core.Intent;
 import dev.banyan.overlay.deploy.core.Ledger;
 import dev.banyan.overlay.deploy.core.Selectors;
 import dev.banyan.overlay.deploy.core.Strategy;
+import dev.banyan.overlay.deploy.records.DeploymentKey;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.List;

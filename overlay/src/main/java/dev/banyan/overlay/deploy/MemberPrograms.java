@@ -1,11 +1,17 @@
 package dev.banyan.overlay.deploy;
 
+import dev.banyan.overlay.deploy.common.DeployContext;
+import dev.banyan.overlay.deploy.common.DeployThread;
+import dev.banyan.overlay.deploy.common.DeployedName;
 import dev.banyan.overlay.deploy.core.Application;
 import dev.banyan.overlay.deploy.core.Content;
 import dev.banyan.overlay.deploy.core.Environments;
 import dev.banyan.overlay.deploy.core.Follower;
 import dev.banyan.overlay.deploy.core.Installed;
 import dev.banyan.overlay.deploy.core.Intent;
+import dev.banyan.overlay.deploy.image.NeededImages;
+import dev.banyan.overlay.deploy.records.DeploySettings;
+import dev.banyan.overlay.deploy.records.FailureOutput;
 import dev.banyan.overlay.engine.bulk.disk.CommitGuard;
 import dev.banyan.overlay.engine.bulk.disk.StoreException;
 import dev.banyan.overlay.engine.bulk.transfer.HookRun;

@@ -1,9 +1,11 @@
 package dev.banyan.overlay.deploy;
 
 import dev.banyan.overlay.DeploymentBusyException;
+import dev.banyan.overlay.deploy.common.DeployContext;
 import dev.banyan.overlay.deploy.core.Attribution;
 import dev.banyan.overlay.deploy.core.Generation;
 import dev.banyan.overlay.deploy.core.RequestQueue;
+import dev.banyan.overlay.deploy.records.DeploymentKey;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,6 +1,10 @@
 package dev.banyan.overlay.deploy;
 
 import dev.banyan.overlay.RolloutTakeover;
+import dev.banyan.overlay.deploy.common.DeployContext;
+import dev.banyan.overlay.deploy.common.DeployMessages;
+import dev.banyan.overlay.deploy.common.DeployThread;
+import dev.banyan.overlay.deploy.common.MemberSurveys;
 import dev.banyan.overlay.deploy.core.Driver;
 import dev.banyan.overlay.deploy.core.Generation;
 import dev.banyan.overlay.deploy.core.Position;
@@ -8,6 +12,7 @@ import dev.banyan.overlay.deploy.core.Progress;
 import dev.banyan.overlay.deploy.core.Report;
 import dev.banyan.overlay.deploy.core.Standby;
 import dev.banyan.overlay.deploy.core.Survey;
+import dev.banyan.overlay.deploy.records.DeploymentKey;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;

@@ -2,10 +2,14 @@ package dev.banyan.overlay.deploy;
 
 import dev.banyan.overlay.DeploymentStatus;
 import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.deploy.common.DeployContext;
+import dev.banyan.overlay.deploy.common.DeployMessages;
+import dev.banyan.overlay.deploy.common.MemberSurveys;
 import dev.banyan.overlay.deploy.core.Driver;
 import dev.banyan.overlay.deploy.core.Ledger;
 import dev.banyan.overlay.deploy.core.Survey;
 import dev.banyan.overlay.deploy.core.Verification;
+import dev.banyan.overlay.deploy.records.DeploymentKey;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -16,6 +16,8 @@ import dev.banyan.overlay.deploy.core.Progress;
 import dev.banyan.overlay.deploy.core.Report;
 import dev.banyan.overlay.deploy.core.Survey;
 import dev.banyan.overlay.deploy.core.Targets;
+import dev.banyan.overlay.deploy.records.DeploymentKey;
+import dev.banyan.overlay.deploy.records.Tombstone;
 import dev.banyan.tree.config.Durations;
 import java.time.Instant;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.banyan.overlay.node;
 
 import dev.banyan.overlay.base.threads.Lazy;
-import dev.banyan.overlay.deploy.DeploymentWatch;
+import dev.banyan.overlay.deploy.records.DeploymentWatch;
 import dev.banyan.overlay.engine.bulk.disk.DiskPool;
 import dev.banyan.overlay.engine.bulk.disk.FileOpener;
 import dev.banyan.overlay.files.fetch.FetchResources;

@@ -18,6 +18,8 @@ import dev.banyan.overlay.deploy.core.Report;
 import dev.banyan.overlay.deploy.core.Retention;
 import dev.banyan.overlay.deploy.core.Strategy;
 import dev.banyan.overlay.deploy.core.Survey;
+import dev.banyan.overlay.deploy.image.NeededImages;
+import dev.banyan.overlay.deploy.records.DeploymentKey;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.banyan.overlay.FileDamage;
+import dev.banyan.overlay.deploy.common.DeployedName;
+import dev.banyan.overlay.deploy.common.DeploymentFile;
 import dev.banyan.overlay.deploy.core.Content;
 import dev.banyan.overlay.deploy.core.Follower;
 import dev.banyan.overlay.deploy.core.Inspection;

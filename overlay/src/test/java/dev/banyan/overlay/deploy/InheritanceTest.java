@@ -8,6 +8,8 @@ import dev.banyan.overlay.deploy.core.Generation;
 import dev.banyan.overlay.deploy.core.Ledger;
 import dev.banyan.overlay.deploy.core.Progress;
 import dev.banyan.overlay.deploy.core.Strategy;
+import dev.banyan.overlay.deploy.records.DeploymentKey;
+import dev.banyan.overlay.deploy.records.LedgerCodecTest;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -8,6 +8,7 @@ import dev.banyan.overlay.Await;
 import dev.banyan.overlay.DeployOptions;
 import dev.banyan.overlay.DeploymentStatus;
 import dev.banyan.overlay.Deployments;
+import dev.banyan.overlay.deploy.common.DeployMessages;
 import dev.banyan.overlay.deploy.core.Driver;
 import dev.banyan.overlay.deploy.core.Report;
 import dev.banyan.overlay.engine.state.QueryService;

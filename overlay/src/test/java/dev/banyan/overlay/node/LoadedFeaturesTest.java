@@ -35,11 +35,11 @@ class LoadedFeaturesTest {
 
     /** They notice the first use. The coordinator is part of the group's state machine, and must know the members before the first transfer. */
     private static final String WATCHERS =
-            "deploy.DeploymentWatch|topic.store.(DurableTopics|ReplayRequest)|engine.bulk.disk.DiskPool|engine.bulk.coordinator..*|engine.bulk.plan.RosterMember|engine.bulk.transfer.AccessRate";
+            "deploy.records.DeploymentWatch|topic.store.(DurableTopics|ReplayRequest)|engine.bulk.disk.DiskPool|engine.bulk.coordinator..*|engine.bulk.plan.RosterMember|engine.bulk.transfer.AccessRate";
 
     /** The JVM loads the types in the signature of a lambda, without running any of their code. */
     private static final String SIGNATURES =
-            "deploy.(DeployHost|DeploymentService)|files.fetch.FetchResources|files.patch.PatchResources|files.release.(Releases|ReleaseSender|receive.ReceiveStorage)|topic.store.StoreService|files.transfers.(TransferFactory|TransferHistory)"
+            "deploy.(common.DeployHost|DeploymentService)|files.fetch.FetchResources|files.patch.PatchResources|files.release.(Releases|ReleaseSender|receive.ReceiveStorage)|topic.store.StoreService|files.transfers.(TransferFactory|TransferHistory)"
                     + "|engine.bulk.transfer.(MemberState|TransferId)|engine.bulk.plan.Routing";
 
     private static final Pattern LOADED =

@@ -1,7 +1,7 @@
 package dev.banyan.server.mirror;
 
 import dev.banyan.overlay.OverlayException;
-import dev.banyan.overlay.deploy.MemberImages;
+import dev.banyan.overlay.deploy.image.MemberImages;
 import dev.banyan.overlay.files.fetch.FetchRequests;
 import dev.banyan.overlay.files.fetch.FetchResources;
 import dev.banyan.server.http.HttpHandler;

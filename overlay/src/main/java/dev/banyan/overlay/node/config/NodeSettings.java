@@ -2,7 +2,7 @@ package dev.banyan.overlay.node.config;
 
 import com.typesafe.config.Config;
 import dev.banyan.overlay.base.storage.StorageSettings;
-import dev.banyan.overlay.deploy.DeploySettings;
+import dev.banyan.overlay.deploy.records.DeploySettings;
 import dev.banyan.overlay.engine.bulk.BulkSettings;
 import dev.banyan.overlay.engine.bulk.disk.DiskPoolSettings;
 import dev.banyan.overlay.engine.bulk.transfer.TransferSettings;

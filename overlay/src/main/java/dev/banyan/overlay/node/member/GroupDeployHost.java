@@ -1,6 +1,6 @@
 package dev.banyan.overlay.node.member;
 
-import dev.banyan.overlay.deploy.DeployHost;
+import dev.banyan.overlay.deploy.common.DeployHost;
 import dev.banyan.overlay.engine.bulk.transfer.SavedBytes;
 import dev.banyan.overlay.files.release.ReleaseSender;
 import dev.banyan.overlay.group.GroupContext;

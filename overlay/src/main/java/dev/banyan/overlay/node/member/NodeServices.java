@@ -3,7 +3,7 @@ package dev.banyan.overlay.node.member;
 import dev.banyan.overlay.base.storage.DiskBudget;
 import dev.banyan.overlay.base.storage.StorageUsage;
 import dev.banyan.overlay.base.threads.Lazy;
-import dev.banyan.overlay.deploy.DeploymentWatch;
+import dev.banyan.overlay.deploy.records.DeploymentWatch;
 import dev.banyan.overlay.engine.bulk.disk.DiskPool;
 import dev.banyan.overlay.files.fetch.FetchResources;
 import dev.banyan.overlay.files.patch.PatchResources;

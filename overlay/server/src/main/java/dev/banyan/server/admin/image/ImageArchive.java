@@ -2,7 +2,7 @@ package dev.banyan.server.admin.image;
 
 import dev.banyan.overlay.base.digest.Sha256;
 import dev.banyan.overlay.base.text.NameList;
-import dev.banyan.overlay.deploy.ImageCommands;
+import dev.banyan.overlay.deploy.image.ImageCommands;
 import dev.banyan.server.mirror.pushed.PushedName;
 import java.io.IOException;
 import java.nio.file.Path;

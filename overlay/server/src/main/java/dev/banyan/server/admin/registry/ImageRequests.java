@@ -1,8 +1,8 @@
 package dev.banyan.server.admin.registry;
 
-import dev.banyan.overlay.deploy.ImageCommands;
-import dev.banyan.overlay.deploy.ServedImage;
 import dev.banyan.overlay.deploy.core.PushedImage;
+import dev.banyan.overlay.deploy.image.ImageCommands;
+import dev.banyan.overlay.deploy.image.ServedImage;
 import dev.banyan.server.access.Verb;
 import dev.banyan.server.admin.registry.RegistryException.Code;
 import dev.banyan.server.mirror.common.Status;

@@ -2,7 +2,7 @@ package dev.banyan.server.admin.registry;
 
 import dev.banyan.overlay.base.storage.DiskBudget;
 import dev.banyan.overlay.base.storage.NoSpaceException;
-import dev.banyan.overlay.deploy.ImageCommands;
+import dev.banyan.overlay.deploy.image.ImageCommands;
 import dev.banyan.server.access.Caller;
 import dev.banyan.server.access.Verb;
 import dev.banyan.server.access.http.RemoteRequest;

@@ -2,11 +2,11 @@ package dev.banyan.server.admin.registry;
 
 import dev.banyan.overlay.base.digest.Sha256;
 import dev.banyan.overlay.base.storage.ContentIndex;
-import dev.banyan.overlay.deploy.ImageCommands;
-import dev.banyan.overlay.deploy.ServedImage;
 import dev.banyan.overlay.deploy.core.AuxiliaryImages;
 import dev.banyan.overlay.deploy.core.PushedImage;
 import dev.banyan.overlay.deploy.core.Selectors;
+import dev.banyan.overlay.deploy.image.ImageCommands;
+import dev.banyan.overlay.deploy.image.ServedImage;
 import dev.banyan.server.access.Caller;
 import dev.banyan.server.access.Verb;
 import java.nio.file.Path;

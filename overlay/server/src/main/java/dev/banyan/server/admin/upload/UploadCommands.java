@@ -5,7 +5,7 @@ import dev.banyan.overlay.Deployments;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.SendOptions;
 import dev.banyan.overlay.deploy.UploadedDeployments;
-import dev.banyan.overlay.deploy.UploadedVersion;
+import dev.banyan.overlay.deploy.common.UploadedVersion;
 import dev.banyan.overlay.engine.bulk.disk.SourceContent;
 import dev.banyan.overlay.engine.bulk.disk.StoreException;
 import dev.banyan.overlay.engine.bulk.disk.VersionedName;

@@ -1,6 +1,6 @@
 package dev.banyan.server.mirror.pushed;
 
-import dev.banyan.overlay.deploy.MemberImages;
+import dev.banyan.overlay.deploy.image.MemberImages;
 import java.io.Closeable;
 import java.io.EOFException;
 import java.io.IOException;

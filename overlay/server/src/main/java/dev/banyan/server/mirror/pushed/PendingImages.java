@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.banyan.overlay.FetchedContent;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.base.digest.Sha256;
-import dev.banyan.overlay.deploy.MemberImages;
+import dev.banyan.overlay.deploy.image.MemberImages;
 import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.files.fetch.origin.core.CacheKeys;
 import dev.banyan.server.mirror.oci.ManifestTypes;

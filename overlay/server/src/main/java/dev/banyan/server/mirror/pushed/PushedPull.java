@@ -2,8 +2,8 @@ package dev.banyan.server.mirror.pushed;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.banyan.overlay.base.digest.Sha256;
-import dev.banyan.overlay.deploy.ServedImage;
 import dev.banyan.overlay.deploy.core.AuxiliaryImages;
+import dev.banyan.overlay.deploy.image.ServedImage;
 import dev.banyan.server.http.Exchange;
 import dev.banyan.server.mirror.common.ByteRange;
 import dev.banyan.server.mirror.common.Relay;

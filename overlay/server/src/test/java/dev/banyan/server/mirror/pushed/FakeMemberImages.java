@@ -1,7 +1,7 @@
 package dev.banyan.server.mirror.pushed;
 
-import dev.banyan.overlay.deploy.MemberImages;
-import dev.banyan.overlay.deploy.ServedImage;
+import dev.banyan.overlay.deploy.image.MemberImages;
+import dev.banyan.overlay.deploy.image.ServedImage;
 import java.io.Closeable;
 import java.io.InputStream;
 import java.util.List;

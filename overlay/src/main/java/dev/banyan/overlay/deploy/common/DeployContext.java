@@ -1,0 +1,86 @@
+package dev.banyan.overlay.deploy.common;
+
+import dev.banyan.overlay.Selector;
+import dev.banyan.overlay.deploy.core.Application;
+import dev.banyan.overlay.deploy.core.Intent;
+import dev.banyan.overlay.deploy.core.Ledger;
+import dev.banyan.overlay.deploy.records.DeploySettings;
+import dev.banyan.overlay.deploy.records.DeploymentKey;
+import dev.banyan.overlay.deploy.records.DeploymentRecords;
+import dev.banyan.overlay.deploy.records.ImageRecords;
+import dev.banyan.overlay.files.release.receive.ReceiveStorage;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+
+/**
+ * The collaborators of the deployments of one group.
+ *
+ * @param ownStore where this node keeps the versions that it deploys, if it has no receive directory
+ */
+public record DeployContext(
+        DeployHost host,
+        DeploymentRecords records,
+        ReceiveStorage storage,
+        Optional<Path> ownStore,
+        DeployThread thread) {
+    public DeployContext on(DeployThread other) {
+        return new DeployContext(host, records, storage, ownStore, other);
+    }
+
+    public String self() {
+        return host.self().name();
+    }
+
+    public DeploySettings settings() {
+        return records.settings();
+    }
+
+    /** The directory that holds this node's versions. */
+    public Optional<Path> directory() {
+        return storage.directory().or(() -> ownStore);
+    }
+
+    public Optional<DeployedName> versionsOf(String name) {
+        return directory().map(directory -> new DeployedName(storage.directories(), directory, name));
+    }
+
+    public ImageRecords.View images() {
+        return records.images().view(host.group());
+    }
+
+    /** The images that running and retained versions need, each with one of the deployments that need it. */
+    public Map<Application.Image, DeploymentKey> neededImages() {
+        Map<Application.Image, DeploymentKey> needed = new HashMap<>();
+        for (DeploymentKey key : records.trustedKeys(host.group())) {
+            trusted(key)
+                    .retained()
+                    .forEach(
+                            version -> version.application().images().forEach(image -> needed.putIfAbsent(image, key)));
+        }
+        return needed;
+    }
+
+    /** By environment. */
+    public SortedMap<String, Ledger> trusted(String name) {
+        return records.trusted(host.group(), name);
+    }
+
+    public Ledger trusted(DeploymentKey key) {
+        return trusted(key.name()).getOrDefault(key.environment(), Ledger.EMPTY);
+    }
+
+    public Ledger displayed(DeploymentKey key) {
+        Ledger trusted = trusted(key);
+        return trusted.head().isPresent()
+                ? trusted
+                : records.displayed(host.group(), key.name()).getOrDefault(key.environment(), Ledger.EMPTY);
+    }
+
+    /** Whether labels meet a selector in the form of {@link Intent#selector}. */
+    public static boolean matches(String selector, Map<String, String> labels) {
+        return selector.isEmpty() || Selector.parse(selector).matches(labels);
+    }
+}

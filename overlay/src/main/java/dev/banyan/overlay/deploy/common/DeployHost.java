@@ -1,0 +1,56 @@
+package dev.banyan.overlay.deploy.common;
+
+import dev.banyan.overlay.engine.bulk.transfer.SavedBytes;
+import dev.banyan.overlay.files.release.ReleaseSender;
+import dev.banyan.tree.protocol.NodeId;
+import java.nio.channels.FileChannel;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+
+/** The group, as deployments use it. Thread-safe; no method blocks. */
+public interface DeployHost {
+    /** The name of the group. */
+    String group();
+
+    /** This node. */
+    NodeId self();
+
+    /** Monotonic time, without pauses of the process. */
+    long nowNanos();
+
+    /** When this node last became the root of the tree or, if it never has, when it joined the group. */
+    long rootSinceNanos();
+
+    /** This member's labels. */
+    Map<String, String> labels();
+
+    /** Another member's labels; empty if they are unknown. */
+    Map<String, String> labelsOf(String member);
+
+    /** The names of the members. */
+    Set<String> members();
+
+    /** The names of the members that have recently failed or been cut off. */
+    List<String> vanished();
+
+    /** The sorted names of the members that failed in the last 24 hours and are no longer in the group. */
+    List<String> unreachable();
+
+    /** The sites, by member. */
+    Map<String, String> sites();
+
+    /** The name of the root of the tree; empty while this node is detached. */
+    CompletionStage<Optional<String>> root();
+
+    /** Starts transfers in the current session. */
+    ReleaseSender sender();
+
+    /** Creates an unnamed temporary file. */
+    FileChannel temporaryFile(String name);
+
+    /** This member's savings in the last transfer of this name; empty if none is listed. */
+    Optional<SavedBytes> saved(String transferName);
+}

@@ -1,0 +1,266 @@
+package dev.banyan.overlay.deploy.common;
+
+import dev.banyan.overlay.TopicCodec;
+import dev.banyan.overlay.base.digest.FieldReader;
+import dev.banyan.overlay.base.digest.FieldWriter;
+import dev.banyan.overlay.deploy.core.Content;
+import dev.banyan.overlay.deploy.core.Permits;
+import dev.banyan.overlay.deploy.core.Position;
+import dev.banyan.overlay.deploy.core.Progress;
+import dev.banyan.overlay.deploy.core.Report;
+import dev.banyan.overlay.deploy.core.SupplyPlan;
+import dev.banyan.overlay.deploy.core.Tickets;
+import dev.banyan.overlay.deploy.records.DeploymentKey;
+import dev.banyan.overlay.deploy.records.FailureOutput;
+import dev.banyan.overlay.deploy.records.LedgerCodec;
+import dev.banyan.overlay.engine.bulk.transfer.UntrustedText;
+import dev.banyan.overlay.files.release.core.VersionId;
+import dev.banyan.overlay.files.release.store.StoredImages;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The queries between members, and their codecs. Any member can send them, so every text is bounded and every field validated. */
+public final class DeployMessages {
+    /** Deployments in one query, so that the response fits into {@code banyan.state.value-limit}. */
+    public static final int PROBES_MAX = 8;
+
+    private static final int LIST_MAX = 16;
+    private static final int DETAIL_CHARS_MAX = 300;
+
+    /**
+     * Asks for a member's report on a deployment.
+     *
+     * @param author the node whose record the member must follow
+     * @param verify whether the member is to read its files
+     * @param scope if the head is an abort or a rollback, the selector of the members that it applies to
+     * @param position if the survey is about an unfinished rollout, its state on the sender
+     */
+    public record Probe(
+            DeploymentKey key,
+            String author,
+            String selector,
+            boolean verify,
+            Optional<String> scope,
+            Optional<Position> position) {
+        public Probe(DeploymentKey key, String author, String selector, boolean verify, Optional<String> scope) {
+            this(key, author, selector, verify, scope, Optional.empty());
+        }
+
+        /** The same question about the records of another author. */
+        public Probe from(String other) {
+            return new Probe(key, other, selector, verify, scope, position);
+        }
+    }
+
+    /** The reason for a {@link Want}. */
+    public enum Purpose {
+        DEPLOYMENT,
+        IMAGE,
+        /** Only asks who has the version, which need not be in any history. */
+        LOOKUP
+    }
+
+    /**
+     * A version that a member needs. It sends this to the root, which asks all members about it.
+     *
+     * @param generation the ID of the generation that needs a deployment's version; otherwise empty
+     */
+    public record Want(Purpose purpose, String name, Content content, String generation) {
+        /** Takes the place of the generation on the wire, where an empty one denotes a lookup. */
+        private static final String IMAGE = "image";
+
+        /** A supply concerns only the files. */
+        public Want {
+            content = content.files();
+        }
+
+        public static Want ofDeployment(String name, Content content, String generation) {
+            return new Want(Purpose.DEPLOYMENT, name, content, generation);
+        }
+
+        public static Want ofImage(String name, Content content) {
+            return new Want(Purpose.IMAGE, name, content, "");
+        }
+
+        public static Want ofLookup(String name, Content content) {
+            return new Want(Purpose.LOOKUP, name, content, "");
+        }
+
+        /** The name of the transfer that delivers the version. */
+        String supplyName() {
+            return DeployedName.supplyName(name, content);
+        }
+
+        private String onWire() {
+            return purpose == Purpose.IMAGE ? IMAGE : generation;
+        }
+
+        private static Want fromWire(String name, Content content, String generation) {
+            if (generation.isEmpty()) {
+                return ofLookup(name, content);
+            }
+            return StoredImages.isName(name) ? ofImage(name, content) : ofDeployment(name, content, generation);
+        }
+    }
+
+    /** Tells a holder to send a version. The recipients are salted with the version ID. */
+    record Order(String name, Content content, Tickets recipients) {}
+
+    static final TopicCodec<List<Probe>> PROBES = codec(DeployMessages::writeProbes, DeployMessages::probes);
+
+    public static final TopicCodec<List<Report>> REPORTS = codec(
+            (out, reports) -> out.list(reports, DeployMessages::write),
+            in -> in.list(PROBES_MAX, DeployMessages::report));
+
+    static final TopicCodec<Want> WANT = codec(
+            (out, want) -> {
+                LedgerCodec.write(out.text(want.name()), want.content());
+                out.text(want.onWire());
+            },
+            in -> Want.fromWire(LedgerCodec.requireName(in.text()), LedgerCodec.content(in), in.text()));
+
+    static final TopicCodec<SupplyPlan.Holding> HOLDING = codec(
+            (out, holding) -> out.flag(holding.holds())
+                    .flag(holding.sending())
+                    .text(holding.demand().need().name())
+                    .texts(holding.demand().failedHolders()),
+            in -> new SupplyPlan.Holding(
+                    in.flag(),
+                    in.flag(),
+                    new SupplyPlan.Demand(SupplyPlan.Need.valueOf(in.text()), in.texts(LIST_MAX))));
+
+    static final TopicCodec<Order> ORDER = codec(
+            (out, order) -> {
+                LedgerCodec.write(out.text(order.name()), order.content());
+                out.bytes(LedgerCodec.bytes(order.recipients()));
+            },
+            in -> new Order(LedgerCodec.requireName(in.text()), LedgerCodec.content(in), LedgerCodec.tickets(in)));
+
+    static final TopicCodec<Permits.Request> PERMIT = codec(
+            (out, request) -> out.text(request.queue())
+                    .text(request.member())
+                    .text(request.use().name())
+                    .number(request.limit())
+                    .number(request.maxFailures()),
+            in -> new Permits.Request(
+                    shortText(in), shortText(in), Permits.Use.valueOf(in.text()), (int) in.number(), (int)
+                            in.number()));
+
+    static final TopicCodec<Permits.Reply> REPLY = codec(
+            (out, reply) -> out.flag(reply.granted()).number(reply.retryNanos()).text(reply.blocker()),
+            in -> new Permits.Reply(in.flag(), in.number(), shortText(in)));
+
+    private DeployMessages() {}
+
+    private static void writeProbes(FieldWriter out, List<Probe> probes) {
+        out.list(
+                probes,
+                (fields, probe) -> fields.text(probe.key().encoded())
+                        .text(probe.author())
+                        .text(probe.selector())
+                        .flag(probe.verify()));
+        // After the list, where nodes of 0.3.0 expect them.
+        probes.forEach(probe -> out.texts(probe.scope().stream().toList()));
+        probes.forEach(probe -> out.list(
+                probe.position().stream().toList(),
+                (fields, position) -> fields.number(position.number())
+                        .text(position.id())
+                        .number(position.turn().epoch())
+                        .text(position.turn().driver())
+                        .number(position.turn().step())));
+    }
+
+    private static Position position(FieldReader in) {
+        return new Position(
+                LedgerCodec.count(in),
+                LedgerCodec.id(in),
+                new Progress.Turn(LedgerCodec.count(in), LedgerCodec.node(in), LedgerCodec.count(in)));
+    }
+
+    private static List<Probe> probes(FieldReader in) {
+        List<Probe> probes = new ArrayList<>(in.list(
+                PROBES_MAX,
+                one -> new Probe(
+                        DeploymentKey.decode(one.text()),
+                        one.text(),
+                        LedgerCodec.selector(one),
+                        one.flag(),
+                        Optional.empty())));
+
+        probes.replaceAll(one -> new Probe(
+                one.key(),
+                one.author(),
+                one.selector(),
+                one.verify(),
+                in.list(1, LedgerCodec::selector).stream().findFirst()));
+
+        probes.replaceAll(one -> new Probe(
+                one.key(),
+                one.author(),
+                one.selector(),
+                one.verify(),
+                one.scope(),
+                in.list(1, DeployMessages::position).stream().findFirst()));
+        return probes;
+    }
+
+    private static void write(FieldWriter out, Report report) {
+        out.text(report.state().name())
+                .text(report.token())
+                .text(report.version().isEmpty() ? "" : VersionId.abbreviate(report.version()))
+                .text(UntrustedText.abbreviate(report.detail().replaceAll("\\p{Cc}", " "), DETAIL_CHARS_MAX))
+                .texts(report.output())
+                .texts(report.flags().stream().map(Report.Flag::name).toList());
+    }
+
+    private static Report report(FieldReader in) {
+        Report.State state = Report.State.valueOf(in.text());
+        String token = shortText(in);
+        String version = shortText(in);
+        String detail = shortText(in);
+        List<String> output = FailureOutput.received(in.texts(LIST_MAX));
+        List<String> flags = in.texts(LIST_MAX);
+        return new Report(
+                state,
+                token,
+                version,
+                detail,
+                output,
+                Stream.of(Report.Flag.values())
+                        .filter(flag -> flags.contains(flag.name()))
+                        .collect(Collectors.toSet()));
+    }
+
+    private static String shortText(FieldReader in) {
+        return UntrustedText.abbreviate(in.text(), DETAIL_CHARS_MAX);
+    }
+
+    public static <T> TopicCodec<T> codec(BiConsumer<FieldWriter, T> writer, Function<FieldReader, T> reader) {
+        return new TopicCodec<T>() {
+            @Override
+            public ByteBuffer encode(T value) {
+                FieldWriter out = new FieldWriter();
+                writer.accept(out, value);
+                return ByteBuffer.wrap(out.toBytes());
+            }
+
+            @Override
+            public T decode(ByteBuffer bytes) throws IOException {
+                byte[] copy = new byte[bytes.remaining()];
+                bytes.get(copy);
+                try {
+                    return reader.apply(new FieldReader(copy));
+                } catch (IllegalArgumentException e) {
+                    throw new IOException(e.getMessage(), e);
+                }
+            }
+        };
+    }
+}

@@ -1,0 +1,361 @@
+package dev.banyan.overlay.deploy.common;
+
+import dev.banyan.overlay.DeployOptions;
+import dev.banyan.overlay.DirectoryOptions;
+import dev.banyan.overlay.base.BufferPools;
+import dev.banyan.overlay.base.digest.FieldWriter;
+import dev.banyan.overlay.base.digest.Sha256;
+import dev.banyan.overlay.base.platform.AtomicFile;
+import dev.banyan.overlay.base.platform.RawNames;
+import dev.banyan.overlay.base.storage.Claim;
+import dev.banyan.overlay.deploy.core.Content;
+import dev.banyan.overlay.deploy.core.Inspection;
+import dev.banyan.overlay.engine.bulk.disk.Digests;
+import dev.banyan.overlay.engine.bulk.disk.DirectoryCopy;
+import dev.banyan.overlay.engine.bulk.disk.FileOpener;
+import dev.banyan.overlay.engine.bulk.disk.LockedFile;
+import dev.banyan.overlay.engine.bulk.disk.StoreException;
+import dev.banyan.overlay.engine.bulk.transfer.FileMetadata;
+import dev.banyan.overlay.engine.bulk.transfer.RecipientSet;
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.engine.bulk.transfer.TransferId;
+import dev.banyan.overlay.engine.bulk.transfer.TransferKind;
+import dev.banyan.overlay.files.release.core.VersionId;
+import dev.banyan.overlay.files.release.manifest.ManifestEntry;
+import dev.banyan.overlay.files.release.manifest.ManifestReader;
+import dev.banyan.overlay.files.release.receive.Activation;
+import dev.banyan.overlay.files.release.receive.ReceivedDirectories;
+import dev.banyan.overlay.files.release.scan.EmptyContent;
+import dev.banyan.overlay.files.release.scan.SentDirectory;
+import dev.banyan.overlay.files.release.store.ContentId;
+import dev.banyan.overlay.files.release.store.SharedPaths;
+import dev.banyan.overlay.files.release.store.StoredImages;
+import dev.banyan.overlay.files.release.store.StoredVersion;
+import dev.banyan.overlay.files.release.store.Versions;
+import dev.banyan.overlay.group.Callbacks;
+import dev.banyan.tree.protocol.NodeId;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+
+/** A file or directory that is to be deployed, scanned and open. Blocking; one thread. */
+public final class DeploySource implements Closeable {
+    private static final int CHUNK_BYTES = 1 << 20;
+    private static final int FINGERPRINT_DIGITS = 32;
+
+    /** Opens the content of a deployment. */
+    @FunctionalInterface
+    public interface Opener {
+        DeploySource open(String name, DeployOptions options) throws IOException;
+    }
+
+    private final SentDirectory scanned;
+    private final String file;
+    private final List<String> shared;
+
+    /** Empty for an upload. */
+    private final Optional<Path> original;
+
+    private final ContentId fingerprint = new ContentId();
+
+    /** The offset in the stream up to which {@link #fingerprint} is computed; -1 before {@link #startFingerprint}. */
+    private long fingerprinted = -1;
+
+    private DeploySource(SentDirectory scanned, String file, List<String> shared, Optional<Path> original) {
+        this.original = original;
+        this.scanned = scanned;
+        this.file = file;
+        this.shared = shared;
+    }
+
+    /**
+     * Scans a file or directory.
+     *
+     * @param manifest an empty file, which is closed with this object or if this fails
+     */
+    public static DeploySource open(Path path, DirectoryOptions options, List<String> shared, FileChannel manifest)
+            throws IOException {
+        if (Files.isDirectory(path)) {
+            try {
+                SharedPaths.requireParents(path, shared);
+            } catch (StoreException e) {
+                manifest.close();
+                throw e;
+            }
+            return new DeploySource(
+                    SentDirectory.open(
+                            path,
+                            options.exclude(),
+                            options.reincluded(),
+                            options.executable(),
+                            options.withOwners(),
+                            options.keepVersions(),
+                            manifest),
+                    "",
+                    shared,
+                    Optional.of(path));
+        }
+        SentDirectory scanned = SentDirectory.ofFile(
+                path, options.executable(), options.withOwners(), options.keepVersions(), manifest);
+        try {
+            return ofFile(scanned, shared, path, Optional.of(path));
+        } catch (IOException e) {
+            manifest.close();
+            throw e;
+        }
+    }
+
+    /** Validates an upload. The file system is not consulted. */
+    public static DeploySource of(UploadedVersion upload, DirectoryOptions options, List<String> shared)
+            throws IOException {
+        SentDirectory scanned = SentDirectory.ofStream(
+                upload.stream(), upload.manifestBytes(), options.withOwners(), options.keepVersions(), upload.notes());
+        return upload.singleFile()
+                ? ofFile(scanned, shared, upload.stream().path(), Optional.empty())
+                : new DeploySource(scanned, "", shared, Optional.empty());
+    }
+
+    private static DeploySource ofFile(SentDirectory scanned, List<String> shared, Path shown, Optional<Path> original)
+            throws IOException {
+        if (!shared.isEmpty()) {
+            throw new StoreException(
+                    StoreException.Kind.IO,
+                    "cannot deploy " + shown + " with shared paths: it is a single file; deploy its directory");
+        }
+        ManifestReader entries = scanned.entries();
+        entries.next();
+        ManifestEntry file = entries.next();
+        if (file.kind() != ManifestEntry.Kind.FILE || entries.hasNext()) {
+            throw ManifestReader.damaged("it must describe exactly one regular file");
+        }
+        try {
+            String name = TransferHeader.requireFileName(RawNames.decoded(file.path()));
+            return new DeploySource(scanned, name, shared, original);
+        } catch (IllegalArgumentException e) {
+            throw new StoreException(
+                    StoreException.Kind.NAME_REFUSED, "cannot deploy " + shown + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** Fails if a parent of one of these shared paths is a link or a file. */
+    public void requireParents(List<String> paths) throws IOException {
+        if (original.isPresent()) {
+            SharedPaths.requireParents(original.get(), paths);
+        } else if (file.isEmpty()) {
+            SharedPaths.requireParents(scanned.entries(), paths);
+        }
+    }
+
+    /** The size of all files, in bytes. */
+    public long contentBytes() {
+        return scanned.content().sizeBytes() - scanned.header().manifestBytes();
+    }
+
+    /** Whether it has no bytes, or only placeholders such as {@code .gitkeep}. */
+    public boolean isEmpty() throws IOException {
+        return contentBytes() == 0 || EmptyContent.isDirectory(scanned.content(), scanned.header());
+    }
+
+    /** Warnings about the content. */
+    public List<String> notes() {
+        return scanned.notes();
+    }
+
+    /** Reads all files to compute the version, and stores nothing. */
+    public Content identify() throws IOException {
+        ContentId id = new ContentId();
+        id.add(scanned.content()::read, 0, scanned.content().sizeBytes());
+        return content(id.finish());
+    }
+
+    /** Lets {@link #store} compute the {@link #fingerprint()} from the bytes that it reads anyway. */
+    public void startFingerprint() throws IOException {
+        for (ManifestReader entries = scanned.entries(); entries.hasNext(); ) {
+            ManifestEntry entry = entries.next();
+            fingerprint.add(Unpooled.wrappedBuffer(new FieldWriter()
+                    .text(entry.kind().name())
+                    .text(file.isEmpty() ? entry.path() : "")
+                    .number(entry.path().isEmpty() ? 0 : entry.mode())
+                    .number(entry.sizeBytes())
+                    .text(entry.target())
+                    .text(entry.owner())
+                    .text(entry.group())
+                    .toBytes()));
+        }
+        fingerprinted = scanned.header().manifestBytes();
+    }
+
+    /** Returns a digest that ignores the times of the files, and the name of a single file. Call once. */
+    public String fingerprint() throws IOException {
+        if (fingerprinted < 0) {
+            startFingerprint();
+        }
+        fingerprint.add(
+                scanned.content()::read, fingerprinted, scanned.content().sizeBytes());
+        return fingerprint.finish().substring(0, FINGERPRINT_DIGITS);
+    }
+
+    /** Adds a chunk to the fingerprint on another thread, if it continues the fingerprint. */
+    private CompletableFuture<Void> addToFingerprint(long position, ByteBuf chunk) {
+        long known = fingerprinted - position;
+        if (known < 0 || known >= chunk.readableBytes()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        ByteBuf rest = chunk.slice((int) known, chunk.readableBytes() - (int) known);
+        fingerprinted += rest.readableBytes();
+        return CompletableFuture.runAsync(() -> fingerprint.add(rest), Callbacks.POOL);
+    }
+
+    private Content content(String digest) {
+        return new Content(
+                scanned.header().version(),
+                digest,
+                scanned.content().sizeBytes(),
+                scanned.header().withOwners(),
+                file,
+                shared);
+    }
+
+    /**
+     * Copies the content into the versions of a name, unless an intact copy is there. The deployment no longer depends on the original then.
+     *
+     * @param self this node
+     */
+    public Content store(ReceivedDirectories directories, Path receiveDirectory, String name, NodeId self)
+            throws IOException {
+        DeployedName deployed = new DeployedName(directories, receiveDirectory, name);
+        VersionId id = new VersionId(scanned.header().version(), "");
+        if (deployed.holds(id)) {
+            Optional<StoredVersion> held = StoredImages.isName(name)
+                    ? directories.versions(receiveDirectory, name).take(id)
+                    : Optional.empty();
+            if (held.isPresent() && isCopy(held.get())) {
+                return content(held.get().metadata().content());
+            }
+            Content content = identify();
+            deployed.expectUse(content);
+            if (deployed.inspect(content, true, false).presence() == Inspection.Presence.INTACT) {
+                return content;
+            }
+        }
+        long bytes = scanned.content().sizeBytes();
+        TransferHeader header = new TransferHeader(
+                new TransferId(self.name(), self.incarnation(), 0),
+                self,
+                ReceivedDirectories.supplyName(name, id),
+                bytes,
+                FileMetadata.UNKNOWN,
+                TransferHeader.chunkBytesFor(bytes, CHUNK_BYTES),
+                1,
+                RecipientSet.ALL,
+                new TransferKind.Supply(scanned.header()));
+        AtomicFile.at(receiveDirectory).createDirectories();
+        return content(copy(directories, receiveDirectory.toAbsolutePath().normalize(), header));
+    }
+
+    /** Whether a version is an intact copy of this layout. The blobs that are hard links to the layout's are not read. */
+    private boolean isCopy(StoredVersion version) {
+        try {
+            for (ManifestReader entries = scanned.entries(); entries.hasNext(); ) {
+                ManifestEntry entry = entries.next();
+                if (entry.kind() == ManifestEntry.Kind.FILE
+                        && Files.mismatch(original.orElseThrow().resolve(entry.path()), version.original(entry)) >= 0) {
+                    return false;
+                }
+            }
+            byte[] manifest = Files.readAllBytes(Versions.manifestIn(version.directory()));
+            return version.modification().isEmpty()
+                    && Sha256.of(manifest)
+                            .equals(Sha256.PREFIX + scanned.header().version());
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    /** Returns the content ID. The temporary names are those of partial copies, so that they are cleaned up after a crash; the lock protects them until then. */
+    private String copy(ReceivedDirectories directories, Path directory, TransferHeader header) throws IOException {
+        AtomicReference<String> digest = new AtomicReference<>("");
+        ReceivedDirectories reporting = directories.reportingTo(new Activation.Listener() {
+            @Override
+            public void activating(Activation activation) {
+                throw new IllegalStateException("a stored copy is not activated");
+            }
+
+            @Override
+            public void storing(VersionId version) {
+                digest.set(version.content());
+            }
+        });
+        Path target = directory.resolve(header.fileName());
+        reporting.require(target, header);
+        String stem =
+                "." + header.fileName() + "." + Digests.token(UUID.randomUUID().toString());
+        Path part = directory.resolve(stem + ".part");
+        try (Claim room = directories.budget().claim(part, directories.describe(header));
+                LockedFile locked = LockedFile.open(part, FileOpener.SYSTEM).orElseThrow()) {
+            FileChannel stream = locked.channel();
+            DirectoryCopy copy =
+                    reporting.receive(target, header, directory.resolve(stem + ".tree"), stream, new BitSet());
+            try {
+                write(header, copy, room);
+                copy.complete();
+                copy.appear(root -> {});
+            } finally {
+                copy.remove();
+                copy.close();
+            }
+        } finally {
+            Files.deleteIfExists(part);
+        }
+        return Objects.requireNonNull(digest.get());
+    }
+
+    private void write(TransferHeader header, DirectoryCopy copy, Claim room) throws IOException {
+        int manifestChunks = (int) ((scanned.header().manifestBytes() - 1) / header.chunkBytes()) + 1;
+        BitSet chunks = new BitSet();
+        chunks.set(0, manifestChunks);
+        write(header, copy, room, chunks);
+        chunks.flip(0, header.chunkCount());
+        // Adopted blobs have been verified, whereas other files would only be candidates.
+        if (StoredImages.isName(header.fileName().substring(0, header.fileName().lastIndexOf('@')))) {
+            chunks.andNot(copy.adoptFiles(room::require));
+        }
+        room.require(copy.entryBytes()
+                + chunks.stream().mapToLong(header::chunkLength).sum());
+        write(header, copy, room, chunks);
+    }
+
+    private void write(TransferHeader header, DirectoryCopy copy, Claim room, BitSet chunks) throws IOException {
+        ByteBuf chunk = BufferPools.FILES.directBuffer(header.chunkBytes());
+        try {
+            for (int index = chunks.nextSetBit(0); index >= 0; index = chunks.nextSetBit(index + 1)) {
+                room.write(header.chunkLength(index));
+                scanned.content().read(header.chunkOffset(index), header.chunkLength(index), chunk.clear());
+                CompletableFuture<Void> hashed = addToFingerprint(header.chunkOffset(index), chunk);
+                try {
+                    copy.write(header.chunkOffset(index), chunk);
+                } finally {
+                    hashed.join();
+                }
+            }
+        } finally {
+            chunk.release();
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        scanned.content().close();
+    }
+}

@@ -1,0 +1,118 @@
+package dev.banyan.overlay.deploy.common;
+
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.base.threads.LibraryThreads;
+import dev.banyan.overlay.group.GroupContext;
+import dev.banyan.tree.config.Durations;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The thread on which the state machines of a group's deployments run. It exits when idle. Tasks may block briefly, for a small write. Thread-safe. */
+public final class DeployThread implements Executor {
+    private static final Logger LOG = LoggerFactory.getLogger(DeployThread.class);
+    private static final Duration IDLE = Duration.ofSeconds(2);
+    private static final Duration STOP_TIME = Duration.ofSeconds(5);
+
+    /** The queue is bounded by its producers: each has a limited number of tasks under way. */
+    private final ThreadPoolExecutor executor;
+
+    private final Map<Object, CompletableFuture<?>> waiting = new ConcurrentHashMap<>();
+
+    /** The keys of the tasks that {@link #coalesce} has scheduled. */
+    private final Set<Object> scheduled = ConcurrentHashMap.newKeySet();
+
+    private volatile boolean stopped;
+
+    public DeployThread(String node) {
+        executor = new ThreadPoolExecutor(
+                1,
+                1,
+                IDLE.toMillis(),
+                TimeUnit.MILLISECONDS,
+                new LinkedBlockingQueue<>(),
+                LibraryThreads.factory("banyan-" + node + "-deploy", true),
+                new ThreadPoolExecutor.DiscardPolicy());
+        executor.allowCoreThreadTimeOut(true);
+    }
+
+    /** Runs a task, unless the thread has been stopped. */
+    @Override
+    public void execute(Runnable task) {
+        executor.execute(() -> {
+            try {
+                if (!stopped) {
+                    task.run();
+                }
+            } catch (RuntimeException e) {
+                LOG.error("a step of a deployment failed", e);
+            }
+        });
+    }
+
+    public void later(long delayNanos, Runnable task) {
+        CompletableFuture.delayedExecutor(delayNanos, TimeUnit.NANOSECONDS, this)
+                .execute(task);
+    }
+
+    /** Runs a task after a delay, which may be zero, unless one with an equal key is still waiting. */
+    public void coalesce(Object key, Duration delay, Runnable task) {
+        if (scheduled.add(key)) {
+            after(delay).execute(() -> {
+                scheduled.remove(key);
+                task.run();
+            });
+        }
+    }
+
+    private Executor after(Duration delay) {
+        return delay.isZero() ? this : task -> later(delay.toNanos(), task);
+    }
+
+    /** Runs a task after a delay. The result fails if the thread is stopped first. */
+    public <T> CompletableFuture<T> call(Duration delay, Supplier<T> task) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        Object key = new Object();
+        waiting.put(key, result);
+        var unused = result.completeAsync(task, after(delay)).whenComplete((value, failure) -> waiting.remove(key));
+        if (stopped) {
+            failWaiting();
+        }
+        return result;
+    }
+
+    boolean isStopped() {
+        return stopped;
+    }
+
+    /** Drops all further tasks, without waiting. */
+    public void stop() {
+        stopped = true;
+        executor.shutdown();
+        failWaiting();
+    }
+
+    private void failWaiting() {
+        waiting.values().forEach(result -> result.completeExceptionally(new OverlayException(GroupContext.LEFT)));
+    }
+
+    /** Waits for the task in progress after {@link #stop}. */
+    public void awaitStop() {
+        try {
+            if (!executor.awaitTermination(STOP_TIME.toMillis(), TimeUnit.MILLISECONDS)) {
+                LOG.warn("a step of a deployment did not end within {}", Durations.text(STOP_TIME));
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

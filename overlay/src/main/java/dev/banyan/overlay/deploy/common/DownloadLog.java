@@ -1,0 +1,29 @@
+package dev.banyan.overlay.deploy.common;
+
+import dev.banyan.overlay.base.text.WarningBackoff;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Logs the failed downloads of one follower. It retries from another holder, so only repeated failures cause a warning. Thread-safe. */
+public final class DownloadLog {
+    private static final Logger LOG = LoggerFactory.getLogger(DownloadLog.class);
+
+    /** As many as make the member report a failure to the rollout. */
+    private static final int FAILURES_BEFORE_WARNING = 3;
+
+    private WarningBackoff warnings = new WarningBackoff();
+    private long failureCount;
+
+    /** Logs the end of a download; {@code content} describes it in the message. */
+    public synchronized void ended(long nowNanos, String content, Optional<String> failure) {
+        if (failure.isEmpty()) {
+            failureCount = 0;
+            warnings = new WarningBackoff();
+        } else if (++failureCount >= FAILURES_BEFORE_WARNING && warnings.takeDue(nowNanos)) {
+            LOG.warn("cannot download {} after {} attempts, still trying: {}", content, failureCount, failure.get());
+        } else {
+            LOG.info("cannot download {}: {}; retrying", content, failure.get());
+        }
+    }
+}

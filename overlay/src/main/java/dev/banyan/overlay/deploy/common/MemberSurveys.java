@@ -1,0 +1,180 @@
+package dev.banyan.overlay.deploy.common;
+
+import dev.banyan.overlay.QueryResult;
+import dev.banyan.overlay.Questions;
+import dev.banyan.overlay.deploy.core.Generation;
+import dev.banyan.overlay.deploy.core.Ledger;
+import dev.banyan.overlay.deploy.core.Position;
+import dev.banyan.overlay.deploy.core.Report;
+import dev.banyan.overlay.deploy.core.Survey;
+import dev.banyan.overlay.deploy.records.DeploymentKey;
+import dev.banyan.overlay.engine.state.QueryService;
+import dev.banyan.tree.config.Names;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Asks all members for their reports, and responds for this one. Thread-safe; no method blocks. */
+public final class MemberSurveys {
+    private static final Duration TIMEOUT_MIN = Duration.ofSeconds(2);
+    private static final Duration TIMEOUT_MAX = Duration.ofSeconds(8);
+    private static final Duration TIME_PER_MEMBER = Duration.ofMillis(8);
+
+    private final DeployContext context;
+    private final Function<DeployMessages.Probe, Report> responder;
+    private final Questions<List<DeployMessages.Probe>, List<Report>> query;
+
+    /** The surveys in progress, which a driver, commands and consoles share. */
+    private final Map<List<DeployMessages.Probe>, CompletableFuture<List<Survey>>> running = new ConcurrentHashMap<>();
+
+    /** @param responder must not block */
+    public MemberSurveys(
+            DeployContext context, QueryService queries, Function<DeployMessages.Probe, Report> responder) {
+        this.context = context;
+        this.responder = responder;
+        this.query = queries.reserved(QueryService.DEPLOYMENT_REPORT, DeployMessages.PROBES, DeployMessages.REPORTS);
+        query.answerLater(probes ->
+                CompletableFuture.completedStage(probes.stream().map(responder).toList()));
+    }
+
+    /** The time that a query waits for members that do not respond. */
+    public static Duration timeout(DeployHost host) {
+        return Collections.max(List.of(
+                TIMEOUT_MIN,
+                Collections.min(List.of(
+                        TIMEOUT_MAX, TIME_PER_MEMBER.multipliedBy(host.members().size())))));
+    }
+
+    /** The pause between the surveys of a driver, or of a caller that waits. */
+    public static Duration interval(DeployHost host) {
+        return Duration.ofMillis(150L + host.members().size());
+    }
+
+    /** The probe for the members' states in a generation. */
+    public static DeployMessages.Probe probe(DeploymentKey key, Generation head, boolean verify) {
+        return new DeployMessages.Probe(
+                key, head.progress().turn().driver(), head.selector(), verify, head.revertedScope(), Position.of(head));
+    }
+
+    public CompletableFuture<Survey> ask(DeployMessages.Probe probe) {
+        return ask(List.of(probe)).thenApply(surveys -> surveys.get(0));
+    }
+
+    /** Returns one survey for each probe, of which there may be {@link DeployMessages#PROBES_MAX}. */
+    public CompletableFuture<List<Survey>> ask(List<DeployMessages.Probe> probes) {
+        CompletableFuture<List<Survey>> result = new CompletableFuture<>();
+        CompletableFuture<List<Survey>> shared = running.putIfAbsent(probes, result);
+        if (shared != null) {
+            return shared;
+        }
+        var unused = query(probes, timeout(context.host()), List.of()).whenComplete((surveys, failure) -> {
+            running.remove(probes);
+            if (failure == null) {
+                result.complete(surveys);
+            } else {
+                result.completeExceptionally(failure);
+            }
+        });
+        return result;
+    }
+
+    /**
+     * Repeats a survey with the rest of the longest timeout if a silent target is still in the group, so that a final result
+     * does not report a busy member as offline.
+     */
+    public CompletableFuture<Survey> withLateMembers(DeployMessages.Probe probe, Survey survey) {
+        Duration rest = TIMEOUT_MAX.minus(timeout(context.host()));
+        if (rest.isZero() || Collections.disjoint(context.host().members(), survey.silent())) {
+            return CompletableFuture.completedFuture(survey);
+        }
+        return query(List.of(probe), rest, List.of()).thenApply(surveys -> survey.updatedBy(surveys.get(0)));
+    }
+
+    /** Surveys these members and this one. Returns nothing if none of them is in the group. */
+    public CompletableFuture<Optional<Survey>> askOnly(List<String> members, DeployMessages.Probe probe) {
+        List<String> known =
+                members.stream().filter(context.host().members()::contains).toList();
+        return known.isEmpty()
+                ? CompletableFuture.completedFuture(Optional.empty())
+                : query(List.of(probe), timeout(context.host()), known)
+                        .thenApply(surveys -> Optional.of(surveys.get(0)));
+    }
+
+    /** @param members empty for all */
+    private CompletableFuture<List<Survey>> query(
+            List<DeployMessages.Probe> probes, Duration timeout, List<String> members) {
+        return CompletableFuture.completedFuture(probes)
+                .thenCompose(all -> query.query(all, timeout, members))
+                .thenApply(answers -> IntStream.range(0, probes.size())
+                        .mapToObj(index -> survey(probes.get(index), index, answers))
+                        .toList());
+    }
+
+    private Survey survey(DeployMessages.Probe probe, int index, QueryResult<List<Report>> result) {
+        SortedMap<String, Report> reports = new TreeMap<>();
+        result.answers().byMember().forEach((member, all) -> {
+            if (index < all.size() && Names.NODE.matcher(member).matches()) {
+                reports.put(member, all.get(index));
+            }
+        });
+        // Its own response travels through the root too. If that is late, a driver must not conclude that it has
+        // stopped.
+        reports.computeIfAbsent(context.self(), self -> responder.apply(probe));
+        Ledger ledger = context.displayed(probe.key());
+        ledger.head().ifPresent(head -> dropRevoked(head, reports));
+        // Without a selector, the labels do not tell a deployer that is gone from a target. The record does.
+        Set<String> deployers = probe.selector().isEmpty()
+                ? ledger.generations().stream()
+                        .map(one -> one.intent().author())
+                        .collect(Collectors.toSet())
+                : Set.of();
+        List<String> silent = Stream.of(
+                        result.answers().silent(),
+                        result.answers().without(),
+                        context.host().vanished())
+                .flatMap(Collection::stream)
+                .filter(member -> !reports.containsKey(member)
+                        && !deployers.contains(member)
+                        && context.records().revokedAt(member).isEmpty()
+                        && Names.NODE.matcher(member).matches())
+                .filter(member ->
+                        DeployContext.matches(probe.selector(), context.host().labelsOf(member)))
+                .distinct()
+                .sorted()
+                .toList();
+        return new Survey(
+                reports,
+                silent,
+                context.host().sites(),
+                (member, selector) -> DeployContext.matches(
+                        selector,
+                        member.equals(context.self())
+                                ? context.host().labels()
+                                : context.host().labelsOf(member)));
+    }
+
+    /** Responds for the revoked targets. A target of a generation that began after its revocation has been enrolled again. */
+    private void dropRevoked(Generation head, SortedMap<String, Report> reports) {
+        for (String member : head.progress().targets().missed().keySet()) {
+            if (!reports.containsKey(member)
+                    && context.records()
+                            .revokedAt(member)
+                            .filter(at -> at.toEpochMilli() >= head.intent().createdMillis())
+                            .isPresent()) {
+                reports.put(member, Report.of(Report.State.OTHER, ""));
+            }
+        }
+    }
+}

@@ -1,0 +1,109 @@
+package dev.banyan.overlay.deploy.common;
+
+import dev.banyan.overlay.deploy.core.Content;
+import dev.banyan.overlay.deploy.core.SupplyPlan;
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.files.release.VersionSupply;
+import dev.banyan.overlay.files.release.core.VersionId;
+import dev.banyan.overlay.group.Callbacks;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Downloads the version that the members have, if this deployer lacks it, so that it can send the next one as a patch. A new build machine thus costs one
+ * download instead of a whole copy for every member. Thread-safe; no method blocks.
+ */
+public final class PatchBases {
+    private static final Logger LOG = LoggerFactory.getLogger(PatchBases.class);
+
+    /** A holder with a slow uplink must not delay a deployment for longer. */
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+
+    private final DeployContext context;
+    private final RootRequests root;
+    private final ContentSupply supply;
+    private final VersionSupply transfers;
+    private final boolean isEnabled;
+
+    public PatchBases(
+            DeployContext context,
+            RootRequests root,
+            ContentSupply supply,
+            VersionSupply transfers,
+            boolean isEnabled) {
+        this.transfers = transfers;
+        this.context = context;
+        this.root = root;
+        this.supply = supply;
+        this.isEnabled = isEnabled;
+    }
+
+    /** Completes when this node has the base of a new version, or will do without it. Never fails. */
+    public CompletableFuture<?> obtain(DeployMessages.Want base) {
+        // Only a receive directory accepts transfers.
+        if (!isEnabled
+                || context.storage().directory().isEmpty()
+                || base.content().digest().isEmpty()
+                || base.content().streamBytes() < TransferHeader.REUSE_BYTES_MIN) {
+            return CompletableFuture.completedFuture(false);
+        }
+        return CompletableFuture.supplyAsync(() -> lacks(base), Callbacks.POOL)
+                .thenCompose(lacks -> lacks
+                        ? supply.locate(base)
+                                .thenApply(members -> members.values().stream().anyMatch(SupplyPlan.Holding::holds))
+                        : CompletableFuture.completedFuture(false))
+                .thenCompose(isHeld -> isHeld ? download(base) : CompletableFuture.completedFuture(false))
+                .exceptionally(failure -> {
+                    LOG.debug("cannot download the base of {}", base.name(), failure);
+                    return false;
+                });
+    }
+
+    /** A target downloads the base by itself. A base is not worth an eviction. */
+    private boolean lacks(DeployMessages.Want base) {
+        try {
+            DeployedName versions = context.versionsOf(base.name()).orElseThrow();
+            return !Set.of(SupplyPlan.Need.LACKING, SupplyPlan.Need.RECEIVING).contains(supply.need(base))
+                    && !versions.holds(DeployedName.idOf(base.content()))
+                    && context.storage().directories().budget().spareBytes(versions.path())
+                            > base.content().streamBytes();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private CompletableFuture<Boolean> download(DeployMessages.Want base) {
+        Content content = base.content();
+        return transfers
+                .await(
+                        base.supplyName(),
+                        Optional.of(content.digest()),
+                        header -> DeployedName.announces(header, base.name(), content),
+                        () -> {
+                            LOG.info(
+                                    "downloading version {} of {} as the base of a patch",
+                                    VersionId.abbreviate(content.version()),
+                                    base.name());
+                            root.content(base);
+                            return CompletableFuture.completedStage(true);
+                        })
+                .thenApply(ended -> true)
+                .completeOnTimeout(false, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    /** Empty unless this node is downloading the version. */
+    public Optional<SupplyPlan.Demand> demand(DeployMessages.Want want) {
+        return transfers
+                .hasStarted(want.supplyName())
+                .map(hasStarted -> new SupplyPlan.Demand(
+                        hasStarted ? SupplyPlan.Need.RECEIVING : SupplyPlan.Need.LACKING, List.of()));
+    }
+}

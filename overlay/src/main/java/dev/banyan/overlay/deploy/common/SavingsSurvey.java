@@ -1,0 +1,96 @@
+package dev.banyan.overlay.deploy.common;
+
+import dev.banyan.overlay.DeploymentStatus;
+import dev.banyan.overlay.Questions;
+import dev.banyan.overlay.Savings;
+import dev.banyan.overlay.TopicCodec;
+import dev.banyan.overlay.engine.bulk.transfer.SavedBytes;
+import dev.banyan.overlay.engine.state.QueryService;
+import dev.banyan.overlay.files.release.receive.ReceivedDirectories;
+import dev.banyan.overlay.files.transfers.SavingsSum;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** Asks members what they saved when they received a version, and responds for this one. Thread-safe; no method blocks. */
+public final class SavingsSurvey {
+    /** A response: the components of {@link SavedBytes}. It is empty if the member remembers no transfer. */
+    private static final Pattern RESPONSE = Pattern.compile("(\\d{1,15}) (\\d{1,15}) (\\d{1,15}) (.*)");
+
+    /** More names would not fit into a query, which then goes to all members. */
+    private static final int NAMES_MAX = 100;
+
+    /** Each takes a query. With more, all members count as unreported. */
+    private static final int TRANSFERS_MAX = 16;
+
+    private final DeployHost host;
+    private final Questions<String, String> questions;
+
+    public SavingsSurvey(DeployHost host, QueryService queries) {
+        this.host = host;
+        this.questions =
+                queries.reserved(QueryService.RESERVED + "deploy-savings", TopicCodec.text(), TopicCodec.text());
+        questions.answerLater(name -> CompletableFuture.completedStage(
+                host.saved(name).map(SavingsSurvey::encode).orElse("")));
+    }
+
+    /**
+     * See {@link dev.banyan.overlay.Deployments#savings}.
+     *
+     * @param version the ID of the transferred files, which does not cover hooks and images
+     */
+    public CompletionStage<Savings> ask(DeploymentStatus status, String version) {
+        List<String> current = status.members().stream()
+                .filter(member -> member.state() == DeploymentStatus.MemberState.CURRENT)
+                .map(DeploymentStatus.Member::name)
+                .toList();
+
+        return ask(
+                version.isEmpty() ? List.of() : List.of(ReceivedDirectories.supplyName(status.plainName(), version)),
+                current);
+    }
+
+    /** Sums over the transfers with these names. A member counts once, with its first reason against a patch. */
+    public CompletionStage<Savings> ask(List<String> transfers, List<String> members) {
+        List<String> targets = members.stream().filter(host.members()::contains).toList();
+        if (targets.isEmpty() || transfers.size() > TRANSFERS_MAX) {
+            return CompletableFuture.completedStage(SavingsSum.of(List.of(), targets.size()));
+        }
+        List<String> asked = targets.size() > NAMES_MAX ? List.of() : targets;
+        CompletionStage<Map<String, SavedBytes>> sums = CompletableFuture.completedStage(
+                targets.stream().collect(Collectors.toMap(member -> member, member -> SavedBytes.NONE)));
+        for (String transfer : transfers) {
+            sums = sums.thenCompose(earlier -> questions
+                    .ask(transfer, MemberSurveys.timeout(host), asked)
+                    .thenApply(answers -> add(earlier, answers.byMember())));
+        }
+        return sums.thenApply(saved -> SavingsSum.of(saved.values(), targets.size() - saved.size()));
+    }
+
+    /** Omits the members that have not responded. */
+    private static Map<String, SavedBytes> add(Map<String, SavedBytes> earlier, Map<String, String> responses) {
+        Map<String, SavedBytes> sums = new TreeMap<>();
+        earlier.forEach((member, saved) -> Optional.ofNullable(responses.get(member))
+                .map(RESPONSE::matcher)
+                .ifPresent(response -> sums.put(member, response.lookingAt() ? saved.plus(decode(response)) : saved)));
+        return sums;
+    }
+
+    private static String encode(SavedBytes saved) {
+        return saved.compression() + " " + saved.reuse() + " " + saved.patch() + " " + saved.notPatched();
+    }
+
+    private static SavedBytes decode(Matcher response) {
+        return new SavedBytes(
+                Long.parseLong(response.group(1)),
+                Long.parseLong(response.group(2)),
+                Long.parseLong(response.group(3)),
+                response.group(4));
+    }
+}

@@ -1,0 +1,536 @@
+package dev.banyan.overlay.deploy.image;
+
+import dev.banyan.overlay.DirectoryOptions;
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.Savings;
+import dev.banyan.overlay.base.text.NameList;
+import dev.banyan.overlay.deploy.common.DeployContext;
+import dev.banyan.overlay.deploy.common.DeployMessages;
+import dev.banyan.overlay.deploy.common.DeploySource;
+import dev.banyan.overlay.deploy.common.DeployedName;
+import dev.banyan.overlay.deploy.common.MemberSurveys;
+import dev.banyan.overlay.deploy.common.PatchBases;
+import dev.banyan.overlay.deploy.common.SavingsSurvey;
+import dev.banyan.overlay.deploy.core.Application;
+import dev.banyan.overlay.deploy.core.AuxiliaryExpiry;
+import dev.banyan.overlay.deploy.core.AuxiliaryImages;
+import dev.banyan.overlay.deploy.core.Content;
+import dev.banyan.overlay.deploy.core.ImageCatalog;
+import dev.banyan.overlay.deploy.core.PushedImage;
+import dev.banyan.overlay.deploy.core.Retention;
+import dev.banyan.overlay.deploy.core.Selectors;
+import dev.banyan.overlay.deploy.records.DeploymentKey;
+import dev.banyan.overlay.files.release.receive.ReceivedDirectories;
+import dev.banyan.overlay.files.release.store.StoredImages;
+import dev.banyan.overlay.group.Callbacks;
+import dev.banyan.overlay.net.security.CertificateNames;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Pushes and removes images, after checking that the members would follow. Thread-safe; no method blocks. */
+public final class ImageCommands {
+    private static final Logger LOG = LoggerFactory.getLogger(ImageCommands.class);
+    private static final SecureRandom RANDOM = new SecureRandom();
+    private static final int NAMES_MAX = 5;
+
+    /** Surveys after which a command stops waiting for records to be replicated. */
+    private static final int SURVEYS_MAX = 50;
+
+    /**
+     * A tag to push.
+     *
+     * @param layout an OCI layout with only this image. Its blobs have been verified, and are never written again
+     */
+    public record Source(String repository, String tag, String digest, Path layout) {}
+
+    /**
+     * The options of a push.
+     *
+     * @param selector empty for all members
+     * @param keep empty for that of the last push
+     * @param maxFailures the number of matching members that may refuse
+     * @param precondition runs beforehand and again atomically with the change, and throws to prevent it
+     */
+    public record Options(
+            String selector,
+            OptionalInt keep,
+            boolean pin,
+            int maxFailures,
+            Retention retention,
+            Runnable precondition) {
+        /** An unconditional push under the recorded rules of expiry. */
+        public Options(String selector, OptionalInt keep, boolean pin, int maxFailures) {
+            this(selector, keep, pin, maxFailures, Retention.RECORDED, () -> {});
+        }
+    }
+
+    /**
+     * A recorded push.
+     *
+     * @param expired the images that have expired with it
+     * @param previous the images to which its tags pointed before
+     * @param repeated the earlier images that it repeats
+     */
+    public record Result(
+            List<PushedImage> added,
+            List<PushedImage> expired,
+            List<PushedImage> previous,
+            List<PushedImage> repeated) {}
+
+    private record Series(String repository, String selector) {}
+
+    private final DeployContext context;
+    private final ImageSurveys surveys;
+    private final SavingsSurvey savings;
+    private final PatchBases bases;
+    private final Function<PushedImage, ServedImage> copies;
+
+    public ImageCommands(
+            DeployContext context,
+            ImageSurveys surveys,
+            SavingsSurvey savings,
+            PatchBases bases,
+            Function<PushedImage, ServedImage> copies) {
+        this.copies = copies;
+        this.bases = bases;
+        this.context = context;
+        this.surveys = surveys;
+        this.savings = savings;
+    }
+
+    /** The images of this node and of the deployers that it follows. */
+    public ImageCatalog catalog() {
+        return context.images().trusted();
+    }
+
+    /** This node's copy of an image of the catalog. It has those that it has pushed, and those whose target it is. */
+    public ServedImage copyOf(PushedImage image) {
+        return copies.apply(image);
+    }
+
+    /** Stores the layouts as versions on this node, and records their tags. The members download them afterwards. */
+    public CompletableFuture<Result> push(List<Source> sources, Options options) {
+        return upToDate(options.selector()).thenCompose(replies -> {
+            requireTargets(replies, options);
+            // Storing reads the whole image, so each push has its own thread for it.
+            return obtainBases(sources, options.selector())
+                    .thenApplyAsync(done -> store(sources, options, new HashMap<>()), Callbacks.POOL)
+                    .thenCompose(stored -> context.thread()
+                            .call(Duration.ZERO, () -> record(sources, options, store(sources, options, stored))));
+        });
+    }
+
+    /**
+     * The selector of a push that names none: that of the last push to its repositories. The stage fails with an {@link OverlayException} if they have
+     * different ones, or if a tag would reach members that its own last push did not.
+     *
+     * @param limit only the pushes within this selector count, and it is the result if there are none
+     */
+    public CompletableFuture<String> inheritedSelector(List<Source> sources, String limit) {
+        // A node that has just started may not know its earlier pushes yet.
+        return upToDate(limit).thenApply(replies -> lastSelector(sources, limit));
+    }
+
+    private String lastSelector(List<Source> sources, String limit) {
+        List<String> selectors = sources.stream()
+                .flatMap(source -> catalog().of(source.repository()).stream()
+                        .filter(image -> Selectors.implies(image.selector(), limit))
+                        .limit(1))
+                .map(PushedImage::selector)
+                .distinct()
+                .toList();
+        if (selectors.size() > 1) {
+            throw new OverlayException(
+                    "nothing was pushed, because the repositories were last pushed to different members ("
+                            + selectors.stream().map(Selectors::text).collect(Collectors.joining("; "))
+                            + "); select them with --where or --all-members");
+        }
+        String selector = selectors.isEmpty() ? limit : selectors.get(0);
+        for (Source source : sources) {
+            catalog().of(source.repository()).stream()
+                    .filter(image -> image.tag().equals(source.tag()) && Selectors.implies(image.selector(), limit))
+                    .findFirst()
+                    .filter(last -> !Selectors.implies(selector, last.selector()))
+                    .ifPresent(last -> {
+                        throw new OverlayException("nothing was pushed, because " + last.name() + " was last pushed to "
+                                + last.selector() + ", and another tag to " + Selectors.text(selector)
+                                + "; select the members with --where or --all-members");
+                    });
+        }
+        return selector;
+    }
+
+    /** The base of an image is the last one of its repository, preferably for the same members. */
+    private CompletableFuture<?> obtainBases(List<Source> sources, String selector) {
+        List<CompletableFuture<?>> downloads = new ArrayList<>();
+        sources.forEach(source -> {
+            List<PushedImage> earlier = catalog().of(source.repository());
+            String name = StoredImages.name(context.host().group(), source.repository());
+            Stream.concat(earlier.stream().filter(image -> image.selector().equals(selector)), earlier.stream())
+                    .findFirst()
+                    .filter(base -> !base.digest().equals(source.digest()))
+                    .ifPresent(base -> downloads.add(bases.obtain(DeployMessages.Want.ofImage(name, base.content()))));
+        });
+        return CompletableFuture.allOf(downloads.toArray(CompletableFuture<?>[]::new));
+    }
+
+    private static void requireTargets(SortedMap<String, ImageSurveys.Reply> replies, Options options) {
+        List<String> refusing = members(replies, reply -> reply.state().kind() == ImageState.Kind.REFUSED);
+        // One frozen relay silences all members behind it for a while.
+        boolean hasTarget = replies.values().stream()
+                .anyMatch(reply -> follows(reply) || reply.state().kind() == ImageState.Kind.SILENT);
+        if (refusing.size() > (hasTarget ? options.maxFailures() : 0)) {
+            throw new OverlayException("nothing was pushed, because members refuse it: " + refusals(replies)
+                    + ". To leave them out, use --where or --max-failures");
+        }
+        if (!hasTarget) {
+            throw new OverlayException("nothing was pushed, because no member that responds "
+                    + (options.selector().isEmpty()
+                            ? "has banyan.mirror.port, banyan.bulk.receive-directory and this node in banyan.deploy.from"
+                            : "matches " + options.selector())
+                    + "; check 'banyan member list'");
+        }
+    }
+
+    private static String refusals(SortedMap<String, ImageSurveys.Reply> replies) {
+        return replies.values().stream()
+                .map(ImageSurveys.Reply::state)
+                .filter(state -> state.kind() == ImageState.Kind.REFUSED)
+                .distinct()
+                .limit(NAMES_MAX)
+                .map(state -> NameList.abbreviated(
+                                members(replies, reply -> reply.state().equals(state)), NAMES_MAX) + " ("
+                        + state.detail() + ")")
+                .collect(Collectors.joining(", "));
+    }
+
+    private Result record(List<Source> sources, Options options, Map<Source, Content> stored) {
+        ImageCatalog catalog = catalog();
+        String selector = options.selector();
+        PushedImage.Push push = new PushedImage.Push(
+                RANDOM.nextLong(),
+                CertificateNames.normalized(context.self()),
+                catalog.nextMillis(System.currentTimeMillis()),
+                selector);
+        List<PushedImage> added = sources.stream()
+                .map(source -> new PushedImage(
+                        push,
+                        source.repository(),
+                        source.tag(),
+                        source.digest(),
+                        Objects.requireNonNull(stored.get(source)),
+                        options.pin()
+                                || options.retention().pins().test(source.tag())
+                                || catalog.isPinned(source.repository(), source.tag(), selector),
+                        options.keep()
+                                .orElseGet(() -> catalog.keep(AuxiliaryImages.ownerOf(source.repository()), selector))))
+                .toList();
+        List<PushedImage> repeated = catalog.repeatedBy(added);
+        List<PushedImage> expired = withAuxiliary(
+                catalog.expiredBy(added, context.neededImages().keySet(), options.retention()),
+                added,
+                sources,
+                options.retention().keep());
+        context.records()
+                .writeImages(
+                        context.host().group(),
+                        added,
+                        Stream.concat(expired.stream(), repeated.stream()).toList());
+        expired.forEach(image -> LOG.info("{}@{} has expired under --keep", image.name(), image.digest()));
+        return new Result(added, expired, catalog.newestWithTagsOf(added), repeated);
+    }
+
+    /** Adds the auxiliary images that go with a change, within its selectors. Blocking. */
+    private List<PushedImage> withAuxiliary(
+            List<PushedImage> removed, List<PushedImage> added, List<Source> sources, OptionalInt keep) {
+        List<PushedImage> remaining = new ArrayList<>(catalog().all());
+        remaining.removeAll(catalog().repeatedBy(added));
+        remaining.addAll(added);
+        remaining.removeAll(removed);
+        ImageCatalog next = new ImageCatalog(remaining);
+        ImageCatalog gone = new ImageCatalog(removed);
+        Set<Application.Image> needed = context.neededImages().keySet();
+        AuxiliaryExpiry expiry = new AuxiliaryExpiry(
+                (image, digest) -> sources.stream()
+                        .filter(source -> source.digest().equals(image.digest()))
+                        .map(Source::layout)
+                        .findFirst()
+                        .or(() -> copyOf(image).layout())
+                        .map(layout -> Files.exists(layout.resolve("blobs").resolve(digest.replace(':', '/')))),
+                image -> added.contains(image) || needed.contains(Application.Image.of(image)));
+        Stream<PushedImage> auxiliary = Stream.concat(removed.stream(), added.stream())
+                .map(image -> new Series(AuxiliaryImages.ownerOf(image.repository()), image.selector()))
+                .distinct()
+                .flatMap(one -> expiry
+                        .after(
+                                next.withAuxiliary(one.repository()),
+                                gone.withAuxiliary(one.repository()),
+                                one.selector(),
+                                keep.orElseGet(() -> next.keep(one.repository(), one.selector())))
+                        .stream());
+        return Stream.concat(removed.stream(), auxiliary).distinct().toList();
+    }
+
+    /** Stores the images that the node lacks. Runs again with the recording, because a concurrent removal can delete an unrecorded version. */
+    private Map<Source, Content> store(List<Source> sources, Options options, Map<Source, Content> stored) {
+        options.precondition().run();
+        for (Source image : sources) {
+            String name = StoredImages.name(context.host().group(), image.repository());
+            try {
+                Content earlier = stored.get(image);
+                if (earlier == null || !context.versionsOf(name).orElseThrow().holds(DeployedName.idOf(earlier))) {
+                    stored.put(image, store(image, name));
+                }
+            } catch (IOException e) {
+                throw new OverlayException(
+                        "cannot store " + image.repository() + " on this node: " + e.getMessage(), e);
+            }
+        }
+        return stored;
+    }
+
+    private Content store(Source image, String name) throws IOException {
+        try (DeploySource source = DeploySource.open(
+                image.layout(),
+                DirectoryOptions.defaults().withKeepVersions(0),
+                List.of(),
+                context.host().temporaryFile(name))) {
+            return source.store(
+                    context.storage().directories().linkingFrom(image.layout()),
+                    context.directory().orElseThrow(),
+                    name,
+                    context.host().self());
+        }
+    }
+
+    /**
+     * Removes an image, with the platforms and referrers that belong to no other. The earlier images of its tags remain available by digest. Completes when
+     * the members that respond no longer serve it.
+     *
+     * @param reference a tag or a digest; empty for the whole repository
+     * @param limit only the images whose selector implies this one are removed
+     */
+    public CompletableFuture<List<PushedImage>> remove(String repository, String reference, String limit) {
+        return remove(repository, reference, limit, false, () -> {});
+    }
+
+    /**
+     * As {@link #remove(String, String, String)}.
+     *
+     * @param isExact whether nothing but the tag or the manifest goes, as in a registry
+     * @param precondition runs atomically with the change, and throws to prevent it
+     */
+    public CompletableFuture<List<PushedImage>> remove(
+            String repository, String reference, String limit, boolean isExact, Runnable precondition) {
+        Supplier<List<PushedImage>> named = () -> within(limit, catalog().named(repository, reference));
+        return upToDate("")
+                .thenCompose(replies -> requireAuthorised(named.get(), replies))
+                .thenCompose(checked -> context.thread().call(Duration.ZERO, () -> {
+                    precondition.run();
+                    indexOf(reference, within(limit, catalog().withAuxiliary(repository)))
+                            .ifPresent(index -> {
+                                throw new OverlayException("nothing was removed, because " + reference + " is part of "
+                                        + index.digest() + "; remove that image first");
+                            });
+                    return erase(named.get(), reference, isExact);
+                }))
+                .thenCompose(images -> removalConfirmed().thenApply(confirmed -> images));
+    }
+
+    private static List<PushedImage> within(String limit, List<PushedImage> images) {
+        return images.stream()
+                .filter(image -> Selectors.implies(image.selector(), limit))
+                .toList();
+    }
+
+    /** One of these images that has another digest as a part, and would go on serving it. Only this node's copies are searched. Blocking. */
+    public Optional<PushedImage> indexOf(String digest, List<PushedImage> images) {
+        return images.stream()
+                .filter(image -> !image.digest().equals(digest)
+                        && copyOf(image).blob(digest).isPresent())
+                .findFirst();
+    }
+
+    private List<PushedImage> erase(List<PushedImage> named, String reference, boolean isExact) {
+        ImageCatalog catalog = catalog();
+        List<PushedImage> gone = named.stream()
+                .filter(image -> reference.isEmpty()
+                        || image.digest().equals(reference)
+                        || (image.tag().equals(reference) && !catalog.isReplaced(image)))
+                .toList();
+        requireUnneeded(gone);
+        List<PushedImage> spared = named.stream()
+                .filter(image ->
+                        !gone.contains(image) || (isExact && image.tag().equals(reference)))
+                .toList();
+        List<PushedImage> removed =
+                isExact ? gone : withAuxiliary(gone, List.of(), List.of(), OptionalInt.of(ImageCatalog.KEEP_ALL));
+        List<PushedImage> ended =
+                Stream.concat(removed.stream(), spared.stream()).distinct().toList();
+        String self = CertificateNames.normalized(context.self());
+        context.records()
+                .writeImages(context.host().group(), catalog.untagged(spared, ended, self, RANDOM::nextLong), ended);
+        return removed;
+    }
+
+    /** A tag may go if the image remains under another one for the same members. */
+    private void requireUnneeded(List<PushedImage> images) {
+        Map<Application.Image, DeploymentKey> needed = context.neededImages();
+        for (PushedImage image : images) {
+            Application.Image digest = Application.Image.of(image);
+            boolean remains = catalog().pushesOf(digest).stream()
+                    .anyMatch(other -> !images.contains(other)
+                            && (other.selector().isEmpty() || other.selector().equals(image.selector())));
+            if (needed.containsKey(digest) && !remains) {
+                throw new OverlayException("nothing was removed, because a running or retained version of "
+                        + needed.get(digest) + " needs " + image.name() + " (" + image.digest()
+                        + "); deploy further versions, or remove that deployment");
+            }
+        }
+    }
+
+    private CompletableFuture<Void> removalConfirmed() {
+        long written = revision();
+        String failure = "the removal is recorded, but has not yet reached ";
+        Predicate<ImageSurveys.Reply> isPending = reply ->
+                reply.state().kind() == ImageState.Kind.SILENT || (follows(reply) && reply.revision() < written);
+        return awaitNone("", isPending, failure, 1).thenAccept(replies -> {
+            if (replies.values().stream().noneMatch(ImageCommands::follows)) {
+                throw new OverlayException(failure + "any member with a mirror; check 'banyan member list'");
+            }
+        });
+    }
+
+    /** A member that serves an image and does not follow this node would ignore its removal. */
+    private CompletableFuture<List<PushedImage>> requireAuthorised(
+            List<PushedImage> images, SortedMap<String, ImageSurveys.Reply> own) {
+        if (images.isEmpty()) {
+            throw new OverlayException("there is no such image; 'banyan image list' shows the pushed ones");
+        }
+        CompletableFuture<List<PushedImage>> checked = CompletableFuture.completedFuture(images);
+        for (ImageSurveys.Probe probe : images.stream()
+                .map(image -> ImageSurveys.Probe.ofAcceptance(image.push().author(), image.selector()))
+                .distinct()
+                .toList()) {
+            checked = checked.thenCompose(earlier -> surveys.ask(probe)).thenApply(replies -> {
+                List<String> ignoring = new ArrayList<>(members(replies, ImageCommands::follows));
+                ignoring.removeAll(members(own, ImageCommands::follows));
+                if (!ignoring.isEmpty() && !probe.author().equalsIgnoreCase(context.self())) {
+                    throw new OverlayException("nothing was removed, because banyan.deploy.from does not name "
+                            + context.self() + " on " + NameList.abbreviated(ignoring, NAMES_MAX)
+                            + "; run the command on a node that they follow");
+                }
+                return images;
+            });
+        }
+        return checked;
+    }
+
+    /**
+     * Completes when no member resolves a tag without this node's pushes so far, which takes a few seconds at most.
+     *
+     * @return the members for which that does not hold until they have the image, because they run 0.3.0
+     */
+    public CompletableFuture<List<String>> announce() {
+        return surveys.announce();
+    }
+
+    /** Asks the targets of a push for their states. With {@code byDigest}, a tag that has moved is no failure. */
+    public CompletableFuture<SortedMap<String, ImageState>> states(List<PushedImage> ofOnePush, boolean byDigest) {
+        PushedImage.Push push = ofOnePush.get(0).push();
+        return surveys.ask(
+                        new ImageSurveys.Probe(push.author(), push.selector(), push.id(), ofOnePush.size(), byDigest))
+                .thenApply(replies -> {
+                    SortedMap<String, ImageState> states = new TreeMap<>();
+                    replies.forEach((member, reply) -> states.put(member, reply.state()));
+                    states.values().removeIf(state -> state.kind() == ImageState.Kind.OTHER);
+                    return states;
+                });
+    }
+
+    /** Asks members what they saved when they received these images. */
+    public CompletionStage<Savings> savings(List<PushedImage> images, List<String> members) {
+        return savings.ask(
+                images.stream()
+                        .filter(image -> !isRetagged(image))
+                        .map(image -> ReceivedDirectories.supplyName(
+                                StoredImages.name(context.host().group(), image.repository()),
+                                image.content().version()))
+                        .distinct()
+                        .toList(),
+                members);
+    }
+
+    /** Whether an earlier push has delivered the same content to the same targets. The members remember the savings of that push. */
+    private boolean isRetagged(PushedImage image) {
+        return catalog().all().stream()
+                .anyMatch(other -> other.push().millis() < image.push().millis()
+                        && other.repository().equals(image.repository())
+                        && other.selector().equals(image.selector())
+                        && other.digest().equals(image.digest()));
+    }
+
+    private long revision() {
+        return context.records().images().revision(context.host().group(), context.self());
+    }
+
+    /** A node that has lost its state must first receive its own records, or it could overwrite the tags in them. */
+    private CompletableFuture<SortedMap<String, ImageSurveys.Reply>> upToDate(String selector) {
+        return awaitNone(
+                selector,
+                reply -> reply.revision() > revision(),
+                "nothing was changed; try again when this node has received its earlier pushes from ",
+                1);
+    }
+
+    private CompletableFuture<SortedMap<String, ImageSurveys.Reply>> awaitNone(
+            String selector, Predicate<ImageSurveys.Reply> isPending, String failure, int round) {
+        return surveys.ask(ImageSurveys.Probe.ofAcceptance(context.self(), selector))
+                .thenCompose(replies -> {
+                    List<String> pending = members(replies, isPending);
+                    if (pending.isEmpty()) {
+                        return CompletableFuture.completedFuture(replies);
+                    }
+                    if (round == SURVEYS_MAX) {
+                        throw new OverlayException(failure + NameList.abbreviated(pending, NAMES_MAX));
+                    }
+                    return context.thread()
+                            .call(MemberSurveys.interval(context.host()), () -> round + 1)
+                            .thenCompose(next -> awaitNone(selector, isPending, failure, next));
+                });
+    }
+
+    private static boolean follows(ImageSurveys.Reply reply) {
+        return reply.state().kind() == ImageState.Kind.READY;
+    }
+
+    private static List<String> members(
+            SortedMap<String, ImageSurveys.Reply> replies, Predicate<ImageSurveys.Reply> which) {
+        return replies.entrySet().stream()
+                .filter(one -> which.test(one.getValue()))
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+}

@@ -1,0 +1,370 @@
+package dev.banyan.overlay.deploy.image;
+
+import dev.banyan.overlay.base.platform.Links;
+import dev.banyan.overlay.base.text.WarningBackoff;
+import dev.banyan.overlay.deploy.common.DeployContext;
+import dev.banyan.overlay.deploy.common.DeployMessages;
+import dev.banyan.overlay.deploy.common.DeployedName;
+import dev.banyan.overlay.deploy.common.DownloadLog;
+import dev.banyan.overlay.deploy.common.RootRequests;
+import dev.banyan.overlay.deploy.core.Content;
+import dev.banyan.overlay.deploy.core.DownloadQueue;
+import dev.banyan.overlay.deploy.core.Downloads;
+import dev.banyan.overlay.deploy.core.PushedImage;
+import dev.banyan.overlay.deploy.core.SupplyPlan;
+import dev.banyan.overlay.engine.bulk.disk.FileOpener;
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.engine.bulk.transfer.TransferKind;
+import dev.banyan.overlay.files.release.VersionSupply;
+import dev.banyan.overlay.files.release.store.Integrity;
+import dev.banyan.overlay.files.release.store.StoredVersion;
+import dev.banyan.overlay.group.Callbacks;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Keeps the images of one repository on this member. Runs no hook or health check. On the images' thread, unless a method states otherwise. */
+final class ImageFollower {
+    private static final Logger LOG = LoggerFactory.getLogger(ImageFollower.class);
+
+    /** The state that other threads read. */
+    private record Published(Set<PushedImage> inspected, Map<Content, StoredVersion> held, Optional<String> failure) {}
+
+    private final DeployContext context;
+    private final RootRequests root;
+    private final String name;
+
+    /** Shared by all repositories. Locked after {@link #downloads}. */
+    private final DownloadQueue queue;
+
+    private final Runnable queueChanged;
+
+    private final Downloads downloads = new Downloads();
+
+    private final DownloadLog downloadLog = new DownloadLog();
+    private final Set<Content> verifying = ConcurrentHashMap.newKeySet();
+    /** Versions whose damage could not be recorded. */
+    private final Set<Content> suspects = ConcurrentHashMap.newKeySet();
+
+    private final WarningBackoff storeWarnings = new WarningBackoff();
+    /** One element for each pull that is fetching a large blob by digest. */
+    private final Set<Object> pulls = ConcurrentHashMap.newKeySet();
+
+    private final Map<Content, ArrivingImage> arriving = new ConcurrentHashMap<>();
+
+    private volatile Published published = new Published(Set.of(), Map.of(), Optional.empty());
+    private List<PushedImage> known = List.of();
+    private List<PushedImage> wanted = List.of();
+
+    /** The version whose layers have been sought for the queue. */
+    private Optional<Content> identified = Optional.empty();
+
+    /** Whether this member cannot receive images, so that the root must not wait for its demand. */
+    private volatile boolean isRefusing;
+
+    /** @param queueChanged runs when other repositories may have a turn, or need to be compared with this one */
+    ImageFollower(DeployContext context, RootRequests root, String name, DownloadQueue queue, Runnable queueChanged) {
+        this.queue = queue;
+        this.queueChanged = queueChanged;
+        this.context = context;
+        this.root = root;
+        this.name = name;
+    }
+
+    /**
+     * Applies the records and labels. Both lists have the newest image first.
+     *
+     * @param all the images to keep if this node has them
+     * @param selected those to download too
+     */
+    void update(List<PushedImage> all, List<PushedImage> selected) {
+        if (all.equals(known) && selected.equals(wanted)) {
+            return;
+        }
+        for (PushedImage image : selected) {
+            // Pushing an image again repairs it. One that has only lost its tag keeps its time.
+            if (!known.isEmpty()
+                    && !published.inspected().contains(image)
+                    && wanted.stream()
+                            .noneMatch(earlier ->
+                                    earlier.push().millis() == image.push().millis()
+                                            && earlier.content().equals(image.content()))) {
+                // The author has verified its copy during the push.
+                if (!image.push().author().equalsIgnoreCase(context.self())) {
+                    verify(image.content());
+                }
+                downloads.retry(context.host().nowNanos(), image.content()::equals);
+            }
+        }
+        known = all;
+        wanted = selected;
+        refresh();
+    }
+
+    /** Compares the disk with the records. */
+    void refresh() {
+        Map<Content, StoredVersion> held = published.held();
+        Optional<String> failure = Optional.empty();
+
+        try {
+            ImageVersions versions =
+                    new ImageVersions(context, context.directory().orElseThrow(), name);
+            for (Content suspect : List.copyOf(suspects)) {
+                versions.verify(suspect);
+                suspects.remove(suspect);
+            }
+            List<Content> contents = new ArrayList<>();
+            Stream.concat(wanted.stream(), known.stream()).forEach(image -> contents.add(image.content()));
+            held = versions.find(contents);
+            List<Content> damaged = new ArrayList<>(versions.pinned(contents));
+            damaged.retainAll(contents);
+            damaged.removeAll(held.keySet());
+            if (held.isEmpty() && wanted.isEmpty()) {
+                versions.delete();
+            }
+            versions.retain(held, damaged);
+            shareBlobs(held);
+        } catch (IOException e) {
+            failure = Optional.of("cannot store " + name + ": " + e);
+            if (storeWarnings.takeDue(context.host().nowNanos())) {
+                LOG.warn("{}", failure.get());
+            }
+        }
+        Set<Content> present = held.keySet();
+        List<Content> lacking = wanted.stream()
+                .map(PushedImage::content)
+                .filter(content -> !present.contains(content))
+                .toList();
+        Optional<String> obstacle =
+                lacking.isEmpty() ? Optional.empty() : context.directory().flatMap(Links.system()::obstacle);
+        isRefusing = obstacle.isPresent();
+        synchronized (downloads) {
+            downloads.want(
+                    context.host().nowNanos(),
+                    obstacle.isPresent() ? List.of() : lacking,
+                    content -> SupplyPlan.Need.LACKING);
+            published = new Published(Set.copyOf(wanted), held, obstacle.isPresent() ? obstacle : failure);
+        }
+        request();
+    }
+
+    private void shareBlobs(Map<Content, StoredVersion> held) {
+        held.forEach((content, version) -> {
+            if (!published.held().containsKey(content)) {
+                ImageVersions.shareBlobs(
+                        version, context.storage().directories().budget().index());
+            }
+        });
+    }
+
+    /** Requests the next image that is due, if this repository has the turn. */
+    void request() {
+        Optional<Content> next;
+        synchronized (downloads) {
+            if (downloads.lacking().isEmpty()) {
+                leaveQueue();
+                return;
+            }
+            next = takeTurn() && pulls.isEmpty()
+                    ? downloads.requestNext(context.host().nowNanos())
+                    : Optional.empty();
+        }
+        next.ifPresent(content -> root.content(DeployMessages.Want.ofImage(name, content)));
+        context.thread().coalesce(this, Duration.ofNanos(Downloads.REQUEST_NANOS), this::request);
+    }
+
+    private boolean takeTurn() {
+        if (!needsTurn()) {
+            leaveQueue();
+            return true;
+        }
+        synchronized (queue) {
+            List<String> before = queue.head();
+            boolean hasTurn = queue.take(context.host().nowNanos(), name);
+            if (!hasTurn && !queue.head().equals(before)) {
+                queueChanged.run();
+            }
+            return hasTurn;
+        }
+    }
+
+    /** Gives the queue the layers of the current download, once for each. They stay unknown if no member delivers the manifest. */
+    void identify(Function<String, CompletionStage<Set<String>>> layers) {
+        Optional<Content> current = downloads.current();
+        if (current.isEmpty() || current.equals(identified)) {
+            return;
+        }
+        identified = current;
+        wanted.stream()
+                .filter(image -> image.content().equals(current.get()))
+                .limit(1)
+                .forEach(image -> layers.apply(image.digest()).thenAccept(digests -> {
+                    queue.identify(context.host().nowNanos(), name, digests);
+                    queueChanged.run();
+                }));
+    }
+
+    /** Small images reuse no layer, and need not wait for each other. */
+    private boolean needsTurn() {
+        return downloads.lacking().stream()
+                .anyMatch(content -> content.streamBytes() >= TransferHeader.REUSE_BYTES_MIN);
+    }
+
+    private void leaveQueue() {
+        identified = Optional.empty();
+        if (queue.leave(context.host().nowNanos(), name)) {
+            queueChanged.run();
+        }
+    }
+
+    /** Whether the member has all files of a version. If it has lost some, it downloads the version again. Blocking; any thread. */
+    boolean isComplete(Content content) {
+        StoredVersion version = published.held().get(content);
+        if (version != null && Integrity.missing(version, FileOpener.SYSTEM).isPresent()) {
+            verify(content);
+            return false;
+        }
+        return version != null;
+    }
+
+    /** Has the member read a version, and download it again if it is modified. Any thread. */
+    void verify(Content content) {
+        if (verifying.add(content)) {
+            // Not on the images' thread, which all pushes need.
+            Callbacks.POOL.execute(() -> {
+                try {
+                    new ImageVersions(context, context.directory().orElseThrow(), name).verify(content);
+                } catch (IOException e) {
+                    suspects.add(content);
+                } finally {
+                    context.thread().execute(() -> verified(content));
+                }
+            });
+        }
+    }
+
+    private void verified(Content content) {
+        try {
+            if (!known.isEmpty() || !wanted.isEmpty()) {
+                refresh();
+            }
+        } finally {
+            verifying.remove(content);
+        }
+    }
+
+    /** The downloads in progress. Any thread. */
+    Collection<ArrivingImage> arriving() {
+        return arriving.values();
+    }
+
+    /** As {@link MemberImages#isExpected}. Any thread. */
+    boolean isExpected(PushedImage image) {
+        synchronized (downloads) {
+            return !published.inspected().contains(image)
+                    || arriving.containsKey(image.content())
+                    || (downloads.isImminent(image.content()) && !isHeldBack());
+        }
+    }
+
+    private boolean isHeldBack() {
+        return !pulls.isEmpty() || (needsTurn() && !queue.hasTurn(name));
+    }
+
+    /** As {@link MemberImages#postpone}. Any thread. */
+    Runnable postpone() {
+        Object pull = new Object();
+        pulls.add(pull);
+        return () -> pulls.remove(pull);
+    }
+
+    /** The directory of a version, if the member has it. Any thread. */
+    Optional<Path> layout(Content content) {
+        return Optional.ofNullable(published.held().get(content)).map(StoredVersion::files);
+    }
+
+    /** Blocking; any thread. */
+    ImageState state(PushedImage image) {
+        boolean isComplete = !verifying.contains(image.content()) && isComplete(image.content());
+        synchronized (downloads) {
+            if (!published.inspected().contains(image)) {
+                return ImageState.of(ImageState.Kind.FETCHING);
+            }
+            return published
+                    .failure()
+                    .or(() -> downloads.failure(image.content()))
+                    .or(() -> Optional.of("no member that responds has the image; push it again")
+                            .filter(cause -> downloads.isUnavailable(image.content())))
+                    .map(cause -> new ImageState(ImageState.Kind.FAILED, cause))
+                    // The update that has inspected the image may have started a verification meanwhile.
+                    .orElseGet(() -> isComplete && !verifying.contains(image.content())
+                            ? ImageState.of(ImageState.Kind.READY)
+                            : new ImageState(
+                                    ImageState.Kind.FETCHING,
+                                    needsTurn() && !queue.hasTurn(name)
+                                            ? "queued behind the download of another image"
+                                            : ""));
+        }
+    }
+
+    /** Empty if the member has not yet looked for the version. Any thread. */
+    Optional<SupplyPlan.Demand> demand(Content content) {
+        if (isRefusing) {
+            return Optional.of(SupplyPlan.Demand.NONE);
+        }
+        synchronized (downloads) {
+            return downloads
+                    .demand(context.host().nowNanos(), content)
+                    .map(demand ->
+                            demand.need() == SupplyPlan.Need.LACKING && isHeldBack() ? SupplyPlan.Demand.NONE : demand)
+                    .or(() -> layout(content).map(held -> SupplyPlan.Demand.NONE));
+        }
+    }
+
+    /** As {@code FollowerRunner.accept}. Any thread. */
+    Optional<VersionSupply.Arrival> accept(TransferHeader header) {
+        synchronized (downloads) {
+            return downloads
+                    .accept(content -> pulls.isEmpty() && DeployedName.announces(header, name, content))
+                    .map(content -> arrival(content, header));
+        }
+    }
+
+    private VersionSupply.Arrival arrival(Content content, TransferHeader header) {
+        String holder = header.source().name();
+        ArrivingImage stream =
+                new ArrivingImage(TransferKind.Directory.of(header).directory().manifestBytes());
+        arriving.put(content, stream);
+        queue.receiving(name);
+        return new VersionSupply.Arrival(Optional.of(content.digest()), stream, failure -> {
+            stream.end();
+            downloadLog.ended(context.host().nowNanos(), "an image of " + name, failure);
+            context.thread().execute(() -> {
+                received(content, holder, failure);
+                arriving.remove(content, stream);
+            });
+        });
+    }
+
+    private void received(Content content, String holder, Optional<String> failure) {
+        // The repository has been removed, and another follower owns it if it has been pushed again.
+        if (known.isEmpty() && wanted.isEmpty()) {
+            return;
+        }
+        leaveQueue();
+        downloads.received(context.host().nowNanos(), content, holder, failure);
+        refresh();
+    }
+}

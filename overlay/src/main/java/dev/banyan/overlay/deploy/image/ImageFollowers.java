@@ -1,0 +1,309 @@
+package dev.banyan.overlay.deploy.image;
+
+import dev.banyan.overlay.deploy.common.DeployContext;
+import dev.banyan.overlay.deploy.common.DeployMessages;
+import dev.banyan.overlay.deploy.common.RootRequests;
+import dev.banyan.overlay.deploy.core.DownloadQueue;
+import dev.banyan.overlay.deploy.core.PushedImage;
+import dev.banyan.overlay.deploy.core.SupplyPlan;
+import dev.banyan.overlay.deploy.records.ImageRecords;
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.files.release.VersionSupply;
+import dev.banyan.overlay.files.release.receive.Reservations;
+import dev.banyan.overlay.files.release.store.StoredImages;
+import dev.banyan.overlay.files.release.store.VersionLayout;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** This member's part in the pushed images of a group: keeps an {@link ImageFollower} for each repository, and responds for them. Thread-safe. */
+public final class ImageFollowers implements MemberImages {
+    private static final Logger LOG = LoggerFactory.getLogger(ImageFollowers.class);
+
+    /** The interval at which the presence of the versions is checked. */
+    private static final Duration REFRESH = Duration.ofMinutes(1);
+
+    private final DeployContext context;
+    private final RootRequests root;
+    private final TagChecks checks;
+
+    /** By {@link StoredImages#name}. */
+    private final Map<String, ImageFollower> followers = new ConcurrentHashMap<>();
+
+    private final DownloadQueue queue = new DownloadQueue();
+    private final Runnable listener = this::changed;
+    private final Reservations.Source reserved = (directory, name) -> StoredImages.isName(name);
+    private volatile boolean isStarted;
+    private volatile Function<String, CompletionStage<Set<String>>> layers = image -> new CompletableFuture<>();
+
+    /** 0 if the member has no mirror. */
+    private volatile int mirrorPort;
+
+    /** While a record is missing, a tag could return to an earlier image. */
+    private volatile boolean hasRecords;
+
+    public ImageFollowers(DeployContext context, RootRequests root, TagChecks checks) {
+        this.checks = checks;
+        this.context = context;
+        this.root = root;
+    }
+
+    int mirrorPort() {
+        return mirrorPort;
+    }
+
+    public void start(int port) {
+        mirrorPort = port;
+        isStarted = true;
+        watchRecords();
+        context.storage().directories().reservations().add(reserved);
+        context.records().images().listen(listener);
+        context.records().restored().thenRun(() -> {
+            hasRecords = true;
+            changed();
+        });
+    }
+
+    public void stop() {
+        context.storage().directories().reservations().remove(reserved);
+        context.records().images().unlisten(listener);
+    }
+
+    /** The records or the labels have changed. */
+    public void changed() {
+        if (hasRecords) {
+            context.thread().coalesce(listener, Duration.ZERO, this::update);
+        }
+    }
+
+    private void update() {
+        ImageRecords.View view = context.images();
+        if (context.directory().isEmpty()) {
+            return;
+        }
+        view.repositories()
+                .forEach((name, repository) -> followers
+                        .computeIfAbsent(
+                                name, absent -> new ImageFollower(context, root, name, queue, this::queueChanged))
+                        .update(view.trusted().of(repository), selected(repository)));
+        Map.copyOf(followers).forEach((name, follower) -> {
+            if (!view.repositories().containsKey(name)) {
+                followers.remove(name);
+                follower.update(List.of(), List.of());
+            }
+        });
+        if (!view.pages().pages().isEmpty()) {
+            context.thread().coalesce(this, REFRESH, this::refresh);
+        }
+    }
+
+    private void refresh() {
+        watchRecords();
+        update();
+        followers.values().forEach(ImageFollower::refresh);
+        Path directory = context.directory().orElseThrow();
+        try {
+            // Left by a node that stopped between a removal and the deletion.
+            for (String name : VersionLayout.names(directory)) {
+                if (StoredImages.isName(name) && !followers.containsKey(name)) {
+                    new ImageVersions(context, directory, name).delete();
+                }
+            }
+        } catch (IOException e) {
+            LOG.warn("cannot delete the removed images in {}: {}", directory, e.toString());
+        }
+    }
+
+    private void watchRecords() {
+        if (follows()) {
+            checks.watch();
+        }
+    }
+
+    private void queueChanged() {
+        context.thread().execute(() -> {
+            List<String> head = queue.head();
+            for (String name : head) {
+                Optional.ofNullable(followers.get(name)).ifPresent(follower -> {
+                    follower.request();
+                    if (head.size() > 1) {
+                        follower.identify(layers);
+                    }
+                });
+            }
+        });
+    }
+
+    private boolean follows() {
+        return canServe() && !context.settings().from().isEmpty();
+    }
+
+    private boolean canServe() {
+        return mirrorPort > 0 && context.storage().directory().isPresent();
+    }
+
+    /** The images of a repository that this member is to serve, the newest first. */
+    List<PushedImage> selected(String repository) {
+        return selected(context.images().followed().of(repository));
+    }
+
+    /** As {@link #selected(String)}, with the auxiliary images of the repository. */
+    List<PushedImage> selectedWithAuxiliary(String repository) {
+        return selected(context.images().followed().withAuxiliary(repository));
+    }
+
+    @Override
+    public List<ServedImage> served(String repository) {
+        return selectedWithAuxiliary(repository).stream().map(this::copyOf).toList();
+    }
+
+    @Override
+    public Optional<String> awaitCurrent() throws InterruptedException {
+        if (!follows()) {
+            return Optional.empty();
+        }
+        return hasRecords ? checks.awaitCurrent() : Optional.of("this member is replacing damaged records");
+    }
+
+    @Override
+    public Optional<InputStream> arriving(String digest, long position, boolean mayWait) {
+        return followers.values().stream()
+                .flatMap(follower -> follower.arriving().stream())
+                .flatMap(image -> image.open(digest, position, mayWait).stream())
+                .findFirst();
+    }
+
+    @Override
+    public boolean isExpected(String repository, String imageDigest) {
+        return selectedWithAuxiliary(repository).stream()
+                .filter(image -> image.digest().equals(imageDigest))
+                .anyMatch(image ->
+                        of(image.repository()).map(one -> one.isExpected(image)).orElse(true));
+    }
+
+    @Override
+    public Closeable postpone(String repository) {
+        List<Runnable> ends = selectedWithAuxiliary(repository).stream()
+                .flatMap(image -> of(image.repository()).stream())
+                .distinct()
+                .map(ImageFollower::postpone)
+                .toList();
+        return () -> ends.forEach(Runnable::run);
+    }
+
+    @Override
+    public void findLayersWith(Function<String, CompletionStage<Set<String>>> finder) {
+        layers = finder;
+    }
+
+    /** This member's copy of an image, which it may lack. */
+    public ServedImage copyOf(PushedImage image) {
+        Optional<ImageFollower> follower = of(image.repository());
+        return new ServedImage(
+                image.tag(),
+                image.digest(),
+                follower.flatMap(one -> one.layout(image.content())),
+                () -> follower.filter(one -> one.isComplete(image.content())).isPresent(),
+                () -> follower.ifPresent(one -> one.verify(image.content())));
+    }
+
+    private List<PushedImage> selected(List<PushedImage> images) {
+        Map<String, String> labels = context.host().labels();
+        return images.stream()
+                .filter(image -> canServe() && DeployContext.matches(image.selector(), labels))
+                .toList();
+    }
+
+    Optional<ImageFollower> of(String repository) {
+        return Optional.ofNullable(
+                followers.get(StoredImages.name(context.host().group(), repository)));
+    }
+
+    public ImageState state(ImageSurveys.Probe probe) {
+        if (!DeployContext.matches(probe.selector(), context.host().labels())) {
+            return ImageState.of(ImageState.Kind.OTHER);
+        }
+        Optional<String> obstacle = obstacle(probe.author());
+        if (obstacle.isPresent()) {
+            boolean isExempt = context.storage().directory().isEmpty()
+                    || probe.author().equalsIgnoreCase(context.self())
+                    || (mirrorPort == 0 && context.settings().follows(context.self()));
+            return probe.selector().isEmpty() && isExempt
+                    ? ImageState.of(ImageState.Kind.OTHER)
+                    : new ImageState(ImageState.Kind.REFUSED, obstacle.get());
+        }
+        List<PushedImage> images = context.images().followed().ofPush(probe.push());
+        return images.size() < probe.tagCount()
+                ? ImageState.of(ImageState.Kind.BEHIND)
+                : images.stream()
+                        .map(image -> probe.byDigest() ? contentState(image) : tagState(image))
+                        .max(Comparator.comparing(ImageState::kind))
+                        .orElseGet(() -> ImageState.of(ImageState.Kind.READY));
+    }
+
+    private Optional<String> obstacle(String author) {
+        if (context.storage().directory().isEmpty()) {
+            return Optional.of("banyan.bulk.receive-directory is not set there; set it");
+        }
+        if (mirrorPort == 0) {
+            return Optional.of(
+                    isStarted
+                            ? "banyan.mirror.port is not set there; set it"
+                            : "it is embedded in an application, and has no mirror; run a standalone node there");
+        }
+        return context.settings().follows(author)
+                ? Optional.empty()
+                : Optional.of("banyan.deploy.from does not name " + author + " there; add it");
+    }
+
+    private ImageState tagState(PushedImage image) {
+        return selected(image.repository()).stream()
+                .filter(other -> other.tag().equals(image.tag()))
+                .findFirst()
+                .filter(newest -> !newest.digest().equals(image.digest()))
+                .map(newest -> new ImageState(
+                        ImageState.Kind.FAILED,
+                        "a later push from " + newest.push().author() + " has moved " + image.name() + " to "
+                                + newest.digest()))
+                .orElseGet(() -> contentState(image));
+    }
+
+    private ImageState contentState(PushedImage image) {
+        return of(image.repository())
+                .map(follower -> follower.state(image))
+                .orElseGet(() -> ImageState.of(ImageState.Kind.FETCHING));
+    }
+
+    public SupplyPlan.Demand demand(DeployMessages.Want want) {
+        ImageRecords.View view = context.images();
+        String repository = view.repositories().getOrDefault(want.name(), "");
+        Predicate<PushedImage> isWanted = image -> image.content().equals(want.content());
+        boolean mayNeed = follows()
+                && (view.trusted().of(repository).stream().noneMatch(isWanted)
+                        || selected(repository).stream().anyMatch(isWanted));
+        return of(repository)
+                .flatMap(follower -> follower.demand(want.content()))
+                .orElseGet(() ->
+                        new SupplyPlan.Demand(mayNeed ? SupplyPlan.Need.UNDECIDED : SupplyPlan.Need.NONE, List.of()));
+    }
+
+    public Optional<VersionSupply.Arrival> accept(TransferHeader header) {
+        return followers.values().stream()
+                .flatMap(follower -> follower.accept(header).stream())
+                .findFirst();
+    }
+}

@@ -1,0 +1,139 @@
+package dev.banyan.overlay.deploy.image;
+
+import dev.banyan.overlay.QueryResult;
+import dev.banyan.overlay.Questions;
+import dev.banyan.overlay.TopicCodec;
+import dev.banyan.overlay.deploy.common.DeployContext;
+import dev.banyan.overlay.deploy.common.DeployMessages;
+import dev.banyan.overlay.deploy.common.MemberSurveys;
+import dev.banyan.overlay.deploy.records.ImageRecords;
+import dev.banyan.overlay.deploy.records.LedgerCodec;
+import dev.banyan.overlay.engine.state.QueryService;
+import dev.banyan.overlay.group.Callbacks;
+import dev.banyan.tree.config.Names;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+
+/** Asks all members about a push, and responds for this one. The queries are not signed, so they change nothing. Thread-safe; no method blocks. */
+public final class ImageSurveys {
+    /**
+     * A query about one push.
+     *
+     * @param tagCount the tags of the push; 0 to ask only whether the members would accept one
+     * @param byDigest whether a member is ready even if a later push has moved the tags
+     */
+    public record Probe(String author, String selector, long push, long tagCount, boolean byDigest) {
+        static Probe ofAcceptance(String author, String selector) {
+            return new Probe(author, selector, 0, 0, false);
+        }
+    }
+
+    /**
+     * A member's response.
+     *
+     * @param revision the author's {@link ImageRecords#revision} on the member
+     * @param needsCopy whether the member serves an image only once it has arrived, as 0.3.0 does
+     */
+    record Reply(ImageState state, long revision, boolean needsCopy) {}
+
+    private static final TopicCodec<Probe> PROBE = DeployMessages.codec(
+            (out, probe) -> out.text(probe.author())
+                    .text(probe.selector())
+                    .number(probe.push())
+                    .number(probe.tagCount())
+                    .flag(probe.byDigest()),
+            in -> new Probe(in.text(), LedgerCodec.selector(in), in.number(), in.number(), in.flag()));
+    private static final TopicCodec<Reply> REPLY = DeployMessages.codec(
+            (out, reply) -> out.text(reply.state().kind().name())
+                    .text(reply.state().detail())
+                    .number(reply.revision())
+                    // A deployer of 0.3.0 records auxiliary images in side repositories only if all targets send this.
+                    .flag(true)
+                    .flag(reply.needsCopy()),
+            in -> new Reply(
+                    new ImageState(ImageState.Kind.valueOf(in.text()), in.text()),
+                    in.number(),
+                    !(in.hasMore() && in.flag() && in.hasMore()) || in.flag()));
+
+    /** How long a push waits for members that respond but lack its record. They serve no tag meanwhile. */
+    private static final Duration RECORD_TIMEOUT = Duration.ofSeconds(3);
+
+    private static final Duration POLL = Duration.ofMillis(20);
+
+    private final DeployContext context;
+    private final Questions<Probe, Reply> query;
+
+    public ImageSurveys(DeployContext context, QueryService queries, Function<Probe, ImageState> responder) {
+        this.context = context;
+        this.query = queries.reserved(QueryService.RESERVED + "image-report", PROBE, REPLY);
+        query.answer(probe -> new Reply(
+                responder.apply(probe),
+                context.records().images().revision(context.host().group(), probe.author()),
+                false));
+    }
+
+    /**
+     * Completes when no member resolves a tag without this node's records so far; see {@link TagChecks}.
+     *
+     * @return the members that follow this node and serve an image only once it has arrived
+     */
+    CompletableFuture<List<String>> announce() {
+        long startNanos = System.nanoTime();
+        long revision = context.records().images().revision(context.host().group(), context.self());
+        // The thread first lets this node's own follower find the new versions.
+        return announce(revision, startNanos)
+                .thenCombine(context.thread().call(Duration.ZERO, () -> true), (outdated, isFound) -> outdated);
+    }
+
+    private CompletableFuture<List<String>> announce(long revision, long startNanos) {
+        return query.query(Probe.ofAcceptance(context.self(), ""), MemberSurveys.timeout(context.host()), List.of())
+                .toCompletableFuture()
+                .thenCompose(result -> {
+                    Map<String, Reply> replies = new TreeMap<>(result.answers().byMember());
+                    replies.values()
+                            .removeIf(
+                                    reply -> reply.needsCopy() && reply.state().kind() != ImageState.Kind.READY);
+                    Duration waited = Duration.ofNanos(System.nanoTime() - startNanos);
+                    boolean isKnown = replies.values().stream().allMatch(reply -> reply.revision() >= revision)
+                            && (result.answers().silent().isEmpty() || waited.compareTo(TagChecks.LEASE) > 0);
+                    if (isKnown || waited.compareTo(RECORD_TIMEOUT) > 0) {
+                        replies.values().removeIf(reply -> !reply.needsCopy());
+                        return CompletableFuture.completedFuture(List.copyOf(replies.keySet()));
+                    }
+                    return CompletableFuture.supplyAsync(
+                                    () -> revision,
+                                    CompletableFuture.delayedExecutor(
+                                            POLL.toMillis() + replies.size(), TimeUnit.MILLISECONDS, Callbacks.POOL))
+                            .thenCompose(same -> announce(same, startNanos));
+                });
+    }
+
+    /** Returns the replies by member, including those that stand for targets that have not responded. */
+    CompletableFuture<SortedMap<String, Reply>> ask(Probe probe) {
+        return query.query(probe, MemberSurveys.timeout(context.host()), List.of())
+                .thenApply(result -> replies(probe, result))
+                .toCompletableFuture();
+    }
+
+    private SortedMap<String, Reply> replies(Probe probe, QueryResult<Reply> result) {
+        SortedMap<String, Reply> replies = new TreeMap<>(result.answers().byMember());
+        BiConsumer<Collection<String>, ImageState> assume = (members, state) -> members.stream()
+                .filter(member -> context.records().revokedAt(member).isEmpty()
+                        && DeployContext.matches(
+                                probe.selector(), context.host().labelsOf(member)))
+                .forEach(member -> replies.putIfAbsent(member, new Reply(state, 0, false)));
+        assume.accept(result.answers().without(), ImageState.of(ImageState.Kind.SILENT));
+        assume.accept(context.host().vanished(), ImageState.of(ImageState.Kind.OFFLINE));
+        assume.accept(result.answers().silent(), ImageState.of(ImageState.Kind.SILENT));
+        replies.keySet().removeIf(member -> !Names.NODE.matcher(member).matches());
+        return replies;
+    }
+}

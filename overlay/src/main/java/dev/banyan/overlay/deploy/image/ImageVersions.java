@@ -1,0 +1,162 @@
+package dev.banyan.overlay.deploy.image;
+
+import dev.banyan.overlay.base.platform.AtomicFile;
+import dev.banyan.overlay.base.platform.FileStatus;
+import dev.banyan.overlay.base.platform.Links;
+import dev.banyan.overlay.base.storage.ContentIndex;
+import dev.banyan.overlay.deploy.common.DeployContext;
+import dev.banyan.overlay.deploy.common.DeployedName;
+import dev.banyan.overlay.deploy.common.DeploymentFile;
+import dev.banyan.overlay.deploy.core.Content;
+import dev.banyan.overlay.deploy.core.Follower;
+import dev.banyan.overlay.files.release.core.VersionId;
+import dev.banyan.overlay.files.release.store.Integrity;
+import dev.banyan.overlay.files.release.store.StoredImages;
+import dev.banyan.overlay.files.release.store.StoredVersion;
+import dev.banyan.overlay.files.release.store.Versions;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The images of one repository on disk. Each is a version of one deployed name, and an OCI layout. Blocking; one thread. */
+final class ImageVersions {
+    private static final Logger LOG = LoggerFactory.getLogger(ImageVersions.class);
+
+    private final String group;
+    private final DeployedName deployed;
+    private final Versions versions;
+
+    ImageVersions(DeployContext context, Path directory, String name) {
+        this.group = context.host().group();
+        this.deployed = new DeployedName(context.storage().directories(), directory, name);
+        this.versions = context.storage().directories().versions(directory, name);
+    }
+
+    /** The copies of these versions that are complete and not known to be modified, in the same order. */
+    Map<Content, StoredVersion> find(List<Content> contents) throws IOException {
+        Map<VersionId, StoredVersion> intact = new HashMap<>();
+        versions.all().stream()
+                .filter(version -> version.modification().isEmpty() && isComplete(version))
+                .forEach(version -> intact.put(version.metadata().id(), version));
+        Map<Content, StoredVersion> found = new LinkedHashMap<>();
+        for (Content content : contents) {
+            Optional.ofNullable(intact.get(DeployedName.idOf(content)))
+                    .ifPresent(version -> found.put(content, version));
+        }
+        return found;
+    }
+
+    private boolean isComplete(StoredVersion version) {
+        Optional<String> missing = Integrity.missing(version, versions.opener());
+        if (missing.isPresent() && Files.exists(version.directory())) {
+            LOG.warn("{} is damaged, and is downloaded again: {}", version.directory(), missing.get());
+            try {
+                version.recordModification(missing);
+            } catch (IOException e) {
+                LOG.debug("cannot record the condition of {}", version.directory(), e);
+            }
+        }
+        return missing.isEmpty();
+    }
+
+    /** Reads a version, so that it is no longer found if it is modified. */
+    void verify(Content content) throws IOException {
+        Optional<String> unrecorded = deployed.verify(DeployedName.idOf(content));
+        if (unrecorded.isPresent()) {
+            throw new IOException(unrecorded.get());
+        }
+    }
+
+    /** The versions that were last retained. If that list is lost, any of the {@code known} ones may have been. */
+    List<Content> pinned(List<Content> known) throws IOException {
+        return deployed.state()
+                .map(DeploymentFile::pinned)
+                .orElse(
+                        Files.exists(versions.layout().deploymentFile())
+                                ? known.stream().distinct().toList()
+                                : List.of());
+    }
+
+    /**
+     * Lets all other versions be pruned, and makes the first one current, which is the base of the next transfer.
+     *
+     * @param damaged versions that the member has served, and must remember across a restart until they are repaired
+     */
+    void retain(Map<Content, StoredVersion> held, List<Content> damaged) throws IOException {
+        List<Content> pinned =
+                Stream.concat(held.keySet().stream(), damaged.stream()).toList();
+        DeploymentFile state = DeploymentFile.of(group, pinned, Follower.Stored.NONE);
+        if (held.isEmpty()) {
+            return;
+        }
+        if (!deployed.state().equals(Optional.of(state))) {
+            deployed.store(state);
+        }
+        StoredVersion newest = held.values().iterator().next();
+        if (versions.current()
+                .filter(current -> current.number() == newest.number())
+                .isEmpty()) {
+            deployed.activate(newest, 0, "image/" + UUID.randomUUID());
+        }
+    }
+
+    /** Deletes all versions, if this group has stored them. */
+    void delete() throws IOException {
+        if (deployed.state().filter(state -> state.group().equals(group)).isPresent()) {
+            deployed.delete(true);
+            deployed.store(DeploymentFile.of(group, List.of(), Follower.Stored.NONE));
+        }
+    }
+
+    /**
+     * Replaces the blobs that the node also has elsewhere with hard links: those of earlier releases, of small images, and of concurrent downloads. Without
+     * hard links, each version keeps its copy.
+     */
+    static void shareBlobs(StoredVersion added, ContentIndex stored) {
+        Path link = added.directory().resolve("blob" + AtomicFile.TEMPORARY_SUFFIX);
+        try (Stream<Path> blobs = Files.list(added.files().resolve(StoredImages.BLOBS))) {
+            for (Path blob : blobs.toList()) {
+                // All copies of a blob choose the one with the most names, and so converge on it.
+                Path same = stored.withDigest(String.valueOf(blob.getFileName()), Files.size(blob)).stream()
+                        .filter(other -> isLinkable(other, blob))
+                        .max(Comparator.comparingInt(ImageVersions::linkCount))
+                        .orElse(blob);
+                if (linkCount(same) >= linkCount(blob) && !same.equals(blob) && Files.mismatch(same, blob) < 0) {
+                    Files.deleteIfExists(link);
+                    AtomicFile.at(blob).moveFrom(Links.createHard(link, same));
+                }
+            }
+        } catch (IOException e) {
+            LOG.warn("{} keeps its own copy of layers that other images have too: {}", added.directory(), e.toString());
+        }
+    }
+
+    /** Cache entries are left out, because they are not synced. */
+    private static boolean isLinkable(Path other, Path blob) {
+        try {
+            return Objects.equals(other.getFileName(), blob.getFileName()) && !Files.isSameFile(other, blob);
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    private static int linkCount(Path file) {
+        try {
+            FileStatus.Identity identity = FileStatus.of(file).identity();
+            return identity == null ? 1 : identity.names();
+        } catch (IOException e) {
+            return 0;
+        }
+    }
+}

@@ -1,0 +1,130 @@
+package dev.banyan.overlay.deploy.image;
+
+import dev.banyan.overlay.deploy.common.DeployContext;
+import dev.banyan.overlay.deploy.common.DeployedName;
+import dev.banyan.overlay.deploy.core.Application;
+import dev.banyan.overlay.deploy.core.Inspection;
+import dev.banyan.overlay.deploy.core.PushedImage;
+import dev.banyan.overlay.files.release.core.VersionId;
+import dev.banyan.overlay.files.release.store.StoredImages;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+
+/** This member's copies of the images that deployed versions need. {@link ImageFollowers} downloads them. Thread-safe. */
+public final class NeededImages {
+    /** The record of a push can arrive after that of the deployment. */
+    private static final Duration RECORD_DELAY = Duration.ofSeconds(20);
+
+    private static final int UNKNOWN_MAX = 1024;
+
+    private final DeployContext context;
+    private final ImageFollowers followers;
+    private final Map<Application.Image, Long> unknownSinceNanos = new ConcurrentHashMap<>();
+
+    public NeededImages(DeployContext context, ImageFollowers followers) {
+        this.context = context;
+        this.followers = followers;
+    }
+
+    /**
+     * Adds the condition of the images to that of a version's files. Blocking.
+     *
+     * @param verify whether to read the images
+     */
+    public Inspection inspect(Application application, Inspection files, boolean verify) throws IOException {
+        Inspection result = files;
+        for (Application.Image image : application.images()) {
+            Optional<Inspection> lack = inspect(image, files, verify);
+            if (lack.isPresent() && result.presence() != Inspection.Presence.BLOCKED) {
+                result = lack.get();
+            }
+        }
+        return result;
+    }
+
+    private Optional<Inspection> inspect(Application.Image image, Inspection files, boolean verify) throws IOException {
+        String name = "the image " + image.repository() + "@sha256:"
+                + VersionId.abbreviate(image.digest().substring(image.digest().indexOf(':') + 1));
+        if (followers.mirrorPort() == 0) {
+            return Optional.of(files.as(
+                    Inspection.Presence.BLOCKED,
+                    name + " needs a standalone node with banyan.mirror.port; set it there"));
+        }
+        PushedImage pushed = followers.selectedWithAuxiliary(image.repository()).stream()
+                .filter(one -> one.digest().equals(image.digest()))
+                .findFirst()
+                .orElse(null);
+        if (pushed == null) {
+            return Optional.of(files.as(
+                    isRecordExpected(image) ? Inspection.Presence.AWAITS_IMAGE : Inspection.Presence.BLOCKED,
+                    name + " is missing, because it has been removed or was not pushed to this member; push it again"));
+        }
+        unknownSinceNanos.remove(image);
+        ImageState state = state(pushed, verify);
+        return switch (state.kind()) {
+            case READY -> Optional.empty();
+            case FAILED -> Optional.of(files.as(Inspection.Presence.BLOCKED, name + " is missing: " + state.detail()));
+            default ->
+                Optional.of(files.as(Inspection.Presence.AWAITS_IMAGE, name + " is missing, and is being downloaded"));
+        };
+    }
+
+    private boolean isRecordExpected(Application.Image image) {
+        if (unknownSinceNanos.size() > UNKNOWN_MAX) {
+            unknownSinceNanos.clear();
+        }
+        long nowNanos = context.host().nowNanos();
+        return nowNanos - unknownSinceNanos.computeIfAbsent(image, absent -> nowNanos) < RECORD_DELAY.toNanos();
+    }
+
+    private ImageState state(PushedImage image, boolean verify) throws IOException {
+        ImageFollower follower = followers.of(image.repository()).orElse(null);
+        if (follower == null) {
+            return ImageState.of(ImageState.Kind.FETCHING);
+        }
+        ImageState state = follower.state(image);
+        if (state.kind() == ImageState.Kind.READY) {
+            DeployedName copies = context.versionsOf(
+                            StoredImages.name(context.host().group(), image.repository()))
+                    .orElseThrow();
+            VersionId id = DeployedName.idOf(image.content());
+            if ((verify && copies.verify(id).isPresent()) || !copies.holds(id)) {
+                follower.verify(image.content());
+                return ImageState.of(ImageState.Kind.FETCHING);
+            }
+        }
+        return state;
+    }
+
+    /** The environment variables that name the images on this member's mirror. */
+    public Map<String, String> variables(Application application) {
+        return variables(application.images(), followers.mirrorPort());
+    }
+
+    /** Images whose repositories end alike get no variable of their own, because it would be ambiguous. */
+    public static Map<String, String> variables(List<Application.Image> images, int port) {
+        String mirror = "localhost:" + port + "/";
+        Map<String, String> variables = new HashMap<>();
+        variables.put("BANYAN_IMAGE", images.isEmpty() ? "" : mirror + images.get(0));
+        variables.put(
+                "BANYAN_IMAGES", images.stream().map(image -> mirror + image).collect(Collectors.joining(" ")));
+        images.stream().collect(Collectors.groupingBy(NeededImages::variable)).forEach((variable, named) -> {
+            if (named.size() == 1) {
+                variables.put(variable, mirror + named.get(0));
+            }
+        });
+        return variables;
+    }
+
+    private static String variable(Application.Image image) {
+        String last = image.repository().substring(image.repository().lastIndexOf('/') + 1);
+        return "BANYAN_IMAGE_" + last.toUpperCase(Locale.ROOT).replaceAll("[^A-Z0-9]", "_");
+    }
+}

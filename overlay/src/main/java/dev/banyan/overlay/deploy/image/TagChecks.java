@@ -1,0 +1,223 @@
+package dev.banyan.overlay.deploy.image;
+
+import dev.banyan.overlay.QueryResult;
+import dev.banyan.overlay.Questions;
+import dev.banyan.overlay.TopicCodec;
+import dev.banyan.overlay.deploy.common.DeployContext;
+import dev.banyan.overlay.deploy.common.DeployHost;
+import dev.banyan.overlay.deploy.common.DeployMessages;
+import dev.banyan.overlay.deploy.core.RecordDoubt;
+import dev.banyan.overlay.deploy.records.ImageRecords;
+import dev.banyan.overlay.engine.state.QueryService;
+import dev.banyan.overlay.engine.state.core.StateMessage;
+import dev.banyan.overlay.group.Callbacks;
+import dev.banyan.overlay.net.security.CertificateNames;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Verifies that this member has the records of all acknowledged pushes before it resolves a tag. A member asks the root for the revisions of all authors,
+ * and the root asks the authors. Thread-safe.
+ */
+public final class TagChecks {
+    /** How long the root reuses the authors' responses. A push that the root has not confirmed is acknowledged only after this time. */
+    static final Duration LEASE = Duration.ofSeconds(1);
+
+    private static final Logger LOG = LoggerFactory.getLogger(TagChecks.class);
+    private static final Duration AUTHOR_TIMEOUT = Duration.ofSeconds(1);
+
+    /** How long a pull waits for a confirmation and for the records. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(4);
+
+    private static final Duration RETRY_DELAY = Duration.ofMillis(50);
+    private static final Duration DOUBT_INTERVAL = Duration.ofSeconds(2);
+
+    /**
+     * The {@link ImageRecords#revision}s that a node knows of.
+     *
+     * @param isSettled whether they include every acknowledged push, as far as the node can determine
+     */
+    private record Revisions(boolean isSettled, Map<String, Long> byAuthor) {}
+
+    private static final TopicCodec<Revisions> REVISIONS = DeployMessages.codec(
+            (out, known) -> out.flag(known.isSettled())
+                    .list(
+                            List.copyOf(known.byAuthor().entrySet()),
+                            (field, one) -> field.text(one.getKey()).number(one.getValue())),
+            in -> new Revisions(
+                    in.flag(),
+                    in.list(Integer.MAX_VALUE, field -> Map.entry(field.text(), field.number())).stream()
+                            .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue, Math::max))));
+
+    private final DeployContext context;
+    private final DeployHost host;
+    private final Questions<String, Revisions> rootQuery;
+    private final Questions<String, Revisions> memberQuery;
+
+    // Guarded by this object.
+    private final RecordDoubt doubt;
+    private @Nullable CompletableFuture<Revisions> survey;
+    private long surveyStartNanos;
+    private boolean isWatching;
+
+    public TagChecks(DeployContext context, QueryService queries) {
+        this.context = context;
+        this.host = context.host();
+        this.doubt = new RecordDoubt(host.nowNanos(), pausedNanos(), host.rootSinceNanos());
+        this.rootQuery = queries.reserved(StateMessage.Asked.TO_ROOT + "deploy-images", TopicCodec.text(), REVISIONS);
+        this.memberQuery = queries.reserved(QueryService.RESERVED + "image-revisions", TopicCodec.text(), REVISIONS);
+        rootQuery.answerLater(
+                any -> CompletableFuture.completedFuture(any).thenComposeAsync(ignored -> asRoot(), Callbacks.POOL));
+        memberQuery.answerLater(any -> CompletableFuture.completedStage(new Revisions(isSettled(), own())));
+    }
+
+    /** Uses the wall clock, because the monotonic one stops while a machine is suspended. */
+    private long pausedNanos() {
+        return TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis()) - host.nowNanos();
+    }
+
+    private Map<String, Long> own() {
+        return context.records().images().revisions(host.group());
+    }
+
+    private synchronized boolean isSettled() {
+        if (doubt.observe(host.nowNanos(), pausedNanos(), host.rootSinceNanos())) {
+            survey = null;
+        }
+        return doubt.isSettled(host.nowNanos());
+    }
+
+    /** Checks in the background for as long as this node is in doubt, so that the grace period counts from the cause and not from a pull. */
+    synchronized void watch() {
+        isSettled();
+        if (doubt.isInDoubt() && !isWatching) {
+            isWatching = true;
+            context.thread().later(DOUBT_INTERVAL.toNanos(), () -> {
+                var unused = check().thenRun(() -> {
+                    synchronized (this) {
+                        isWatching = false;
+                    }
+                    watch();
+                });
+            });
+        }
+    }
+
+    /** Returns why this member's tags may be out of date; empty if they are current. Blocks for a few seconds at most. */
+    Optional<String> awaitCurrent() throws InterruptedException {
+        long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
+        Optional<Map<String, Long>> required = Optional.empty();
+        do {
+            required = required.or(() -> check().join());
+            if (required.filter(this::hasAll).isPresent()) {
+                return Optional.empty();
+            }
+            TimeUnit.MILLISECONDS.sleep(RETRY_DELAY.toMillis());
+        } while (System.nanoTime() - deadlineNanos < 0);
+        watch();
+        return Optional.of(
+                required.isPresent()
+                        ? "the record of a recent push has not reached this member"
+                        : "this member has no contact with its group, and may have missed a push");
+    }
+
+    private boolean hasAll(Map<String, Long> required) {
+        Map<String, Long> own = own();
+        return context.settings().from().stream()
+                .allMatch(author -> own.getOrDefault(author, 0L) >= required.getOrDefault(author, 0L));
+    }
+
+    /** Completes with the revisions that this member must have, or with nothing if it cannot know them. Never fails. */
+    private CompletableFuture<Optional<Map<String, Long>>> check() {
+        isSettled();
+        return CompletableFuture.completedFuture(host)
+                .thenCompose(DeployHost::root)
+                .thenComposeAsync(this::ask, Callbacks.POOL)
+                .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                .exceptionally(failure -> {
+                    LOG.debug("cannot check the image records", failure);
+                    return checked(new Revisions(false, Map.of()));
+                })
+                .thenApply(
+                        known -> Optional.of(known).filter(Revisions::isSettled).map(Revisions::byAuthor));
+    }
+
+    private CompletionStage<Revisions> ask(Optional<String> root) {
+        if (root.isEmpty()) {
+            checked(new Revisions(false, Map.of()));
+            return CompletableFuture.completedStage(new Revisions(isSettled(), Map.of()));
+        }
+        return root.get().equals(context.self())
+                ? asRoot()
+                : rootQuery.query("", TIMEOUT, List.of(root.get())).thenApply(result -> checked(ofRoot(result)));
+    }
+
+    /** A root of 0.3.0 has no responder. */
+    private static Revisions ofRoot(QueryResult<Revisions> result) {
+        return result.answers().byMember().values().stream()
+                .findAny()
+                .orElseGet(() -> new Revisions(!result.answers().without().isEmpty(), Map.of()));
+    }
+
+    private synchronized Revisions checked(Revisions result) {
+        doubt.checked(host.nowNanos(), result.isSettled());
+        return result;
+    }
+
+    private synchronized CompletableFuture<Revisions> asRoot() {
+        boolean isSettled = isSettled();
+        CompletableFuture<Revisions> current = survey;
+        if (current == null || System.nanoTime() - surveyStartNanos >= LEASE.toNanos()) {
+            surveyStartNanos = System.nanoTime();
+            current = survey(isSettled).thenApply(this::checked);
+            survey = current;
+        }
+        return current.thenApply(known -> merged(known.isSettled(), List.of(known)));
+    }
+
+    /** A root in doubt asks all members, because any that is settled can replace an absent author. */
+    private CompletableFuture<Revisions> survey(boolean isSettled) {
+        Set<String> authors = own().keySet();
+        List<String> online = host.members().stream()
+                .filter(member -> !member.equals(context.self())
+                        && (authors.contains(CertificateNames.normalized(member))
+                                || context.settings().follows(member)))
+                .toList();
+        if (isSettled && online.isEmpty()) {
+            return CompletableFuture.completedFuture(new Revisions(true, Map.of()));
+        }
+        return memberQuery
+                .query("", AUTHOR_TIMEOUT, isSettled ? online : List.of())
+                .thenApply(result -> {
+                    Map<String, Revisions> replies = result.answers().byMember();
+                    Set<String> responded = replies.keySet().stream()
+                            .map(CertificateNames::normalized)
+                            .collect(Collectors.toSet());
+                    return merged(
+                            isSettled
+                                    || responded.containsAll(authors)
+                                    || replies.values().stream().anyMatch(Revisions::isSettled)
+                                    || !result.answers().without().isEmpty(),
+                            replies.values());
+                })
+                .toCompletableFuture();
+    }
+
+    private Revisions merged(boolean isSettled, Collection<Revisions> others) {
+        Map<String, Long> highest = new HashMap<>(own());
+        others.forEach(one -> one.byAuthor().forEach((author, number) -> highest.merge(author, number, Math::max)));
+        return new Revisions(isSettled, highest);
+    }
+}

@@ -1,0 +1,44 @@
+package dev.banyan.overlay.deploy.records;
+
+import dev.banyan.overlay.DeployHook;
+import dev.banyan.overlay.DeployOptions;
+import dev.banyan.overlay.base.digest.FieldReader;
+import dev.banyan.overlay.deploy.core.Application;
+import java.nio.charset.StandardCharsets;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** Reads an {@link Application} from a record. Throws {@link IllegalArgumentException} for malformed input. */
+public final class ApplicationCodec {
+    /** Precedes the application of a version, where the digest of the manifest would otherwise be. */
+    static final String TAG = "application 1";
+
+    private ApplicationCodec() {}
+
+    /** Reads the fields of {@link Application#write}, and applies the limits of {@link DeployOptions}. */
+    static Application read(FieldReader in) {
+        Map<DeployHook, List<String>> hooks = new EnumMap<>(DeployHook.class);
+        in.list(DeployHook.values().length, one -> Map.entry(DeployHook.ofKey(one.text()), command(one)))
+                .forEach(hook -> hooks.put(hook.getKey(), hook.getValue()));
+        List<Application.Image> images =
+                in.list(DeployOptions.IMAGES_MAX, one -> new Application.Image(one.text(), one.text()));
+        DeployOptions.defaults()
+                .withHooks(hooks)
+                .withImages(images.stream().map(Application.Image::toString).toList());
+        return new Application(byKey(hooks), images);
+    }
+
+    /** A script may contain line breaks, which {@link FieldReader#text} refuses. */
+    private static List<String> command(FieldReader in) {
+        return in.list(DeployOptions.HOOK_BYTES_MAX, word -> new String(word.bytes(), StandardCharsets.UTF_8));
+    }
+
+    public static SortedMap<String, List<String>> byKey(Map<DeployHook, List<String>> hooks) {
+        SortedMap<String, List<String>> commands = new TreeMap<>();
+        hooks.forEach((hook, command) -> commands.put(hook.key(), command));
+        return commands;
+    }
+}

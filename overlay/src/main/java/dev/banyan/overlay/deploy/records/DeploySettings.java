@@ -1,0 +1,98 @@
+package dev.banyan.overlay.deploy.records;
+
+import dev.banyan.overlay.deploy.core.Follower;
+import dev.banyan.overlay.files.hook.HookSettings;
+import dev.banyan.overlay.net.security.CertificateNames;
+import dev.banyan.tree.config.Names;
+import dev.banyan.tree.config.Section;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The settings of deployments on a member.
+ *
+ * @param from the nodes whose deployments the member follows, in lower case
+ * @param commands the programs that are set, with their arguments
+ * @param checkInterval the pause between health checks outside a rollout
+ * @param checkThreshold the consecutive failed checks that make the member unhealthy
+ * @param applicationHooks the names whose versions may bring their own hooks; {@code *} stands for any characters
+ */
+public record DeploySettings(
+        List<String> from,
+        Map<Follower.Program, List<String>> commands,
+        Duration checkInterval,
+        int checkThreshold,
+        List<String> applicationHooks) {
+    /** The full key, for messages. */
+    public static final String APPLICATION_HOOKS = "banyan.deploy.application-hooks";
+
+    /** Reads the section {@code banyan}. */
+    public static DeploySettings from(Section banyan) {
+        Section deploy = banyan.section("deploy");
+        Section receive = banyan.section("receive");
+        if (!deploy.flag("strict", true)) {
+            throw deploy.bad(
+                    "strict",
+                    "cannot be off, because commands always inherit omitted options; remove it, and pass --all-members,"
+                            + " --canary 0, --batch 100% or --version-id where a script relies on the defaults");
+        }
+        HookSettings hook = HookSettings.from(receive);
+        List<String> from = deploy.has("from") ? deploy.texts("from") : hook.from();
+        for (String name : from) {
+            if (!Names.NODE.matcher(name).matches()) {
+                throw deploy.bad("from", "must list node names, such as [\"build-1\"], but contains '" + name + "'");
+            }
+        }
+        Map<Follower.Program, List<String>> commands = Stream.of(Follower.Program.values())
+                .filter(program -> !HookSettings.command(receive, key(program)).isEmpty())
+                .collect(Collectors.toUnmodifiableMap(
+                        program -> program, program -> HookSettings.command(receive, key(program))));
+        List<String> patterns = deploy.texts("application-hooks", List.of());
+        for (String pattern : patterns) {
+            if (pattern.isBlank() || pattern.contains("/")) {
+                throw deploy.bad(
+                        "application-hooks",
+                        "must list names of deployments, such as [\"shop\", \"team-*\"], but contains '" + pattern
+                                + "'");
+            }
+        }
+        return new DeploySettings(
+                from.stream().map(CertificateNames::normalized).toList(),
+                commands,
+                receive.durationBetween(
+                        Duration.ofSeconds(1), Duration.ofHours(24), "health-interval", Duration.ofSeconds(10)),
+                receive.intBetween(1, 100, "health-threshold", 3),
+                patterns);
+    }
+
+    /** The key of a program in {@code banyan.receive}. */
+    public static String key(Follower.Program program) {
+        return program.name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    public boolean hasHook() {
+        return commands.containsKey(Follower.Program.HOOK);
+    }
+
+    /** The programs for one deployed name. */
+    public Follower.Programs programs(String name) {
+        boolean isListed = applicationHooks.stream()
+                .anyMatch(pattern -> name.matches(
+                        Stream.of(pattern.split("\\*+", -1)).map(Pattern::quote).collect(Collectors.joining(".*"))));
+        return new Follower.Programs(commands.keySet(), checkInterval, checkThreshold, isListed);
+    }
+
+    /** Whether a deployment can start a program on this member. */
+    public boolean runsPrograms() {
+        return !from.isEmpty() && !(commands.isEmpty() && applicationHooks.isEmpty());
+    }
+
+    public boolean follows(String node) {
+        return from.contains(CertificateNames.normalized(node));
+    }
+}

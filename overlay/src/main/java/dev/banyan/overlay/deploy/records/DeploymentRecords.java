@@ -1,0 +1,275 @@
+package dev.banyan.overlay.deploy.records;
+
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.deploy.core.Generation;
+import dev.banyan.overlay.deploy.core.Ledger;
+import dev.banyan.overlay.deploy.core.PushedImage;
+import dev.banyan.overlay.group.records.RecordService;
+import dev.banyan.overlay.group.records.RecordSignatures;
+import dev.banyan.overlay.group.records.core.DurableRecord;
+import dev.banyan.overlay.group.records.core.RecordId;
+import dev.banyan.overlay.group.records.core.RecordTable;
+import dev.banyan.overlay.net.security.CertificateNames;
+import dev.banyan.overlay.net.security.Revocation;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The ledgers in a node's durable records, for all its groups. Thread-safe; only the writes and {@link #renewSignatures} block. */
+public final class DeploymentRecords {
+    private static final Logger LOG = LoggerFactory.getLogger(DeploymentRecords.class);
+
+    private final String self;
+    private final DeploySettings settings;
+    private final RecordService service;
+    private final ImageRecords images;
+
+    private final Map<RecordId, DurableRecord> records = new ConcurrentSkipListMap<>();
+
+    /** The keys of this node's records. */
+    private final Set<String> ownKeys = ConcurrentHashMap.newKeySet();
+
+    /** The last revocation of each name. */
+    private final Map<String, Revocation> revocations = new ConcurrentHashMap<>();
+
+    /** The records of the authorised authors and of this node. */
+    private final LedgerIndex index = new LedgerIndex();
+
+    private final ForeignLedgers foreign = new ForeignLedgers();
+
+    /** Each with the name of its group. */
+    private final Set<Map.Entry<String, Consumer<String>>> listeners = ConcurrentHashMap.newKeySet();
+
+    /** @param stored the service's current records */
+    DeploymentRecords(String self, DeploySettings settings, RecordService service, List<DurableRecord> stored) {
+        this.self = CertificateNames.normalized(self);
+        this.settings = settings;
+        this.service = service;
+        this.images = new ImageRecords(settings);
+        stored.forEach(record -> changed(record.id(), Optional.of(record)));
+    }
+
+    public ImageRecords images() {
+        return images;
+    }
+
+    public DeploySettings settings() {
+        return settings;
+    }
+
+    synchronized void changed(RecordId id, Optional<DurableRecord> record) {
+        record.flatMap(RecordSignatures::revocationIn)
+                .ifPresent(revocation -> revocations.merge(
+                        revocation.name(), revocation, (one, other) -> one.at().isAfter(other.at()) ? one : other));
+        if (id.author().equals(self)) {
+            record.ifPresentOrElse(stored -> ownKeys.add(id.key()), () -> ownKeys.remove(id.key()));
+        }
+        if (id.key().startsWith(ImageRecords.PREFIX)) {
+            images.changed(id, record, isTrusted(id.author()));
+        }
+        if (!id.key().startsWith(LedgerIndex.PREFIX)) {
+            return;
+        }
+        record.ifPresentOrElse(stored -> records.put(id, stored), () -> records.remove(id));
+        if (isTrusted(id.author())) {
+            index.put(id, record.flatMap(DeploymentRecords::decode))
+                    .forEach(name -> listeners.stream()
+                            .filter(listener -> listener.getKey().equals(name.group()))
+                            .forEach(listener -> listener.getValue().accept(name.name())));
+        } else {
+            foreign.changed(id, record);
+        }
+    }
+
+    /** When a member was last revoked; empty if it never was, or a new machine has replaced it. */
+    public Optional<Instant> revokedAt(String member) {
+        return Optional.ofNullable(revocations.get(CertificateNames.normalized(member)))
+                .filter(revocation -> !revocation.replaced())
+                .map(Revocation::at);
+    }
+
+    /** Whether this node lists itself in {@code banyan.deploy.from}, or has recorded a deployment. */
+    public boolean isDeployer() {
+        return settings.follows(self) || ownKeys.stream().anyMatch(key -> key.startsWith(LedgerIndex.PREFIX));
+    }
+
+    private boolean isTrusted(String author) {
+        return author.equals(self) || settings.follows(author);
+    }
+
+    private static Optional<LedgerCodec.Entry> decode(DurableRecord record) {
+        try {
+            return Optional.of(LedgerCodec.decode(record.body()));
+        } catch (IllegalArgumentException e) {
+            LOG.warn("ignoring the deployment record {}: {}", record, e.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    /** Adds a receiver of the names whose ledgers change in a group. It must not block. */
+    public void listen(String group, Consumer<String> listener) {
+        listeners.add(Map.entry(group, listener));
+    }
+
+    public void unlisten(String group, Consumer<String> listener) {
+        listeners.remove(Map.entry(group, listener));
+    }
+
+    /** The ledgers that this member follows, by environment. */
+    public SortedMap<String, Ledger> followed(String group, String name) {
+        return index.ledgers(group, name, id -> settings.follows(id.author()));
+    }
+
+    /** The ledgers on which this node's commands build: the followed ones, and its own. */
+    public SortedMap<String, Ledger> trusted(String group, String name) {
+        return index.ledgers(group, name, id -> true);
+    }
+
+    /** The last generation of each author that this member follows. */
+    public List<Generation> heads(String group, DeploymentKey key) {
+        return index.heads(group, key, id -> settings.follows(id.author()));
+    }
+
+    /** The ledgers to display: for each environment the trusted one or, if there is none, whatever other nodes have written. */
+    public SortedMap<String, Ledger> displayed(String group, String name) {
+        SortedMap<String, Ledger> all = foreign.index().ledgers(group, name, id -> true);
+        all.putAll(trusted(group, name));
+        return all;
+    }
+
+    /** The names with a trusted ledger or tombstone. */
+    public List<String> trustedNames(String group) {
+        return index.names(group);
+    }
+
+    /** The deployments with a trusted record of their own. */
+    public List<DeploymentKey> trustedKeys(String group) {
+        return index.keys(group);
+    }
+
+    /** The deployments with a record to display, sorted. */
+    public List<DeploymentKey> displayedKeys(String group) {
+        return Stream.concat(index.keys(group).stream(), foreign.index().keys(group).stream())
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    private LedgerIndex.Slot slot(String group, DeploymentKey key) {
+        return index.slot(
+                        self,
+                        group,
+                        key,
+                        ownKeys.stream()
+                                        .filter(own -> !own.startsWith(ImageRecords.PREFIX))
+                                        .count()
+                                < RecordTable.QUOTA,
+                        foreign::index)
+                .orElseThrow(
+                        () -> new OverlayException(
+                                "cannot record " + key + ": " + self + " has reached its limit of " + RecordTable.QUOTA
+                                        + " deployments at a time; remove one of them with 'banyan deployment remove', or use another deployer"));
+    }
+
+    /** Throws if this node has no record left for a deployment. */
+    public void requireRoomFor(String group, DeploymentKey key) {
+        slot(group, key);
+    }
+
+    /** Signs and stores this node's ledger of a deployment. */
+    public void write(String group, DeploymentKey key, Ledger ledger) {
+        // Two groups must not choose the same record.
+        synchronized (ownKeys) {
+            LedgerIndex.Slot slot = slot(group, key);
+            byte[] body = LedgerCodec.encode(new LedgerCodec.Entry(group, key, ledger, slot.tombstones()));
+            // A record that members cannot read would end the deployment.
+            LedgerCodec.decode(body);
+            write(slot.key(), body, "the deployment of " + key);
+        }
+    }
+
+    /** Signs and stores a change to the pushed images. Records with additions come first, so that a crash leaves too many tags rather than too few. */
+    public void writeImages(String group, List<PushedImage> added, List<PushedImage> removed) {
+        synchronized (ownKeys) {
+            long freeCount = RecordTable.IMAGE_QUOTA
+                    - ownKeys.stream()
+                            .filter(own -> own.startsWith(ImageRecords.PREFIX))
+                            .count();
+            Iterator<String> freeKeys = Stream.generate(() -> ImageRecords.newKey(group))
+                    .limit(Math.max(0, freeCount))
+                    .iterator();
+            Map<String, ImagePage> changed = images.view(group).pages().change(self, added, removed, freeKeys);
+            // A record that members cannot read would remove all its tags.
+            changed.values().forEach(page -> ImagePage.decode(self, page.encode()));
+            changed.entrySet().stream()
+                    .sorted(Comparator.comparing(
+                            page -> Collections.disjoint(page.getValue().images(), added)))
+                    .forEachOrdered(page -> write(page.getKey(), page.getValue().encode(), "the images"));
+            // A removal must work on a full disk, but a push is acknowledged as durable. A removal adds only what loses
+            // its tag.
+            boolean isPush = added.stream()
+                    .anyMatch(image -> removed.stream()
+                            .noneMatch(old -> old.digest().equals(image.digest())
+                                    && !old.tag().equals(image.tag())));
+            if (isPush
+                    && changed.keySet().stream()
+                            .anyMatch(key -> service.isUnsaved(new RecordId(self, key))
+                                    .orTimeout(1, TimeUnit.MINUTES)
+                                    .join())) {
+                throw new OverlayException("cannot write the record of the push to the disk of " + self
+                        + ", so a restart may lose it; see the node's log, and push again");
+            }
+        }
+    }
+
+    private void write(String key, byte[] body, String subject) {
+        try {
+            service.write(key, body, self::equals)
+                    .orTimeout(1, TimeUnit.MINUTES)
+                    .join();
+        } catch (CompletionException e) {
+            throw new OverlayException(
+                    "cannot record " + subject + ": "
+                            + Objects.requireNonNullElse(e.getCause(), e).getMessage(),
+                    e);
+        }
+    }
+
+    /** On a deployer, signs a ledger again if new members would refuse part of it, because its CA is no longer trusted. */
+    public void renewSignatures(String group, DeploymentKey key) {
+        if (settings.follows(self)
+                || !index.heads(group, key, id -> id.author().equals(self)).isEmpty()) {
+            Ledger ledger = trusted(group, key.name()).getOrDefault(key.environment(), Ledger.EMPTY);
+            Ledger accepted = new Ledger(index.heads(
+                    group,
+                    key,
+                    id -> Optional.ofNullable(records.get(id))
+                            .filter(service::isValid)
+                            .isPresent()));
+            if (!accepted.head().map(Generation::token).equals(ledger.head().map(Generation::token))) {
+                write(group, key, ledger);
+            }
+        }
+    }
+
+    /** As {@link RecordService#restored}. */
+    public CompletionStage<Boolean> restored() {
+        return service.restored();
+    }
+}

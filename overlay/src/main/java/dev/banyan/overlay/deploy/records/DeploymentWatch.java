@@ -1,0 +1,88 @@
+package dev.banyan.overlay.deploy.records;
+
+import dev.banyan.overlay.base.threads.Lazy;
+import dev.banyan.overlay.group.records.RecordService;
+import dev.banyan.overlay.group.records.core.DurableRecord;
+import dev.banyan.overlay.group.records.core.RecordId;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Watches a node's durable records, and starts the deployments of its groups at the first record of a deployment or an image. Thread-safe. */
+public final class DeploymentWatch {
+    private final String self;
+    private final DeploySettings settings;
+    private final RecordService service;
+    /** The service's records until {@link #records} takes them, so the bound of its table applies. */
+    private final Map<RecordId, DurableRecord> early = new LinkedHashMap<>();
+    /** At most one for each group. */
+    private final Set<Lazy<?>> waiting = new LinkedHashSet<>();
+
+    private @Nullable DeploymentRecords records;
+    private boolean inUse;
+
+    /** Watches a service that has started with the {@code stored} records. */
+    public DeploymentWatch(String self, DeploySettings settings, RecordService service, List<DurableRecord> stored) {
+        this.self = self;
+        this.settings = settings;
+        this.service = service;
+        for (DurableRecord record : stored) {
+            changed(record.id(), Optional.of(record));
+        }
+        service.watch(this::changed);
+    }
+
+    private void changed(RecordId id, Optional<DurableRecord> record) {
+        if (id.key().startsWith(LedgerIndex.PREFIX) || id.key().startsWith(ImageRecords.PREFIX)) {
+            // First, because followers treat the records that they find at their start as possibly stale.
+            takeWaiting().forEach(Lazy::start);
+        }
+        apply(id, record);
+    }
+
+    private synchronized List<Lazy<?>> takeWaiting() {
+        inUse = true;
+        List<Lazy<?>> taken = List.copyOf(waiting);
+        waiting.clear();
+        return taken;
+    }
+
+    private synchronized void apply(RecordId id, Optional<DurableRecord> record) {
+        if (records != null) {
+            records.changed(id, record);
+        } else if (record.isPresent()) {
+            early.put(id, record.get());
+        } else {
+            early.remove(id);
+        }
+    }
+
+    /** Starts a group's deployments at the first record, or now if there has been one. */
+    public void startOnRecord(Lazy<?> deployments) {
+        synchronized (this) {
+            if (!inUse) {
+                waiting.add(deployments);
+                return;
+            }
+        }
+        deployments.start();
+    }
+
+    /** Reverts {@link #startOnRecord}, because the node has left the group. */
+    public synchronized void forget(Lazy<?> deployments) {
+        waiting.remove(deployments);
+    }
+
+    /** Returns the ledgers, for deployments that are starting. */
+    public synchronized DeploymentRecords records() {
+        if (records == null) {
+            records = new DeploymentRecords(self, settings, service, List.copyOf(early.values()));
+            early.clear();
+        }
+        return records;
+    }
+}

@@ -1,0 +1,44 @@
+package dev.banyan.overlay.deploy.records;
+
+import dev.banyan.overlay.base.text.ProgramOutput;
+import dev.banyan.overlay.engine.bulk.transfer.UntrustedText;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Bounds the output that is reported with a failure: that of the failed program, followed by that of the version's {@code failure-output} hook. */
+public final class FailureOutput {
+    /** The most that nodes of 0.3.0 accept in a report. */
+    static final int LINES_MAX = 16;
+
+    /** In UTF-8, so that a response with {@code DeployMessages.PROBES_MAX} reports fits into {@code banyan.state.value-limit}. */
+    static final int BYTES_MAX = 1280;
+
+    private static final int LINE_CHARS_MAX = 200;
+
+    private FailureOutput() {}
+
+    /** Appends as many of the last lines of a log as fit. */
+    public static List<String> join(List<String> failed, List<String> log) {
+        List<String> lines = new ArrayList<>(failed);
+        lines.add(ProgramOutput.LOG_HEADING);
+        int first = lines.size();
+        for (int index = log.size() - 1; index >= 0 && lines.size() < LINES_MAX; index--) {
+            lines.add(first, UntrustedText.abbreviate(log.get(index), LINE_CHARS_MAX));
+            if (bytes(lines) > BYTES_MAX) {
+                lines.remove(first);
+                break;
+            }
+        }
+        return lines.size() == first ? failed : received(lines);
+    }
+
+    private static int bytes(List<String> lines) {
+        return String.join("", lines).getBytes(StandardCharsets.UTF_8).length;
+    }
+
+    /** Applies the bounds to the lines that another member has sent, and removes control characters. */
+    public static List<String> received(List<String> lines) {
+        return UntrustedText.lastLines(lines, LINES_MAX, BYTES_MAX);
+    }
+}

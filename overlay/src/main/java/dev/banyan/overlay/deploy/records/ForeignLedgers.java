@@ -1,0 +1,48 @@
+package dev.banyan.overlay.deploy.records;
+
+import dev.banyan.overlay.group.records.core.DurableRecord;
+import dev.banyan.overlay.group.records.core.RecordId;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListMap;
+
+/**
+ * The ledgers of the authors that this node does not follow. Any member can write such records, so they are decoded only on demand, within limits, and
+ * never on the thread that replicates records. Thread-safe.
+ */
+final class ForeignLedgers {
+    private static final int RECORDS_MAX = 256;
+    private static final int INFLATED_BYTES_MAX = 128 * 1024;
+
+    /** The records that are not in the index as they are now; empty for a deletion. */
+    private final ConcurrentSkipListMap<RecordId, Optional<DurableRecord>> changes = new ConcurrentSkipListMap<>();
+
+    private final Set<RecordId> indexed = new HashSet<>();
+    private final LedgerIndex index = new LedgerIndex();
+
+    /** Does not block. */
+    void changed(RecordId id, Optional<DurableRecord> record) {
+        changes.put(id, record);
+    }
+
+    /** Decodes the changes, and returns the index. */
+    synchronized LedgerIndex index() {
+        changes.forEach((id, record) -> {
+            if (record.isEmpty() || indexed.contains(id) || indexed.size() < RECORDS_MAX) {
+                record.ifPresentOrElse(stored -> indexed.add(id), () -> indexed.remove(id));
+                index.put(id, record.flatMap(ForeignLedgers::decode));
+                changes.remove(id, record);
+            }
+        });
+        return index;
+    }
+
+    private static Optional<LedgerCodec.Entry> decode(DurableRecord record) {
+        try {
+            return Optional.of(LedgerCodec.decode(record.body(), INFLATED_BYTES_MAX));
+        } catch (IllegalArgumentException e) {
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,82 @@
+package dev.banyan.overlay.deploy.records;
+
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.deploy.core.ImageCatalog;
+import dev.banyan.overlay.deploy.core.PushedImage;
+import dev.banyan.overlay.group.records.core.RecordId;
+import dev.banyan.overlay.group.records.core.RecordTable;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/** The image records of one group. Merges them, and packs an author's changes into its own. Immutable. */
+public record ImagePages(Map<RecordId, ImagePage> pages) {
+    /** The records that one author uses for the images of a group. */
+    static final int PAGES_MAX = RecordTable.QUOTA / 2;
+
+    ImageCatalog catalog(Predicate<String> authors) {
+        List<ImagePage> selected = pages.entrySet().stream()
+                .filter(page -> authors.test(page.getKey().author()))
+                .map(Map.Entry::getValue)
+                .toList();
+        Set<Long> removed =
+                selected.stream().flatMap(page -> page.removed().stream()).collect(Collectors.toSet());
+        return new ImageCatalog(selected.stream()
+                .flatMap(page -> page.images().stream())
+                .filter(image -> !removed.contains(image.id()))
+                .toList());
+    }
+
+    /**
+     * Returns the author's records that change, by key. No entry moves between records, so a member that has only some of them loses no other tag. The
+     * author also drops its images that others have removed, and its removals whose images have been dropped.
+     *
+     * @param freeKeys for further records, as many as the author's quota allows
+     */
+    Map<String, ImagePage> change(
+            String author, List<PushedImage> added, List<PushedImage> removed, Iterator<String> freeKeys) {
+        Set<PushedImage> live = new HashSet<>(catalog(any -> true).all());
+        removed.forEach(live::remove);
+        Set<Long> recorded = pages.values().stream()
+                .flatMap(page -> page.images().stream())
+                .map(PushedImage::id)
+                .collect(Collectors.toSet());
+        Map<String, ImagePage> own = new TreeMap<>();
+        pages.forEach((id, page) -> {
+            if (id.author().equals(author)) {
+                own.put(
+                        id.key(),
+                        new ImagePage(
+                                page.images().stream().filter(live::contains).toList(),
+                                page.removed().stream()
+                                        .filter(recorded::contains)
+                                        .toList()));
+            }
+        });
+        added.forEach(image -> place(new ImagePage(List.of(image), List.of()), own, freeKeys));
+        removed.stream()
+                .filter(image -> !image.push().author().equals(author))
+                .forEach(image -> place(new ImagePage(List.of(), List.of(image.id())), own, freeKeys));
+        own.entrySet().removeIf(page -> page.getValue().equals(pages.get(new RecordId(author, page.getKey()))));
+        return own;
+    }
+
+    private static void place(ImagePage entry, Map<String, ImagePage> own, Iterator<String> freeKeys) {
+        String key = own.entrySet().stream()
+                .filter(page -> page.getValue().plus(entry).fits())
+                .map(Map.Entry::getKey)
+                .findFirst()
+                .or(() ->
+                        own.size() < PAGES_MAX && freeKeys.hasNext() ? Optional.of(freeKeys.next()) : Optional.empty())
+                .orElseThrow(
+                        () -> new OverlayException(
+                                "this node has no room to record more tags; remove some with 'banyan image remove', push with --keep N to keep only the last N images of the repository, or use another deployer"));
+        own.merge(key, entry, ImagePage::plus);
+    }
+}

@@ -1,0 +1,356 @@
+package dev.banyan.overlay.deploy.records;
+
+import dev.banyan.overlay.DeployOptions;
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.Selector;
+import dev.banyan.overlay.base.digest.FieldReader;
+import dev.banyan.overlay.base.digest.FieldWriter;
+import dev.banyan.overlay.deploy.core.Application;
+import dev.banyan.overlay.deploy.core.Content;
+import dev.banyan.overlay.deploy.core.Driver;
+import dev.banyan.overlay.deploy.core.Failure;
+import dev.banyan.overlay.deploy.core.Generation;
+import dev.banyan.overlay.deploy.core.Intent;
+import dev.banyan.overlay.deploy.core.Ledger;
+import dev.banyan.overlay.deploy.core.Migration;
+import dev.banyan.overlay.deploy.core.Progress;
+import dev.banyan.overlay.deploy.core.Strategy;
+import dev.banyan.overlay.deploy.core.Targets;
+import dev.banyan.overlay.deploy.core.Tickets;
+import dev.banyan.overlay.deploy.core.Waves;
+import dev.banyan.overlay.engine.bulk.transfer.DirectoryHeader;
+import dev.banyan.overlay.engine.bulk.transfer.HookRun;
+import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import dev.banyan.tree.config.Names;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.IntBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.zip.DeflaterInputStream;
+import java.util.zip.InflaterInputStream;
+
+/** The body of a deployment's record: a format tag, then the deflated fields. Decoding throws {@link IllegalArgumentException} for malformed input. */
+public final class LedgerCodec {
+    private static final String FORMAT = "banyan-deployment 1";
+
+    /**
+     * The tag of a record in which versions have hooks or images. Earlier releases ignore such a record, so they neither activate a version without its hooks
+     * nor copy the ledger without them.
+     */
+    private static final String APPLICATION_FORMAT = "banyan-deployment 3";
+
+    /** Leaves room in a record for a signature with a chain of RSA certificates. */
+    private static final int BODY_BYTES_MAX = 11 * 1024;
+
+    private static final int INFLATED_BYTES_MAX = 512 * 1024;
+    private static final int NAMES_MAX = 2048;
+
+    /** No honest author reaches it. */
+    private static final long COUNTER_MAX = Intent.NUMBER_MAX;
+
+    private static final Pattern ID = Pattern.compile("[0-9a-f]{16}");
+
+    /** The part of a record that tombstones may take. */
+    private static final int TOMBSTONE_BYTES_MAX = 2 * 1024;
+
+    /**
+     * The content of a record.
+     *
+     * @param tombstones of the deployments that had this record before, the latest first
+     */
+    public record Entry(String group, DeploymentKey key, Ledger ledger, List<Tombstone> tombstones) {}
+
+    private LedgerCodec() {}
+
+    /** Encodes a ledger. If it is too large, names of targets are dropped first, and then the oldest generations. */
+    static byte[] encode(Entry entry) {
+        List<Generation> generations = entry.ledger().generations();
+        for (int names = NAMES_MAX, count = generations.size(); count > 0; ) {
+            int namesMax = names;
+            List<Generation> kept = generations.stream()
+                    .limit(count)
+                    .map(one -> one.with(
+                            one.progress().with(one.progress().targets().truncated(namesMax))))
+                    .toList();
+            FieldWriter writer = new FieldWriter()
+                    .text(entry.group())
+                    .text(entry.key().encoded())
+                    .list(kept, (out, one) -> write(write(out, one.intent()), one.progress()));
+            LedgerExtension.write(writer, kept, entry.tombstones());
+            byte[] fields = writer.toBytes();
+            byte[] body =
+                    new FieldWriter().text(format(kept)).bytes(deflate(fields)).toBytes();
+            if (body.length <= BODY_BYTES_MAX && fields.length <= INFLATED_BYTES_MAX) {
+                return body;
+            }
+            count -= names == 0 ? 1 : 0;
+            names /= 2;
+        }
+        throw new OverlayException("the record of " + entry.key() + " exceeds " + BODY_BYTES_MAX
+                + " bytes; use fewer shared paths or a smaller batch");
+    }
+
+    private static String format(List<Generation> generations) {
+        boolean isExtended = generations.stream()
+                .anyMatch(one -> one.intent().hasApplication()
+                        || one.progress().failures().stream()
+                                .anyMatch(failure -> failure.output().size() > HookRun.LINES_MAX));
+        return isExtended ? APPLICATION_FORMAT : FORMAT;
+    }
+
+    /** Whether one record has room for these tombstones. */
+    static boolean fits(List<Tombstone> tombstones) {
+        return tombstones.size() <= Tombstone.COUNT_MAX
+                && deflate(LedgerExtension.write(new FieldWriter(), tombstones).toBytes()).length
+                        <= TOMBSTONE_BYTES_MAX;
+    }
+
+    static Entry decode(byte[] body) {
+        return decode(body, INFLATED_BYTES_MAX);
+    }
+
+    static Entry decode(byte[] body, int inflatedBytesMax) {
+        FieldReader outer = new FieldReader(body);
+        if (!List.of(FORMAT, APPLICATION_FORMAT).contains(outer.text())) {
+            throw new IllegalArgumentException("its format is unknown; upgrade Banyan");
+        }
+        FieldReader in = new FieldReader(inflate(outer.bytes(), inflatedBytesMax));
+        return LedgerExtension.read(
+                in,
+                in.text(),
+                DeploymentKey.decode(in.text()),
+                in.list(Ledger.GENERATIONS_MAX, one -> new Generation(intent(one), progress(one))));
+    }
+
+    /** Returns the name of a deployment if it is valid. It must leave room for the suffixes of temporary files. */
+    public static String requireName(String name) {
+        TransferHeader.requireFileName(name);
+        if (name.getBytes(StandardCharsets.UTF_8).length > 200
+                || name.endsWith(".versions")
+                || name.endsWith(".shared")) {
+            throw new IllegalArgumentException(
+                    "the name of a deployment must have at most 200 bytes and not end with .versions or .shared, was '"
+                            + name + "'");
+        }
+        return name;
+    }
+
+    private static FieldWriter write(FieldWriter out, Intent intent) {
+        Strategy strategy = intent.strategy();
+        Strategy.Gate gate = strategy.gate();
+        out.number(intent.number())
+                .text(intent.id())
+                .text(intent.kind().name())
+                .text(intent.author())
+                .number(intent.createdMillis())
+                .text(intent.message())
+                .text(intent.selector());
+        write(out, intent.desired());
+        return out.list(intent.stable().stream().toList(), LedgerCodec::write)
+                .text(intent.stableSelector())
+                .number(strategy.canary())
+                .number(strategy.batch())
+                .flag(strategy.percent())
+                .number(strategy.interval().toMillis())
+                .flag(strategy.manual())
+                .flag(strategy.bySite())
+                .number(gate.minHealthy().toMillis())
+                .number(gate.healthTimeout().toMillis())
+                .number(gate.maxFailures())
+                .flag(gate.rollsBack())
+                .number(gate.minReachable())
+                .number(strategy.keepVersions());
+    }
+
+    private static Intent intent(FieldReader in) {
+        return new Intent(
+                count(in),
+                id(in),
+                Intent.Kind.valueOf(in.text()),
+                node(in),
+                in.number(),
+                in.text(),
+                selector(in),
+                content(in),
+                in.list(1, LedgerCodec::content).stream().findFirst(),
+                selector(in),
+                new Strategy(
+                        count(in),
+                        count(in),
+                        in.flag(),
+                        duration(in),
+                        in.flag(),
+                        in.flag(),
+                        new Strategy.Gate(duration(in), duration(in), count(in), in.flag(), count(in)),
+                        Math.min(count(in), DirectoryHeader.KEEP_VERSIONS_MAX)),
+                Optional.empty());
+    }
+
+    public static String id(FieldReader in) {
+        String id = in.text();
+        if (!ID.matcher(id).matches()) {
+            throw new IllegalArgumentException("the ID of a generation is malformed");
+        }
+        return id;
+    }
+
+    public static String selector(FieldReader in) {
+        String text = in.text();
+        if (!text.isEmpty()) {
+            DeployOptions.defaults().withSelector(Selector.parse(text));
+        }
+        return text;
+    }
+
+    public static void write(FieldWriter out, Content content) {
+        if (content.hasApplication()) {
+            content.application().write(out.text(ApplicationCodec.TAG));
+        }
+        out.text(content.manifest())
+                .text(content.digest())
+                .number(content.streamBytes())
+                .flag(content.withOwners())
+                .text(content.file())
+                .texts(content.shared());
+    }
+
+    public static Content content(FieldReader in) {
+        String first = in.text();
+        boolean hasApplication = first.equals(ApplicationCodec.TAG);
+        Application application = hasApplication ? ApplicationCodec.read(in) : Application.NONE;
+        Content content = new Content(
+                hasApplication ? in.text() : first,
+                in.text(),
+                in.number(),
+                in.flag(),
+                in.text(),
+                shared(in),
+                application);
+        DirectoryHeader.requireDigest(content.manifest());
+        DirectoryHeader.requireDigest(content.digest());
+        if (!content.file().isEmpty()) {
+            TransferHeader.requireFileName(content.file());
+        }
+        return content;
+    }
+
+    static List<String> shared(FieldReader in) {
+        List<String> paths = in.texts(NAMES_MAX);
+        if (!DeployOptions.defaults().withShared(paths).shared().equals(paths)) {
+            throw new IllegalArgumentException("the shared paths are malformed");
+        }
+        return paths;
+    }
+
+    private static void write(FieldWriter out, Progress progress) {
+        Waves waves = progress.waves();
+        out.number(progress.turn().epoch())
+                .text(progress.turn().driver())
+                .number(progress.turn().step())
+                .text(progress.phase().name())
+                .number(progress.attempt())
+                .flag(progress.repairs())
+                .number(waves.count())
+                .list(waves.sizes(), (fields, size) -> fields.number(size))
+                .bytes(bytes(waves.open()))
+                .flag(waves.forEveryone())
+                .flag(waves.promoted())
+                .number(waves.limit())
+                .list(
+                        List.copyOf(progress.targets().missed().entrySet()),
+                        (fields, target) -> fields.text(target.getKey()).number(target.getValue()))
+                .number(progress.targets().unnamed())
+                .list(
+                        progress.failures(),
+                        (fields, failure) -> fields.text(failure.member())
+                                .number(failure.wave())
+                                .text(failure.detail())
+                                .texts(failure.output()));
+    }
+
+    private static Progress progress(FieldReader in) {
+        return new Progress(
+                new Progress.Turn(count(in), node(in), count(in)),
+                Progress.Phase.valueOf(in.text()),
+                count(in),
+                in.flag(),
+                new Waves(
+                        count(in),
+                        in.list(Waves.SIZES_MAX, LedgerCodec::count),
+                        tickets(in),
+                        in.flag(),
+                        in.flag(),
+                        count(in)),
+                targets(in),
+                in.list(
+                        Driver.FAILURES_MAX + 1,
+                        one -> new Failure(one.text(), count(one), one.text(), one.texts(FailureOutput.LINES_MAX))),
+                Migration.UNSUPPORTED);
+    }
+
+    private static Targets targets(FieldReader in) {
+        SortedMap<String, Integer> missed = new TreeMap<>();
+        in.list(NAMES_MAX, one -> Map.entry(one.text(), count(one)))
+                .forEach(target -> missed.put(target.getKey(), target.getValue()));
+        return new Targets(missed, count(in));
+    }
+
+    public static byte[] bytes(Tickets tickets) {
+        ByteBuffer bytes = ByteBuffer.allocate(Integer.BYTES * tickets.hashes().size());
+        tickets.hashes().forEach(bytes::putInt);
+        return bytes.array();
+    }
+
+    public static Tickets tickets(FieldReader in) {
+        IntBuffer hashes = ByteBuffer.wrap(in.bytes()).asIntBuffer();
+        return new Tickets(
+                IntStream.range(0, hashes.limit()).mapToObj(hashes::get).toList());
+    }
+
+    public static String node(FieldReader in) {
+        String name = in.text();
+        if (!Names.NODE.matcher(name).matches()) {
+            throw new IllegalArgumentException("a node name is malformed");
+        }
+        return name;
+    }
+
+    public static int count(FieldReader in) {
+        long value = in.number();
+        if (value < 0 || value > COUNTER_MAX) {
+            throw new IllegalArgumentException("the number " + value + " is out of range");
+        }
+        return (int) value;
+    }
+
+    private static Duration duration(FieldReader in) {
+        return Duration.ofMillis(count(in));
+    }
+
+    private static byte[] deflate(byte[] bytes) {
+        try (InputStream in = new DeflaterInputStream(new ByteArrayInputStream(bytes))) {
+            return in.readAllBytes();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static byte[] inflate(byte[] bytes, int bytesMax) {
+        try (InputStream in = new InflaterInputStream(new ByteArrayInputStream(bytes))) {
+            return in.readNBytes(bytesMax);
+        } catch (IOException e) {
+            throw new IllegalArgumentException("it cannot be decompressed", e);
+        }
+    }
+}

@@ -1,0 +1,143 @@
+package dev.banyan.overlay.deploy.records;
+
+import static dev.banyan.overlay.deploy.records.LedgerCodec.count;
+import static dev.banyan.overlay.deploy.records.LedgerCodec.selector;
+
+import dev.banyan.overlay.base.digest.FieldReader;
+import dev.banyan.overlay.base.digest.FieldWriter;
+import dev.banyan.overlay.deploy.core.Assignment;
+import dev.banyan.overlay.deploy.core.Attribution;
+import dev.banyan.overlay.deploy.core.Generation;
+import dev.banyan.overlay.deploy.core.Intent;
+import dev.banyan.overlay.deploy.core.Ledger;
+import dev.banyan.overlay.deploy.core.Migration;
+import dev.banyan.overlay.deploy.core.Progress;
+import dev.banyan.overlay.deploy.core.Sharing;
+import dev.banyan.overlay.deploy.core.StableVersions;
+import dev.banyan.overlay.deploy.core.Targets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The fields that formats 2 and 3 append to those of format 1, where earlier releases ignore them. Reading throws {@link IllegalArgumentException} for malformed input. */
+final class LedgerExtension {
+    private static final int FORMAT = 2;
+    private static final int ATTRIBUTIONS_FORMAT = 3;
+
+    private LedgerExtension() {}
+
+    static void write(FieldWriter out, List<Generation> generations, List<Tombstone> tombstones) {
+        // Successive generations have most of their stable versions in common.
+        List<Assignment> table = generations.stream()
+                .flatMap(one -> one.intent().details().stream())
+                .flatMap(details -> details.stable().assignments().stream())
+                .distinct()
+                .toList();
+        out.number(FORMAT).list(table, (fields, one) -> {
+            LedgerCodec.write(fields.text(one.selector()), one.content());
+            fields.text(one.fingerprint()).texts(one.except());
+        });
+        generations.forEach(one -> write(out, one, table));
+        write(out, tombstones).number(ATTRIBUTIONS_FORMAT);
+        generations.stream()
+                .map(one -> one.intent().attribution())
+                .forEach(by -> out.text(by.subject()).text(by.job()));
+    }
+
+    private static void write(FieldWriter out, Generation generation, List<Assignment> table) {
+        Intent intent = generation.intent();
+        out.flag(intent.details().isPresent());
+        intent.details()
+                .ifPresent(details -> out.number(intent.strategy().bake().toMillis())
+                        .list(details.stable().assignments(), (fields, one) -> fields.number(table.indexOf(one)))
+                        .text(details.fingerprint())
+                        .text(details.scope())
+                        .flag(details.immediate())
+                        .texts(details.sharing().shared())
+                        .texts(details.sharing().unshared()));
+        Migration migration = generation.progress().migration();
+        out.text(migration.state().name()).text(migration.member()).number(migration.run());
+        Targets targets = generation.progress().targets();
+        targets.missed().keySet().forEach(member -> out.flag(targets.switched().contains(member)));
+    }
+
+    static FieldWriter write(FieldWriter out, List<Tombstone> tombstones) {
+        return out.list(
+                tombstones,
+                (fields, one) -> fields.text(one.group())
+                        .text(one.key().encoded())
+                        .number(one.number())
+                        .text(one.id())
+                        .flag(one.deletesFiles())
+                        .text(one.author())
+                        .number(one.createdMillis())
+                        .text(one.selector()));
+    }
+
+    /** Completes the generations, which are in the order of the record. A later format may append further fields. */
+    static LedgerCodec.Entry read(FieldReader in, String group, DeploymentKey key, List<Generation> generations) {
+        if (!in.hasMore()) {
+            return new LedgerCodec.Entry(group, key, new Ledger(generations), List.of());
+        }
+        if (in.number() != FORMAT) {
+            throw new IllegalArgumentException("its format is unknown; upgrade Banyan");
+        }
+        List<Assignment> table = in.list(
+                Ledger.GENERATIONS_MAX * StableVersions.SIZE_MAX,
+                one -> new Assignment(
+                        selector(one),
+                        LedgerCodec.content(one),
+                        one.text(),
+                        one.list(Assignment.EXCEPTIONS_MAX, LedgerCodec::selector)));
+        List<Generation> completed = new ArrayList<>();
+        for (Generation one : generations) {
+            completed.add(new Generation(
+                    in.flag() ? intent(in, one.intent(), table) : one.intent(), progress(in, one.progress())));
+        }
+        List<Tombstone> tombstones = in.list(
+                Tombstone.COUNT_MAX,
+                one -> new Tombstone(
+                        one.text(),
+                        DeploymentKey.decode(one.text()),
+                        count(one),
+                        LedgerCodec.id(one),
+                        one.flag(),
+                        LedgerCodec.node(one),
+                        one.number(),
+                        selector(one)));
+        if (in.hasMore() && in.number() == ATTRIBUTIONS_FORMAT) {
+            completed.replaceAll(one ->
+                    new Generation(one.intent().with(new Attribution(in.text(), in.text())), one.progress()));
+        }
+        return new LedgerCodec.Entry(group, key, new Ledger(completed), tombstones);
+    }
+
+    private static Intent intent(FieldReader in, Intent intent, List<Assignment> table) {
+        return intent.with(
+                intent.strategy().withBake(Duration.ofMillis(count(in))),
+                new Intent.Details(
+                        new StableVersions(in.list(StableVersions.SIZE_MAX, one -> element(table, count(one)))),
+                        in.text(),
+                        selector(in),
+                        in.flag(),
+                        new Sharing(LedgerCodec.shared(in), in.texts(Sharing.PATHS_MAX))));
+    }
+
+    private static Assignment element(List<Assignment> table, int index) {
+        if (index >= table.size()) {
+            throw new IllegalArgumentException("the index of a stable version is out of range");
+        }
+        return table.get(index);
+    }
+
+    private static Progress progress(FieldReader in, Progress progress) {
+        Migration migration = new Migration(Migration.State.valueOf(in.text()), in.text(), count(in));
+        List<String> switched = new ArrayList<>();
+        for (String member : progress.targets().missed().keySet()) {
+            if (in.flag()) {
+                switched.add(member);
+            }
+        }
+        return progress.with(migration).with(progress.targets().withSwitched(switched));
+    }
+}

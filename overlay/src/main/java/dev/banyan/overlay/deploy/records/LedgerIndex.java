@@ -1,0 +1,172 @@
+package dev.banyan.overlay.deploy.records;
+
+import dev.banyan.overlay.base.digest.Sha256;
+import dev.banyan.overlay.deploy.core.Generation;
+import dev.banyan.overlay.deploy.core.Ledger;
+import dev.banyan.overlay.group.records.core.RecordId;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Finds the ledgers in decoded records, and chooses the record for an author's next write. Thread-safe. */
+final class LedgerIndex {
+    /** The beginning of the keys of deployments' records. */
+    static final String PREFIX = "deploy/";
+
+    /** A name in a group. */
+    record Name(String group, String name) {}
+
+    /** The record in which an author stores a ledger, and the tombstones that it carries along. */
+    record Slot(String key, List<Tombstone> tombstones) {}
+
+    private record Part(RecordId id, String environment, Ledger ledger) {}
+
+    private final Map<RecordId, LedgerCodec.Entry> entries = new TreeMap<>();
+    private final Map<Name, List<Part>> parts = new HashMap<>();
+
+    /** The key under which earlier releases expect a deployment. */
+    static String homeKey(String group, DeploymentKey key) {
+        return PREFIX + group + "/" + Sha256.hex(key.encoded());
+    }
+
+    private static Set<Map.Entry<Name, Part>> partsOf(RecordId id, Optional<LedgerCodec.Entry> record) {
+        return record.stream()
+                .flatMap(entry -> Stream.concat(
+                        Stream.of(part(id, entry.group(), entry.key(), entry.ledger())),
+                        entry.tombstones().stream().map(one -> part(id, one.group(), one.key(), one.ledger()))))
+                .collect(Collectors.toCollection(HashSet::new));
+    }
+
+    private static Map.Entry<Name, Part> part(RecordId id, String group, DeploymentKey key, Ledger ledger) {
+        return Map.entry(new Name(group, key.name()), new Part(id, key.environment(), ledger));
+    }
+
+    /** Replaces or deletes a record, and returns the names whose ledgers may have changed. */
+    synchronized Set<Name> put(RecordId id, Optional<LedgerCodec.Entry> entry) {
+        Set<Map.Entry<Name, Part>> gone =
+                partsOf(id, Optional.ofNullable(entry.isPresent() ? entries.put(id, entry.get()) : entries.remove(id)));
+        Set<Name> changed = new HashSet<>();
+        for (Map.Entry<Name, Part> part : partsOf(id, entry)) {
+            if (!gone.remove(part)) {
+                parts.computeIfAbsent(part.getKey(), name -> new ArrayList<>()).add(part.getValue());
+                changed.add(part.getKey());
+            }
+        }
+        for (Map.Entry<Name, Part> part : gone) {
+            parts.computeIfPresent(
+                    part.getKey(), (name, all) -> all.remove(part.getValue()) && all.isEmpty() ? null : all);
+            changed.add(part.getKey());
+        }
+        return changed;
+    }
+
+    private synchronized List<Part> find(String group, String name) {
+        return List.copyOf(parts.getOrDefault(new Name(group, name), List.of()));
+    }
+
+    /** The merged ledgers of a name in the selected records, by environment. */
+    SortedMap<String, Ledger> ledgers(String group, String name, Predicate<RecordId> records) {
+        return find(group, name).stream()
+                .filter(part -> records.test(part.id()))
+                .collect(Collectors.toMap(Part::environment, Part::ledger, Ledger::merge, TreeMap::new));
+    }
+
+    /** The last generation in each selected record. */
+    List<Generation> heads(String group, DeploymentKey key, Predicate<RecordId> records) {
+        return find(group, key.name()).stream()
+                .filter(part -> records.test(part.id()) && part.environment().equals(key.environment()))
+                .flatMap(part -> part.ledger().head().stream())
+                .toList();
+    }
+
+    /** All names, including those of which only a tombstone remains. */
+    synchronized List<String> names(String group) {
+        return parts.keySet().stream()
+                .filter(name -> name.group().equals(group))
+                .map(Name::name)
+                .toList();
+    }
+
+    /** The deployments that have a record of their own. */
+    synchronized List<DeploymentKey> keys(String group) {
+        return entries.values().stream()
+                .filter(entry -> entry.group().equals(group))
+                .map(LedgerCodec.Entry::key)
+                .distinct()
+                .toList();
+    }
+
+    /**
+     * Chooses an author's record for a deployment; empty if all are in use. At its quota, the author overwrites the deployment that was removed first. A
+     * stale copy of that record has a lower sequence, so it cannot bring the deployment back.
+     *
+     * @param mayAdd whether the author is below its quota
+     * @param foreign the records of authors that this node does not follow, but other members may
+     */
+    Optional<Slot> slot(String author, String group, DeploymentKey key, boolean mayAdd, Supplier<LedgerIndex> foreign) {
+        Map<RecordId, LedgerCodec.Entry> own = entriesOf(author);
+        List<Slot> reusable = new ArrayList<>();
+        for (Map.Entry<RecordId, LedgerCodec.Entry> record : own.entrySet()) {
+            LedgerCodec.Entry entry = record.getValue();
+
+            if (entry.group().equals(group) && entry.key().equals(key)) {
+                return Optional.of(new Slot(record.getKey().key(), entry.tombstones()));
+            }
+            new Ledger(heads(entry.group(), entry.key(), id -> true))
+                    .head()
+                    .filter(head -> head.intent().removes())
+                    .ifPresent(removal -> reusable.add(new Slot(
+                            record.getKey().key(),
+                            Stream.concat(
+                                            Stream.of(Tombstone.of(entry.group(), entry.key(), removal.intent())),
+                                            entry.tombstones().stream())
+                                    .toList())));
+        }
+        if (mayAdd && !own.containsKey(new RecordId(author, homeKey(group, key)))) {
+            return Optional.of(new Slot(homeKey(group, key), List.of()));
+        }
+        return reusable.stream()
+                .sorted(Comparator.comparingLong(
+                        slot -> slot.tombstones().get(0).createdMillis()))
+                .map(slot -> trimmed(
+                        slot, one -> overrides(one, author) || foreign.get().overrides(one, author)))
+                // Unauthorised authors must not be able to block all records.
+                .map(slot -> trimmed(slot, one -> overrides(one, author)))
+                .filter(slot -> LedgerCodec.fits(slot.tombstones()))
+                .findFirst();
+    }
+
+    private synchronized Map<RecordId, LedgerCodec.Entry> entriesOf(String author) {
+        Map<RecordId, LedgerCodec.Entry> own = new TreeMap<>(entries);
+        own.keySet().removeIf(id -> !id.author().equals(author));
+        return own;
+    }
+
+    /** Whether another author's record would bring the deployment back without the tombstone. */
+    private boolean overrides(Tombstone tombstone, String author) {
+        return heads(tombstone.group(), tombstone.key(), id -> !id.author().equals(author)).stream()
+                .anyMatch(head -> !head.intent().removes() && head.intent().number() <= tombstone.number());
+    }
+
+    /** Drops the oldest tombstones that do not fit and are not needed. */
+    private static Slot trimmed(Slot slot, Predicate<Tombstone> isNeeded) {
+        List<Tombstone> kept = new ArrayList<>(slot.tombstones());
+        for (int index = kept.size() - 1; index > 0 && !LedgerCodec.fits(kept); index--) {
+            if (!isNeeded.test(kept.get(index))) {
+                kept.remove(index);
+            }
+        }
+        return new Slot(slot.key(), kept);
+    }
+}

@@ -1,0 +1,78 @@
+package dev.banyan.overlay.deploy.records;
+
+import dev.banyan.overlay.deploy.core.Content;
+import dev.banyan.overlay.deploy.core.Generation;
+import dev.banyan.overlay.deploy.core.Intent;
+import dev.banyan.overlay.deploy.core.Ledger;
+import dev.banyan.overlay.deploy.core.Migration;
+import dev.banyan.overlay.deploy.core.Progress;
+import dev.banyan.overlay.deploy.core.Strategy;
+import dev.banyan.overlay.deploy.core.Targets;
+import dev.banyan.overlay.deploy.core.Tickets;
+import dev.banyan.overlay.deploy.core.Waves;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The removal of a deployment whose record has been reused for another one. It overrides the older records of other authors, and tells members that were
+ * offline.
+ */
+public record Tombstone(
+        String group,
+        DeploymentKey key,
+        long number,
+        String id,
+        boolean deletesFiles,
+        String author,
+        long createdMillis,
+        String selector) {
+    /** The maximum number in one record. */
+    static final int COUNT_MAX = 128;
+
+    /** Stands for the removed version. */
+    public static final Content NO_CONTENT = new Content("0".repeat(64), "0".repeat(64), 0, false, "", List.of());
+
+    private static final Strategy NO_STRATEGY = new Strategy(
+            0, 0, false, Duration.ZERO, false, false, new Strategy.Gate(Duration.ZERO, Duration.ZERO, 0, true, 0), 0);
+    private static final Waves NO_WAVES = new Waves(0, List.of(), Tickets.NONE, false, false, 0);
+
+    static Tombstone of(String group, DeploymentKey key, Intent removal) {
+        return new Tombstone(
+                group,
+                key,
+                removal.number(),
+                removal.id(),
+                removal.kind() == Intent.Kind.PURGE,
+                removal.author(),
+                removal.createdMillis(),
+                removal.selector());
+    }
+
+    /** A history that consists of the removal. */
+    Ledger ledger() {
+        return Ledger.EMPTY.with(new Generation(
+                new Intent(
+                        number,
+                        id,
+                        deletesFiles ? Intent.Kind.PURGE : Intent.Kind.REMOVE,
+                        author,
+                        createdMillis,
+                        "",
+                        selector,
+                        NO_CONTENT,
+                        Optional.empty(),
+                        selector,
+                        NO_STRATEGY,
+                        Optional.empty()),
+                new Progress(
+                        new Progress.Turn(1, author, 0),
+                        Progress.Phase.COMPLETE,
+                        0,
+                        false,
+                        NO_WAVES,
+                        Targets.NONE,
+                        List.of(),
+                        Migration.UNSUPPORTED)));
+    }
+}
