@@ -1,79 +1,100 @@
 package dev.banyan.tree.config;
 
+import com.fasterxml.jackson.core.ErrorReportConfiguration;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.StreamWriteConstraints;
+import com.fasterxml.jackson.core.io.ContentReference;
+import com.fasterxml.jackson.core.io.IOContext;
+import com.fasterxml.jackson.core.json.ByteSourceJsonBootstrapper;
+import com.fasterxml.jackson.core.util.BufferRecycler;
+import java.io.CharConversionException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
 import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.regex.Pattern;
 
 /**
- * The content of a user's text file. The file may be in UTF-8 or UTF-16 (which some Windows programs write), with or
- * without a byte order mark. It may also be in UTF-32 with a byte order mark. Other encodings are rejected, because
- * 8-bit encodings cannot be distinguished from each other.
+ * The reader of all text files that people write. It accepts UTF-8, UTF-16 and UTF-32, with or without a byte order
+ * mark. Other encodings are rejected, because 8-bit encodings cannot be distinguished from each other.
  *
- * @param text the content without the byte order mark
- * @param charset the detected encoding
+ * <p>A {@link CharConversionException} means that the content is not such text. Its message gives the cause and the
+ * remedy, to follow the name of the file.
  */
-public record TextFile(String text, Charset charset) {
-    private static final char MARK = '\uFEFF';
-    /** The replacement character, which a decoder substitutes for malformed input. */
-    private static final char UNDECODED = '\uFFFD';
+public final class TextFile {
+    /** Concatenated files have byte order marks in the middle too. */
+    private static final Pattern MARKS = Pattern.compile("^\uFEFF+", Pattern.MULTILINE);
 
-    /**
-     * Reads a whole file. Blocking.
-     *
-     * @param bytesMax the maximum size; a larger file is rejected without being read to its end
-     * @throws IOException if the file is unreadable, too large or not text; for an encoding error, the message names
-     *     the line and the remedy
-     */
-    public static TextFile read(Path file, int bytesMax) throws IOException {
+    /** A decoder substitutes this character for malformed input. */
+    private static final char REPLACEMENT = '\uFFFD';
+
+    private TextFile() {}
+
+    /** Reads a whole file, as {@link #read(InputStream, int)} does. */
+    public static String read(Path file, int bytesMax) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
             return read(in, bytesMax);
         }
     }
 
-    /** As {@link #read(Path, int)}, from a stream, which stays open. */
-    public static TextFile read(InputStream in, int bytesMax) throws IOException {
-        byte[] bytes = in.readNBytes(bytesMax);
-        if (in.read() >= 0) {
-            throw new IOException("is larger than " + bytesMax + " bytes");
-        }
-        if (bytes.length > 3 && bytes[0] == 'P' && bytes[1] == 'K' && bytes[2] < ' ') {
-            throw new IOException("is an office document or an archive, not a text file; save it as plain text or CSV");
-        }
-        Charset charset = charset(bytes);
-        String text = new String(bytes, charset);
-        int undecoded = text.indexOf(UNDECODED);
-        if (undecoded >= 0) {
-            long line = text.substring(0, undecoded + 1).lines().count();
-            throw new IOException("line " + line + " is not valid " + charset
-                    + "; save the file as UTF-8 ('CSV UTF-8' in a spreadsheet), or convert it, for example"
-                    + " with iconv -f WINDOWS-1252 -t UTF-8");
-        }
-        boolean marked = !text.isEmpty() && text.charAt(0) == MARK;
-        return new TextFile(marked ? text.substring(1) : text, charset);
+    /** As {@link #readVerbatim}, but converts all line ends to LF. Converting a file to CRLF twice gives CR CR LF. */
+    public static String read(InputStream in, int bytesMax) throws IOException {
+        return readVerbatim(in, bytesMax).replaceAll("\r(\r?\n)?", "\n");
     }
 
     /**
-     * Detects UTF-32 and UTF-16 by their byte order marks. UTF-16 without a mark is detected by a zero byte in its
-     * first character. Defaults to UTF-8.
+     * Reads a stream to its end, and leaves it open. Blocking.
+     *
+     * @param bytesMax longer content is rejected without being read to its end
+     * @return the text with its own line ends, and without byte order marks
      */
-    private static Charset charset(byte[] bytes) {
-        int mark = bytes.length >= Integer.BYTES ? ByteBuffer.wrap(bytes).getInt() : 0;
-        if (mark == MARK || mark == Integer.reverseBytes(MARK)) {
-            return Charset.forName(mark == MARK ? "UTF-32BE" : "UTF-32LE");
+    public static String readVerbatim(InputStream in, int bytesMax) throws IOException {
+        byte[] bytes = in.readNBytes(bytesMax);
+        if (in.read() >= 0) {
+            throw new CharConversionException("is larger than " + bytesMax + " bytes");
         }
-        if (bytes.length >= 2 && bytes.length % 2 == 0) {
-            int first = ((bytes[0] & 0xFF) << 8) | (bytes[1] & 0xFF);
-            if (first == 0xFEFF || (first > 0 && first < 0x80)) {
-                return StandardCharsets.UTF_16BE;
-            }
-            if (first == 0xFFFE || (first > 0 && (first & 0xFF) == 0)) {
-                return StandardCharsets.UTF_16LE;
-            }
+        String text = decodeLeniently(bytes);
+        int malformed = text.indexOf(REPLACEMENT);
+        if (malformed >= 0) {
+            long line = text.substring(0, malformed + 1).lines().count();
+            throw new CharConversionException("line " + line + " is not valid " + charset(bytes)
+                    + "; save the file as UTF-8 ('CSV UTF-8' in a spreadsheet), or convert it, for example"
+                    + " with iconv -f WINDOWS-1252 -t UTF-8");
         }
-        return StandardCharsets.UTF_8;
+        return text;
+    }
+
+    /** Replaces malformed input instead of rejecting it. Only for PEM, which is ASCII amid comments in any encoding. */
+    public static String decodeLeniently(byte[] bytes) throws IOException {
+        String text = new String(bytes, charset(bytes));
+        if (text.startsWith("PK\3\4")) {
+            throw new CharConversionException(
+                    "is an office document or an archive, not a text file; save it as plain text or CSV");
+        }
+        // UTF-16 that a shell has appended to UTF-8 decodes as NULs. UTF-8 that it has appended to UTF-16 decodes as
+        // valid nonsense, but loses its last line feed.
+        if (text.indexOf(0) >= 0 || (bytes.length > 0 && bytes[bytes.length - 1] == '\n' && !text.endsWith("\n"))) {
+            throw new CharConversionException("mixes encodings or is not text; save it as UTF-8");
+        }
+        return MARKS.matcher(text).replaceAll("");
+    }
+
+    /** Returns the Unicode encoding that the first four bytes indicate, as Jackson determines it for JSON. */
+    public static Charset charset(byte[] bytes) throws IOException {
+        // Padded, because an empty file from PowerShell is only a byte order mark.
+        byte[] head = {' ', ' ', ' ', ' '};
+        System.arraycopy(bytes, 0, head, 0, Math.min(bytes.length, head.length));
+        try (IOContext context = new IOContext(
+                StreamReadConstraints.defaults(),
+                StreamWriteConstraints.defaults(),
+                ErrorReportConfiguration.defaults(),
+                new BufferRecycler(),
+                ContentReference.unknown(),
+                false)) {
+            return Charset.forName(new ByteSourceJsonBootstrapper(context, head, 0, head.length)
+                    .detectEncoding()
+                    .getJavaName());
+        }
     }
 }

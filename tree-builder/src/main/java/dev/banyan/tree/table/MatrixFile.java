@@ -70,7 +70,7 @@ public final class MatrixFile {
             throw new IllegalArgumentException("it is a directory; specify a file");
         }
         try {
-            return parse(file.toString(), TextFile.read(file, BYTES_MAX).text());
+            return parse(file.toString(), TextFile.read(file, BYTES_MAX));
         } catch (NoSuchFileException e) {
             throw new IllegalArgumentException("no such file", e);
         } catch (AccessDeniedException e) {

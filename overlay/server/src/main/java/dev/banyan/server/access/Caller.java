@@ -3,6 +3,7 @@ package dev.banyan.server.access;
 import dev.banyan.overlay.DeployOptions;
 import dev.banyan.overlay.Selector;
 import dev.banyan.overlay.SendOptions;
+import dev.banyan.overlay.base.text.Wildcards;
 import dev.banyan.overlay.deploy.core.Selectors;
 import dev.banyan.overlay.files.release.store.StoredImages;
 import java.util.List;

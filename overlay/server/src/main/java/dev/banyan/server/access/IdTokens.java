@@ -15,6 +15,7 @@ import com.nimbusds.jose.proc.SecurityContext;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
 import com.nimbusds.jwt.proc.DefaultJWTProcessor;
+import dev.banyan.overlay.base.text.Wildcards;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.Signature;

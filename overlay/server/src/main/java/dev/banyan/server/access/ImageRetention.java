@@ -1,5 +1,6 @@
 package dev.banyan.server.access;
 
+import dev.banyan.overlay.base.text.Wildcards;
 import dev.banyan.overlay.deploy.core.ImageCatalog;
 import dev.banyan.overlay.deploy.core.Retention;
 import java.util.List;

@@ -40,7 +40,7 @@ final class ReadTokenFile {
                         "must name a file that contains only a token; " + file + " has " + Files.size(file)
                                 + " bytes, more than " + LENGTH_MAX);
             }
-            token = TextFile.read(file, LENGTH_MAX).text().strip();
+            token = TextFile.read(file, LENGTH_MAX).strip();
         } catch (IOException e) {
             throw section.unavailable(key, "must name a file with a token; " + why(file, e));
         }
@@ -66,6 +66,6 @@ final class ReadTokenFile {
         if (e instanceof AccessDeniedException) {
             return file.toAbsolutePath() + " is not readable by the node's user; change its permissions";
         }
-        return file.toAbsolutePath() + " cannot be read: " + e;
+        return file.toAbsolutePath() + " cannot be read: " + e.getMessage();
     }
 }

@@ -2,11 +2,10 @@ package dev.banyan.server.admin;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
-import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigOrigin;
 import dev.banyan.overlay.engine.live.core.TopicFilter;
+import dev.banyan.overlay.node.config.ConfigFile;
 import dev.banyan.tree.config.Section;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -42,17 +41,14 @@ final class TopicTokensFile {
             return List.of();
         }
         try {
-            return tokens(
-                    ConfigFactory.parseString(Files.readString(file.get())).resolve());
-        } catch (IOException e) {
-            throw section.unavailable(key, FORM + file.get() + " cannot be read: " + e);
+            return tokens(ConfigFile.parse(file.get()).resolve());
+        } catch (ConfigException.IO e) {
+            throw section.unavailable(key, FORM + "cannot read " + e.getMessage());
         } catch (ConfigException e) {
+            ConfigOrigin origin = (e.getCause() instanceof ConfigException syntax ? syntax : e).origin();
             throw section.bad(
                     key,
-                    FORM + file.get() + " is malformed"
-                            + (e.origin() == null
-                                    ? ""
-                                    : " in line " + e.origin().lineNumber()));
+                    FORM + file.get() + " is malformed" + (origin == null ? "" : " in line " + origin.lineNumber()));
         } catch (IllegalArgumentException e) {
             throw section.bad(key, FORM + "in " + file.get() + ", " + e.getMessage());
         }

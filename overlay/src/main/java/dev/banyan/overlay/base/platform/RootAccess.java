@@ -1,10 +1,12 @@
 package dev.banyan.overlay.base.platform;
 
+import dev.banyan.tree.config.TextFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.SeekableByteChannel;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileSystemException;
@@ -39,23 +41,29 @@ public final class RootAccess {
         }
     }
 
-    /** Reads text in UTF-8, subject to {@link #refuseForeignLinks}. */
+    /** Reads text in any Unicode encoding, subject to {@link #refuseForeignLinks}. */
     public static String read(Path file) throws IOException {
+        byte[] bytes = readBytes(file);
+        return new String(bytes, TextFile.charset(bytes));
+    }
+
+    private static byte[] readBytes(Path file) throws IOException {
         try (InputStream in =
                 isRoot() ? Channels.newInputStream(openResolved(resolve(file))) : Files.newInputStream(file)) {
-            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+            return in.readAllBytes();
         }
     }
 
-    /** Appends text in UTF-8 and syncs it, subject to {@link #refuseForeignLinks}. Creates a missing file. */
+    /** Appends text in the file's encoding and syncs it, subject to {@link #refuseForeignLinks}. Creates a missing file. */
     public static void append(Path file, String text) throws IOException {
+        Charset charset = Files.exists(file) ? TextFile.charset(readBytes(file)) : StandardCharsets.UTF_8;
         OpenOption[] options = {
             StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.APPEND, StandardOpenOption.SYNC
         };
         try (OutputStream out = isRoot()
                 ? Channels.newOutputStream(openResolved(resolve(file), options))
                 : Files.newOutputStream(file, options)) {
-            out.write(text.getBytes(StandardCharsets.UTF_8));
+            out.write(text.getBytes(charset));
         }
     }
 

@@ -1,11 +1,11 @@
 package dev.banyan.overlay.group.enrol;
 
 import dev.banyan.overlay.base.digest.Sha256;
+import dev.banyan.tree.config.TextFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Base64;
@@ -93,14 +93,12 @@ public record JoinToken(String id, String secret, IssuerLocation issuer, String 
 
     /** Reads a token from a text file, or throws {@link IllegalArgumentException} as {@link #parse} does. */
     public static JoinToken read(Path file) throws IOException {
-        try (InputStream in = Files.newInputStream(file)) {
-            return read(in);
-        }
+        return parse(TextFile.read(file, FILE_BYTES_MAX));
     }
 
-    /** Reads a token in ASCII, UTF-8 or UTF-16, or throws {@link IllegalArgumentException} as {@link #parse} does. */
+    /** As {@link #read(Path)}, from a stream. */
     public static JoinToken read(InputStream in) throws IOException {
-        return parse(new String(in.readNBytes(FILE_BYTES_MAX), StandardCharsets.ISO_8859_1).replaceAll("[^ -~]", ""));
+        return parse(TextFile.read(in, FILE_BYTES_MAX));
     }
 
     /** The token as users copy it. It needs no quoting in a shell or in YAML. */

@@ -62,11 +62,8 @@ public final class RecordCodec {
 
     /** Parses the result of {@link #toText}, with any line endings. Does not verify the signature. */
     public static DurableRecord fromText(String text) {
-        List<String> lines = text.replace("\uFEFF", "")
-                .lines()
-                .map(String::strip)
-                .filter(line -> !line.isEmpty())
-                .toList();
+        List<String> lines =
+                text.lines().map(String::strip).filter(line -> !line.isEmpty()).toList();
         if (lines.size() < 3 || !lines.get(0).equals(FILE_FORMAT)) {
             throw new IllegalArgumentException("it does not start with '" + FILE_FORMAT + "', or is truncated");
         }

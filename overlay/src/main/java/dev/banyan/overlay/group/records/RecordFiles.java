@@ -6,9 +6,9 @@ import dev.banyan.overlay.base.platform.AtomicFile;
 import dev.banyan.overlay.group.records.core.DurableRecord;
 import dev.banyan.overlay.group.records.core.RecordId;
 import dev.banyan.overlay.net.security.SecretFiles;
+import dev.banyan.tree.config.TextFile;
+import java.io.CharConversionException;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -80,8 +80,10 @@ public record RecordFiles(Path directory) {
 
     /** Reads one file, or throws {@link IllegalArgumentException} if it is not a record. */
     public static DurableRecord read(Path file) throws IOException {
-        try (InputStream in = Files.newInputStream(file)) {
-            return RecordCodec.fromText(new String(in.readNBytes(FILE_BYTES_MAX), StandardCharsets.UTF_8));
+        try {
+            return RecordCodec.fromText(TextFile.read(file, FILE_BYTES_MAX));
+        } catch (CharConversionException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.banyan.overlay.net.security;
 
+import dev.banyan.overlay.base.text.Wildcards;
 import dev.banyan.tree.config.Names;
 import java.util.List;
 
@@ -28,23 +29,7 @@ public record NodeNames(List<String> patterns) {
 
     /** Whether an entry matches the name. */
     public boolean contains(String node) {
-        String name = CertificateNames.normalized(node);
-        return patterns.stream().anyMatch(pattern -> matches(pattern, name));
-    }
-
-    /** Unlike a regular expression, this never backtracks. */
-    private static boolean matches(String pattern, String name) {
-        String[] parts = pattern.split("\\*", -1);
-        if (parts.length == 1) {
-            return pattern.equals(name);
-        }
-        int at = name.startsWith(parts[0]) ? parts[0].length() : -1;
-        for (int i = 1; i < parts.length - 1 && at >= 0; i++) {
-            int found = name.indexOf(parts[i], at);
-            at = found < 0 ? -1 : found + parts[i].length();
-        }
-        String last = parts[parts.length - 1];
-        return at >= 0 && name.length() - last.length() >= at && name.endsWith(last);
+        return Wildcards.anyMatches(patterns, CertificateNames.normalized(node));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.banyan.overlay.net.security;
 
+import dev.banyan.tree.config.TextFile;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -16,15 +17,16 @@ import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.spec.X509EncodedKeySpec;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Set;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import org.slf4j.LoggerFactory;
 
 /**
- * Certificates and keys in PEM (RFC 7468), with whatever stands between them: one file may hold both, in any order. Certificates may also
+ * Certificates and keys in PEM (RFC 7468), with any text between them: one file may hold both, in any order. Certificates may also
  * be binary (DER) or in PKCS#7.
  *
  * @param file for errors
@@ -32,7 +34,7 @@ import java.util.stream.IntStream;
  */
 public record PemFile(Path file, List<Block> blocks) {
     /**
-     * What stands between BEGIN and END.
+     * The text between a BEGIN line and its END line.
      *
      * @param label such as CERTIFICATE
      * @param body lines of Base64, perhaps below headers
@@ -51,12 +53,11 @@ public record PemFile(Path file, List<Block> blocks) {
         }
     }
 
-    /** Many times all authorities that a system trusts. */
+    /** Many times the size of a system's CA bundle. */
     private static final int BYTES_MAX = 16 << 20;
 
     private static final Pattern BLOCK =
             Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----(.*?)-----END \\1-----", Pattern.DOTALL);
-    /** Of ASN.1; with it begin DER and PKCS#12. */
     private static final char SEQUENCE = 0x30;
     /** Label of the only block of a binary file. */
     private static final String BINARY = "binary data";
@@ -73,23 +74,26 @@ public record PemFile(Path file, List<Block> blocks) {
         try (InputStream in = Files.newInputStream(file)) {
             bytes = in.readNBytes(BYTES_MAX);
         }
-        // PEM is ASCII, whatever code the remarks around it are in; in UTF-16 every other byte is 0.
-        String text = new String(bytes, StandardCharsets.ISO_8859_1).replace("\0", "");
-        if (text.isEmpty()) {
+        if (Arrays.equals(bytes, new byte[bytes.length])) {
             throw new IOException("the file is empty or contains only zeros; restore it, or obtain a new one");
         }
-        List<Block> blocks = new ArrayList<>();
-        Matcher matcher = BLOCK.matcher(text);
-        while (matcher.find()) {
-            blocks.add(new Block(matcher.group(1), matcher.group(2)));
+        if (isBinary(bytes)) {
+            return new PemFile(
+                    file, List.of(new Block(BINARY, Base64.getEncoder().encodeToString(bytes))));
         }
+        List<Block> blocks = BLOCK.matcher(TextFile.decodeLeniently(bytes))
+                .results()
+                .map(block -> new Block(block.group(1), block.group(2)))
+                .toList();
         if (blocks.isEmpty()) {
-            if (bytes.length == 0 || bytes[0] != SEQUENCE) {
-                throw new IOException("no complete '-----BEGIN ...-----' block found");
-            }
-            blocks.add(new Block(BINARY, Base64.getEncoder().encodeToString(bytes)));
+            throw new IOException("no complete '-----BEGIN ...-----' block found");
         }
-        return new PemFile(file, List.copyOf(blocks));
+        return new PemFile(file, blocks);
+    }
+
+    /** DER and PKCS#12 begin with the tag of an ASN.1 sequence, which is also the digit 0. */
+    private static boolean isBinary(byte[] bytes) {
+        return bytes[0] == SEQUENCE && !new String(bytes, StandardCharsets.ISO_8859_1).contains("-----BEGIN ");
     }
 
     /** Reads the certificates in a file, of which there must be at least one. The message of a failure names the file. */
@@ -126,6 +130,26 @@ public record PemFile(Path file, List<Block> blocks) {
             }
         }
         return certificates;
+    }
+
+    /**
+     * Returns the certificates of a CA bundle, without those that Java rejects.
+     *
+     * @throws IOException if none remains
+     */
+    public List<X509Certificate> usableCertificates() throws IOException {
+        List<X509Certificate> usable = new ArrayList<>();
+        for (Block block : blocks) {
+            try {
+                usable.addAll(new PemFile(file, List.of(block)).certificates());
+            } catch (IOException e) {
+                LoggerFactory.getLogger(PemFile.class).debug("skipping a certificate in {}", file, e);
+            }
+        }
+        if (usable.isEmpty()) {
+            throw new IOException("it contains no valid PEM or DER certificate");
+        }
+        return usable;
     }
 
     /**

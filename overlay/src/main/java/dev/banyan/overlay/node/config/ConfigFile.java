@@ -8,6 +8,7 @@ import com.typesafe.config.ConfigIncluder;
 import com.typesafe.config.ConfigIncluderFile;
 import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigOrigin;
+import com.typesafe.config.ConfigOriginFactory;
 import com.typesafe.config.ConfigParseOptions;
 import com.typesafe.config.ConfigSyntax;
 import dev.banyan.tree.config.Section;
@@ -41,7 +42,8 @@ public final class ConfigFile {
     /**
      * Returns the unresolved content of a file.
      *
-     * @throws ConfigException if a file cannot be read or parsed; the message names it, and may quote its content
+     * @throws ConfigException.IO if a file cannot be read or decoded
+     * @throws ConfigException if a file cannot be parsed; the message may quote its content
      */
     public static Config parse(Path file) {
         return parse(file, ConfigParseOptions.defaults().setSyntax(ConfigSyntax.CONF));
@@ -55,25 +57,29 @@ public final class ConfigFile {
         } catch (ConfigException.Parse | ConfigException.BadPath e) {
             throw new ConfigException.Generic(syntaxError(file, text, e), e);
         } catch (StackOverflowError e) {
-            throw new ConfigException.Generic(file + ": lists or objects are nested too deeply; check the brackets");
+            throw unreadable(file, "lists or objects are nested too deeply; check the brackets");
         }
     }
 
     private static String read(Path file) {
         if (!Files.exists(file)) {
-            throw new ConfigException.Generic(file + ": no such file");
+            throw unreadable(file, "no such file");
         }
         if (Files.isDirectory(file)) {
-            throw new ConfigException.Generic(file + ": is a directory; specify a file");
+            throw unreadable(file, "is a directory; specify a file");
         }
         if (!Files.isReadable(file)) {
-            throw new ConfigException.Generic(file + ": permission denied; make it readable by this user");
+            throw unreadable(file, "permission denied; make it readable by this user");
         }
         try {
-            return TextFile.read(file, BYTES_MAX).text().replaceAll("\r\n?", "\n");
+            return TextFile.read(file, BYTES_MAX);
         } catch (IOException e) {
-            throw new ConfigException.Generic(file + ": " + e.getMessage(), e);
+            throw unreadable(file, String.valueOf(e.getMessage()));
         }
+    }
+
+    private static ConfigException unreadable(Path file, String reason) {
+        return new ConfigException.IO(ConfigOriginFactory.newSimple(file.toString()), reason);
     }
 
     private static String syntaxError(Path file, String text, ConfigException error) {
@@ -112,9 +118,9 @@ public final class ConfigFile {
             File sibling = new File(name).isAbsolute()
                     ? new File(name)
                     : new File(including.toFile().getParent(), name);
+            Optional<ConfigObject> found = find(sibling, context);
             try {
-                return find(sibling, context)
-                        .orElseGet(() -> Objects.requireNonNull(standard).include(context, name));
+                return found.orElseGet(() -> Objects.requireNonNull(standard).include(context, name));
             } catch (ConfigException.IO e) {
                 throw missing(name);
             }
@@ -140,8 +146,8 @@ public final class ConfigFile {
         }
 
         private ConfigException missing(String name) {
-            return new ConfigException.Generic(
-                    including + ": includes " + name + ", which cannot be read; copy it into the same directory");
+            return unreadable(
+                    including, "includes " + name + ", which cannot be read; copy it into the same directory");
         }
     }
 }

@@ -161,7 +161,8 @@ class NodeConfigTest {
         assertThatThrownBy(() -> NodeConfig.load(file, List.of()))
                 .hasMessageContaining("node.conf: line 2 is not valid UTF-8; save the file as UTF-8");
         Files.writeString(file, "\uFEFF" + text, StandardCharsets.UTF_16LE);
-        assertSays(() -> NodeConfig.load(file, List.of()), file + ": is encoded in UTF-16LE; save it as UTF-8");
+        assertThat(NodeConfig.load(file, List.of()).config().getString("banyan.bulk.receive-directory"))
+                .isEqualTo("/tmp/Übungen");
     }
 
     @ParameterizedTest

@@ -1,18 +1,15 @@
 package dev.banyan.server.cli.client;
 
+import dev.banyan.overlay.net.security.PemFile;
 import dev.banyan.server.access.AccessToken;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Json;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.HttpURLConnection;
 import java.net.MalformedURLException;
 import java.net.URL;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -87,11 +84,9 @@ final class RemoteTransport {
         if (file.isEmpty() || !token.pin().node().isEmpty()) {
             return List.of();
         }
-        try (InputStream in = Files.newInputStream(Path.of(file))) {
-            return CertificateFactory.getInstance("X.509").generateCertificates(in).stream()
-                    .map(X509Certificate.class::cast)
-                    .toList();
-        } catch (IOException | CertificateException e) {
+        try {
+            return PemFile.read(Path.of(file)).usableCertificates();
+        } catch (IOException e) {
             notes.accept("ignoring SSL_CERT_FILE, because " + file + " is not a readable file of certificates");
             return List.of();
         }

@@ -2,12 +2,13 @@ package dev.banyan.server.cli.download;
 
 import com.typesafe.config.ConfigException;
 import dev.banyan.overlay.FetchOptions;
+import dev.banyan.overlay.net.security.SecretFiles;
 import dev.banyan.overlay.net.url.HttpUrl;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.options.NodeOptions;
 import dev.banyan.server.mirror.config.MirroredOrigin;
+import dev.banyan.tree.config.TextFile;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
@@ -17,6 +18,7 @@ import java.util.TreeMap;
 
 /** Reads the hub's address and token from where the hub's own client finds them. */
 record HubEnvironment(Map<String, String> variables) {
+    private static final int TOKEN_BYTES_MAX = 16_384;
 
     /** Returns the hub's URL. If {@code HF_ENDPOINT} is the node's own mirror, that is the mirror's origin. */
     String endpoint(NodeOptions node) {
@@ -58,11 +60,13 @@ record HubEnvironment(Map<String, String> variables) {
                         + "/token");
         try {
             Path path = Path.of(file.startsWith("~/") ? home + file.substring(1) : file);
-            return Optional.of(Files.readString(path).strip()).filter(token -> !token.isEmpty());
+            return Optional.of(TextFile.read(path, TOKEN_BYTES_MAX).strip()).filter(token -> !token.isEmpty());
         } catch (NoSuchFileException e) {
             return Optional.empty();
         } catch (IOException e) {
-            throw new CommandFailedException("cannot read the hub's token in " + file + "; set HF_TOKEN instead", e);
+            throw new CommandFailedException(
+                    "cannot read the hub's token in " + file + " (" + SecretFiles.reason(e) + "); set HF_TOKEN instead",
+                    e);
         }
     }
 

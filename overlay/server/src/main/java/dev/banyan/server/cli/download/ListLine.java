@@ -28,7 +28,7 @@ record ListLine(HttpUrl url, Optional<String> digest, String name) {
     private static final Pattern OPTION = Pattern.compile(
             "(?i)\\h(?:out|dir|header|referer|split|continue|pause|timeout|gid|[a-z]*+-[a-z-]++)=|\\hhttps?://");
 
-    /** Removes surrounding spaces, and the byte order marks that concatenated files have between their lines. */
+    /** Removes surrounding tabs and spaces, including non-breaking ones. */
     private static String trim(String text) {
         int start = 0;
         int end = text.length();
@@ -42,7 +42,7 @@ record ListLine(HttpUrl url, Optional<String> digest, String name) {
     }
 
     static boolean isMargin(char c) {
-        return c == '\t' || c == '\uFEFF' || Character.isSpaceChar(c);
+        return c == '\t' || Character.isSpaceChar(c);
     }
 
     /** @throws IllegalArgumentException without the line's text, which may contain secrets */
@@ -74,7 +74,7 @@ record ListLine(HttpUrl url, Optional<String> digest, String name) {
                 writesFile ? name(url, fields) : "");
     }
 
-    /** What follows the URL. */
+    /** The fields after the URL. */
     private record Fields(String digest, Optional<String> name, boolean quoted, String comment) {
         static final Fields NONE = new Fields("", Optional.empty(), false, "");
 

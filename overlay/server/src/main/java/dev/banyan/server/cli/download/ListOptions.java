@@ -123,10 +123,10 @@ final class ListOptions {
         }
         boolean piped = name.equals("-");
         try {
-            TextFile text = piped
+            String text = piped
                     ? TextFile.read(new Stdin(stdin), LIST_BYTES_MAX)
                     : TextFile.read(Path.of(name), LIST_BYTES_MAX);
-            return DownloadList.parse(text.text(), options, writesFiles);
+            return DownloadList.parse(text, options, writesFiles);
         } catch (NoSuchFileException | AccessDeniedException e) {
             throw new CommandFailedException(name + " (-i) does not exist or is not readable", ExitCode.USAGE);
         } catch (IOException | IllegalArgumentException e) {

@@ -3,11 +3,12 @@ package dev.banyan.server.cli.download;
 import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.files.fetch.origin.Origin;
 import dev.banyan.overlay.files.fetch.origin.OriginSettings;
+import dev.banyan.overlay.net.security.SecretFiles;
 import dev.banyan.overlay.net.url.HttpUrl;
 import dev.banyan.server.cli.Console;
+import dev.banyan.tree.config.TextFile;
 import java.io.IOException;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -25,6 +26,7 @@ import java.util.regex.Pattern;
  * send a password to every server.
  */
 final class Netrc {
+    private static final int BYTES_MAX = 1 << 20;
     private static final Pattern TOKEN = Pattern.compile("\"(?<quoted>(?:[^\"\\\\]|\\\\.)*+)\"|(?<bare>\\S+)");
     private static final Pattern MACRO = Pattern.compile("(?ms)^[ \\t]*macdef\\s.*?(^[ \\t]*$|\\z)");
 
@@ -43,9 +45,9 @@ final class Netrc {
                 : Path.of(named);
         try {
             boolean isAbsent = named.isEmpty() && !Files.exists(file);
-            return parse(isAbsent ? "" : new String(Files.readAllBytes(file), StandardCharsets.UTF_8));
+            return parse(isAbsent ? "" : TextFile.read(file, BYTES_MAX));
         } catch (IOException e) {
-            console.note("banyan: ignoring " + file + ", which cannot be read: " + e);
+            console.note("banyan: ignoring " + file + ", which cannot be read: " + SecretFiles.reason(e));
             return parse("");
         }
     }
@@ -69,9 +71,8 @@ final class Netrc {
     }
 
     private static List<String> tokens(String text) {
-        String lines = text.replace("\uFEFF", "").replaceAll("\r\n?", "\n");
         List<String> tokens = new ArrayList<>();
-        for (String line : MACRO.matcher(lines).replaceAll("").lines().toList()) {
+        for (String line : MACRO.matcher(text).replaceAll("").lines().toList()) {
             Matcher token = TOKEN.matcher(line);
             String previous = "";
             // A password can start with '#'.

@@ -2,6 +2,7 @@ package dev.banyan.server.cli.inspect;
 
 import dev.banyan.overlay.NodeRole;
 import dev.banyan.overlay.Selector;
+import dev.banyan.overlay.base.text.Wildcards;
 import dev.banyan.server.admin.json.MemberLine;
 import dev.banyan.server.admin.json.Reachability;
 import dev.banyan.server.cli.CommandFailedException;
@@ -104,7 +105,8 @@ public final class MembersCommand implements Runnable {
         List<MemberLine> members = client.withRelays(client.members());
         selector.ifPresent(conditions -> LabelCheck.refuseInferredSites(conditions, members));
         List<MemberLine> selected = members.stream()
-                .filter(member -> names.isEmpty() || names.stream().anyMatch(name -> matches(name, member.name())))
+                .filter(member ->
+                        names.isEmpty() || names.stream().anyMatch(name -> Wildcards.matches(name, member.name())))
                 .filter(member -> role == null || role.text().equals(roleOf(member)))
                 .filter(member -> selector.map(it -> member.labelsKnown() && it.matches(member.labels()))
                         .orElse(true))
@@ -123,23 +125,6 @@ public final class MembersCommand implements Runnable {
             throw new CommandFailedException("no member matches; 'banyan member list' without filters lists "
                     + Format.count(members.size(), "member", "members"));
         }
-    }
-
-    /** Matches the text between the wildcards from left to right, which needs no backtracking. */
-    private static boolean matches(String pattern, String name) {
-        String[] parts = pattern.split("\\*", -1);
-        if (parts.length == 1 || !name.startsWith(parts[0])) {
-            return name.equals(pattern);
-        }
-        int end = parts[0].length();
-        for (int i = 1; i < parts.length - 1; i++) {
-            int start = name.indexOf(parts[i], end);
-            if (start < 0) {
-                return false;
-            }
-            end = start + parts[i].length();
-        }
-        return name.substring(end).endsWith(parts[parts.length - 1]);
     }
 
     private void print(List<MemberLine> members, List<MemberLine> matching) {

@@ -1,7 +1,7 @@
 package dev.banyan.server.cli.kubernetes;
 
-import com.typesafe.config.ConfigFactory;
 import dev.banyan.overlay.group.enrol.IdentityDirectory;
+import dev.banyan.overlay.node.config.ConfigFile;
 import dev.banyan.overlay.node.config.NodeConfig;
 import dev.banyan.tree.config.Section;
 import java.nio.file.Path;
@@ -49,7 +49,7 @@ record Pod(
     /** @param chart the file of the chart's settings */
     static Pod read(Path config, Path chart) {
         Section banyan = Section.at(NodeConfig.raw(config), "banyan");
-        Section pod = Section.at(ConfigFactory.parseFile(chart.toFile()).resolve(), "");
+        Section pod = Section.at(ConfigFile.parse(chart).resolve(), "");
         return new Pod(
                 config,
                 Path.of(banyan.text("state-directory")),

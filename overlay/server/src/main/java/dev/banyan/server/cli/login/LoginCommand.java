@@ -89,7 +89,7 @@ public final class LoginCommand implements Runnable {
             return typed == null ? "" : new String(typed);
         }
         try {
-            return TextFile.read(stdin, TOKEN_BYTES_MAX).text();
+            return TextFile.read(stdin, TOKEN_BYTES_MAX);
         } catch (IOException e) {
             throw new CommandFailedException("cannot read the token from stdin: " + e.getMessage(), e);
         }

@@ -1,6 +1,7 @@
 package dev.banyan.server.identity.issuer;
 
 import dev.banyan.overlay.base.digest.Sha256;
+import dev.banyan.overlay.base.text.Wildcards;
 import dev.banyan.overlay.net.security.CertificateNames;
 import dev.banyan.overlay.net.security.NodeNames;
 import java.nio.charset.StandardCharsets;
@@ -8,7 +9,6 @@ import java.security.MessageDigest;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
-import java.util.regex.Pattern;
 
 /**
  * What the issuer stores of a join token.
@@ -76,7 +76,7 @@ public record TokenEntry(String id, String secretHash, long createdMillis, long 
     }
 
     private static boolean matches(String entry, String name) {
-        return CertificateNames.normalized(name).matches(Pattern.quote(entry).replace("*", "\\E.*\\Q"));
+        return Wildcards.matches(entry, CertificateNames.normalized(name));
     }
 
     /** Whether it was made for exactly this name. */

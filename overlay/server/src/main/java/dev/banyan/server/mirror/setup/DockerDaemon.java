@@ -20,7 +20,7 @@ public record DockerDaemon(Path file, ObjectNode settings) {
     /** Reads the file below a machine's {@code /etc}. It need not exist. */
     public static DockerDaemon read(Path etc) throws IOException {
         Path file = etc.resolve("docker/daemon.json");
-        String text = Toml.text(file).orElse("").replace("\uFEFF", "");
+        String text = Toml.text(file).orElse("");
         try {
             if (JSON.readTree(text.isBlank() ? "{}" : text) instanceof ObjectNode settings) {
                 return new DockerDaemon(file, settings);

@@ -5,13 +5,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import com.fasterxml.jackson.dataformat.toml.TomlMapper;
+import dev.banyan.tree.config.TextFile;
+import java.io.CharConversionException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,12 +33,9 @@ final class Toml {
             throw new IOException(file + " is not a regular file");
         }
         try (InputStream in = Files.newInputStream(file)) {
-            byte[] bytes = in.readNBytes(FILE_BYTES_MAX);
-            String text = new String(bytes, StandardCharsets.UTF_8);
-            if (in.read() >= 0 || !Arrays.equals(bytes, text.getBytes(StandardCharsets.UTF_8))) {
-                throw new IOException(file + " is not UTF-8 text of at most " + FILE_BYTES_MAX + " bytes");
-            }
-            return Optional.of(text);
+            return Optional.of(TextFile.readVerbatim(in, FILE_BYTES_MAX));
+        } catch (CharConversionException e) {
+            throw new IOException(file + ": " + e.getMessage(), e);
         }
     }
 

@@ -35,9 +35,17 @@ class ProjectFileTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"UTF-16LE", "windows-1252"})
-    void anotherEncodingIsRefused(String charset) throws IOException {
-        Path file = Files.write(root.resolve(ProjectFile.NAME), "name = shop\r\npath = Bäume\r\n".getBytes(charset));
+    @CsvSource({"UTF-8", "UTF-16LE"})
+    void aBareCarriageReturnEndsAComment(String charset) throws IOException {
+        Path file = Files.write(root.resolve(ProjectFile.NAME), "name = shop\r# a\rpath = dist\r".getBytes(charset));
+
+        assertThat(ProjectFile.read(file).path()).contains(root.resolve("dist"));
+    }
+
+    @Test
+    void anEightBitEncodingIsRefused() throws IOException {
+        Path file =
+                Files.write(root.resolve(ProjectFile.NAME), "name = shop\r\npath = Bäume\r\n".getBytes("windows-1252"));
 
         assertThatThrownBy(() -> ProjectFile.read(file)).hasMessageContainingAll(ProjectFile.NAME, "as UTF-8");
     }

@@ -3,13 +3,18 @@ package dev.banyan.server.cli.download;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.banyan.overlay.FetchOptions;
+import dev.banyan.server.cli.TestConsole;
+import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class NetrcTest {
     private final Netrc netrc = Netrc.parse("""
-            \uFEFF# machine commented.test login no password no
+            # machine commented.test login no password no
             machine One.test login me password #1 # a comment\r
             macdef init
             machine macro.test login no password no
@@ -31,8 +36,10 @@ class NetrcTest {
     }
 
     @Test
-    void skipsAByteOrderMark() {
-        assertThat(Netrc.parse("\uFEFFmachine a.test login me password p\r\n").login("a.test"))
+    void skipsAByteOrderMark(@TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("netrc"), "\uFEFFmachine a.test login me password p\r\n");
+        assertThat(Netrc.read(new TestConsole().console(), Map.of("NETRC", file.toString()))
+                        .login("a.test"))
                 .contains("me:p");
     }
 

@@ -1,26 +1,22 @@
 package dev.banyan.overlay.files.fetch.origin;
 
 import dev.banyan.overlay.net.security.PemFile;
+import dev.banyan.overlay.net.security.SecretFiles;
 import dev.banyan.overlay.net.url.HttpUrl;
-import java.io.ByteArrayInputStream;
 import java.io.File;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
-import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSession;
@@ -45,8 +41,6 @@ final class OriginTrust {
             Path.of("/etc/pki/tls/certs/ca-bundle.crt"),
             Path.of("/etc/ssl/ca-bundle.pem"));
 
-    private static final Pattern PEM = Pattern.compile("-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----");
-    private static final int FILE_BYTES_MAX = 8 << 20;
     private static final char[] NO_PASSWORD = {};
 
     /** Servers without files of their own share one context. */
@@ -100,7 +94,7 @@ final class OriginTrust {
         for (Path file : own.authorities()) {
             try {
                 trusted.addAll(read(file));
-            } catch (IOException | CertificateException e) {
+            } catch (IOException e) {
                 LOG.warn("connecting to {} without the CA file {}: {}", server.authority(), file, e.toString());
             }
         }
@@ -166,47 +160,28 @@ final class OriginTrust {
         return store;
     }
 
-    private static List<Certificate> readRequired(Path file) throws OriginException {
+    private static List<X509Certificate> readRequired(Path file) throws OriginException {
         try {
             return read(file);
-        } catch (IOException | CertificateException e) {
+        } catch (IOException e) {
             throw new OriginException(
                     OriginException.Kind.PERMANENT,
                     "cannot read CA certificates from " + file + " (banyan.origin.ca-file or SSL_CERT_FILE): "
-                            + (e instanceof IOException ? e : "it contains no valid PEM or DER certificate"),
+                            + SecretFiles.reason(e),
                     e);
         }
     }
 
-    private static List<Certificate> readOptional(Path file) {
+    private static List<X509Certificate> readOptional(Path file) {
         try {
             return Files.isRegularFile(file) ? read(file) : List.of();
-        } catch (IOException | CertificateException e) {
+        } catch (IOException e) {
             LOG.debug("skipping CA certificates in {}", file, e);
             return List.of();
         }
     }
 
-    /** Bundles contain comments, keys and certificates that Java rejects; these are skipped if another certificate is usable. */
-    private static List<Certificate> read(Path file) throws IOException, CertificateException {
-        if (Files.size(file) > FILE_BYTES_MAX) {
-            throw new IOException("the file is larger than " + FILE_BYTES_MAX + " bytes");
-        }
-        byte[] bytes = Files.readAllBytes(file);
-        CertificateFactory factory = CertificateFactory.getInstance("X.509");
-        List<Certificate> certificates = new ArrayList<>();
-        // Without its zero bytes, UTF-16 as Windows saves it reads as ASCII.
-        Matcher block = PEM.matcher(new String(bytes, StandardCharsets.ISO_8859_1).replace("\0", ""));
-        while (block.find()) {
-            try {
-                certificates.add(factory.generateCertificate(
-                        new ByteArrayInputStream(block.group().getBytes(StandardCharsets.ISO_8859_1))));
-            } catch (CertificateException e) {
-                LOG.debug("skipping a certificate in {}", file, e);
-            }
-        }
-        return certificates.isEmpty()
-                ? List.of(factory.generateCertificate(new ByteArrayInputStream(bytes)))
-                : certificates;
+    private static List<X509Certificate> read(Path file) throws IOException {
+        return PemFile.read(file).usableCertificates();
     }
 }

@@ -3,8 +3,6 @@ package dev.banyan.overlay.files.release.scan;
 import dev.banyan.overlay.base.platform.RawNames;
 import dev.banyan.overlay.engine.bulk.disk.StoreException;
 import java.io.IOException;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -17,13 +15,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a person leaves out of a directory: with options, and with files named {@value #FILE}, which are to this what {@code .gitignore} is to git. Options count most,
- * then the file that is nearest. Of one place the last line that matches counts. Without a matching line, version control metadata is left out, and
+ * The rules that exclude files from a directory: options, and files named {@value #FILE}, which work like {@code .gitignore}. Options take precedence,
+ * then the nearest file, and within each the last matching line. Without a matching line, version control metadata is left out, and
  * {@linkplain SecretCheck secrets} fail the scan.
  */
 final class IgnoreRules implements DirectoryScan.Selection {
     static final String FILE = ".banyanignore";
-    private static final Charset WINDOWS = Charset.forName("windows-1252");
 
     private static final Set<String> VERSION_CONTROL = Set.of(".git", ".hg", ".svn");
 
@@ -111,10 +108,6 @@ final class IgnoreRules implements DirectoryScan.Selection {
             String place = RawNames.text(path.isEmpty() ? FILE : path + "/" + FILE) + ":" + number;
             checks.patterns().line(place, path, line);
             IgnorePattern.of(line).ifPresent(found::add);
-            if (!IgnoreFile.isUtf8(line)) {
-                String text = new String(line.getBytes(StandardCharsets.ISO_8859_1), WINDOWS);
-                IgnorePattern.of(RawNames.ofText(text)).ifPresent(found::add);
-            }
         }
         return new IgnoreRules(found, path, this, options, checks);
     }

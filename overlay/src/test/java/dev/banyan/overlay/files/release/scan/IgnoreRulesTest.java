@@ -155,8 +155,16 @@ class IgnoreRulesTest {
     }
 
     @Test
-    void aLegacyEncodingAndThePatternForFolderIconsMatchWhatTheyMean() throws IOException {
-        Files.write(temp.resolve(".banyanignore"), "größe\nIcon\r\r\n".getBytes(StandardCharsets.ISO_8859_1));
+    void anIgnoreFileInAnEightBitEncodingIsRefused() throws IOException {
+        Path root = withSecret();
+        Files.writeString(root.resolve(".banyanignore"), ".env\ngröße\n", StandardCharsets.ISO_8859_1);
+        assertThatThrownBy(() -> names(root, List.of(), List.of()))
+                .hasMessageContainingAll("nothing was sent", ".banyanignore: line 2 is not valid UTF-8");
+    }
+
+    @Test
+    void anUmlautAndThePatternForFolderIconsMatchWhatTheyMean() throws IOException {
+        Files.write(temp.resolve(".banyanignore"), "größe\nIcon\r\r\n".getBytes(StandardCharsets.UTF_8));
         DirectoryScan.Selection rules =
                 IgnoreRules.of(temp, List.of(), List.of()).in(temp, "");
         assertThat(rules.takes(RawNames.ofText("größe"), false)).isFalse();

@@ -1,16 +1,18 @@
-package dev.banyan.server.access;
+package dev.banyan.overlay.base.text;
 
 import java.util.List;
 
 /** Matches case-sensitive patterns in which {@code *} stands for any text, without backtracking. */
-final class Wildcards {
+public final class Wildcards {
     private Wildcards() {}
 
-    static boolean anyMatches(List<String> patterns, String text) {
+    /** Whether one of the patterns matches the whole text. */
+    public static boolean anyMatches(List<String> patterns, String text) {
         return patterns.stream().anyMatch(pattern -> matches(pattern, text));
     }
 
-    static boolean matches(String pattern, String text) {
+    /** Whether the pattern matches the whole text. */
+    public static boolean matches(String pattern, String text) {
         String[] parts = pattern.split("\\*", -1);
         if (parts.length == 1) {
             return pattern.equals(text);
