@@ -30,7 +30,6 @@ final class Applications {
         return subscriptions.remove(number);
     }
 
-    /** Calls {@code then} with the publisher, unless it has been removed. */
     void withPublisher(StreamId stream, Consumer<LocalPublisher> then) {
         LocalPublisher publisher = publishers.get(stream);
         if (publisher != null) {
@@ -38,7 +37,6 @@ final class Applications {
         }
     }
 
-    /** Calls {@code then} with the subscription's listener, unless the subscription has been removed. */
     void withSubscriber(long subscription, Consumer<SubscriberListener> then) {
         LocalSubscription subscribed = subscriptions.get(subscription);
         if (subscribed != null) {
@@ -52,11 +50,11 @@ final class Applications {
 
     /** Fails all publishers, closes all subscriptions, and removes them. */
     void end(String reason, boolean failure) {
-        List<LocalPublisher> speaking = publishers();
-        List<LocalSubscription> listening = List.copyOf(subscriptions.values());
+        List<LocalPublisher> failing = publishers();
+        List<LocalSubscription> closing = List.copyOf(subscriptions.values());
         publishers.clear();
         subscriptions.clear();
-        speaking.forEach(publisher -> publisher.fail(reason));
-        listening.forEach(subscription -> subscription.listener().closed(reason, failure));
+        failing.forEach(publisher -> publisher.fail(reason));
+        closing.forEach(subscription -> subscription.listener().closed(reason, failure));
     }
 }

@@ -8,10 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 
-/**
- * Executes the {@link LiveEffect}s, the actions that the state machine of a group's publish/subscribe streams requests.
- * Use it only on the group's event loop.
- */
+/** Executes the effects of a group's core. Use it only on the group's event loop. */
 final class EffectRunner implements StreamHost {
     private final LiveShell shell;
     private final LinkPorts ports;

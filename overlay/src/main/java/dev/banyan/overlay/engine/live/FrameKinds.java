@@ -5,12 +5,9 @@ import dev.banyan.overlay.engine.live.core.EndCause;
 import dev.banyan.overlay.engine.live.core.LiveFrame;
 import java.util.List;
 
-/**
- * The wire codes of the kinds, causes and flags in the control frames of publish/subscribe streams. An assigned code
- * never changes its meaning.
- */
+/** The wire codes of the kinds, causes and flags in control frames. An assigned code never changes its meaning. */
 final class FrameKinds {
-    static final int STREAM_TOLD = 1;
+    static final int STREAM_ANNOUNCED = 1;
     static final int POSITIONS = 2;
     static final int GRANT = 3;
     static final int REVOKE = 4;
@@ -18,7 +15,7 @@ final class FrameKinds {
     static final int TOPIC_SYNCED = 6;
     static final int REPORT = 7;
     static final int FLOORS = 8;
-    static final int STRUCK = 9;
+    static final int EVICTED = 9;
     static final int ENDED = 10;
     static final int FORGET = 11;
     static final int IGNORED = 12;
@@ -42,10 +39,7 @@ final class FrameKinds {
     static final int LOST = 30;
     static final int REFUSED = 31;
 
-    /**
-     * A flag in a subscriber count, which states how many members of a subtree subscribe to a topic. The flag means
-     * that publishers must wait for at least one of these subscribers when that subscriber is slow.
-     */
+    /** A flag in a subscriber count: at least one subscription has the policy {@code BLOCK}. */
     static final int BLOCKING = 1;
 
     /** A flag in a subscriber count: the topic name is a wildcard pattern. */
@@ -57,17 +51,11 @@ final class FrameKinds {
 
     /** The causes of a stream's end, indexed by wire code. */
     static final List<EndCause> END_CAUSES = List.of(EndCause.CLOSED, EndCause.LOST);
-    /**
-     * The reasons why a publisher's messages are acknowledged without waiting for a certain member to receive them,
-     * indexed by wire code.
-     */
+    /** The causes of a departure, indexed by wire code. */
     static final List<Departed.Cause> DEPARTED_CAUSES =
             List.of(Departed.Cause.STRUCK, Departed.Cause.GONE, Departed.Cause.DEMOTED);
 
-    /**
-     * A state in a membership record, which describes one member's link to its parent in the tree. In this state, the
-     * member is attached to its parent.
-     */
+    /** A state in a membership record: the member is attached to its parent. */
     static final int ATTACHED = 0;
     /** A state in a membership record: the member's link to its parent has closed. */
     static final int DETACHED = 1;
@@ -76,10 +64,7 @@ final class FrameKinds {
 
     private FrameKinds() {}
 
-    /**
-     * Whether this version of the software knows the frame kind. Also true for the unassigned code 0, which the decoder
-     * rejects as malformed.
-     */
+    /** Whether this version knows the kind. Also true for the unassigned code 0, which the decoder rejects. */
     static boolean isKnown(int kind) {
         return kind <= REFUSED;
     }

@@ -23,15 +23,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * Decodes the control frames of publish/subscribe streams ({@link LiveFrame}). It reads the fields in the order in
- * which {@link FrameWriter} writes them. Not thread-safe.
- */
+/** Decodes control frames, in the order in which {@link FrameWriter} writes their fields. Not thread-safe. */
 final class FrameReader {
     /** The minimum encoded sizes of list entries, used to validate a list's length before allocating it. */
     private static final int HELD_BYTES_MIN = 4;
 
-    private static final int WISH_BYTES_MIN = 3;
+    private static final int INTEREST_BYTES_MIN = 3;
     private static final int NODE_BYTES_MIN = 11;
     private static final int MEMBER_RECORD_BYTES_MIN = NODE_BYTES_MIN + 2;
     private static final int AUDIENCE_BYTES_MIN = 4;
@@ -41,14 +38,10 @@ final class FrameReader {
 
     private final FrameIn in = new FrameIn();
 
-    /**
-     * A decoded frame, or one part of a {@link LiveFrame.Report} that was split because of its size.
-     *
-     * @param more whether further parts of the report follow
-     */
+    /** A decoded frame, or one part of a split {@link LiveFrame.Report}; {@code more} if further parts follow. */
     record Part(LiveFrame frame, boolean more) {}
 
-    /** Decodes the payload of one frame, and fails if any bytes are left over. */
+    /** Decodes the payload of one frame, skipping any trailing bytes. */
     Part read(ByteBuf payload) throws LiveFormatException {
         in.begin(payload);
         int kind = in.u8("kind");
@@ -59,14 +52,14 @@ final class FrameReader {
 
     private LiveFrame frame(int kind) throws LiveFormatException {
         return switch (kind) {
-            case FrameKinds.STREAM_TOLD -> streamAnnounced();
+            case FrameKinds.STREAM_ANNOUNCED -> streamAnnounced();
             case FrameKinds.POSITIONS ->
                 new LiveFrame.Positions(list("number of positions", HELD_BYTES_MIN, this::held));
             case FrameKinds.GRANT -> grant();
             case FrameKinds.GRANT_AHEAD -> grantAhead();
             case FrameKinds.REVOKE -> new LiveFrame.Revoke(alias());
             case FrameKinds.INTEREST ->
-                new LiveFrame.Interest(list("number of topic interests", WISH_BYTES_MIN, this::wish));
+                new LiveFrame.Interest(list("number of topic interests", INTEREST_BYTES_MIN, this::topicInterest));
             case FrameKinds.TOPIC_SYNCED -> new LiveFrame.TopicSynced(topic());
             case FrameKinds.PATTERN_SYNCED -> new LiveFrame.PatternSynced(pattern(topic()));
             case FrameKinds.PATTERN_REFUSED ->
@@ -75,7 +68,7 @@ final class FrameReader {
             case FrameKinds.FLOORS ->
                 new LiveFrame.Floors(term(), list("number of low watermarks", FLOOR_BYTES_MIN, this::floor));
             case FrameKinds.AWAITED -> new LiveFrame.Awaited(alias(), offset("awaited offset"));
-            case FrameKinds.STRUCK -> new LiveFrame.Evicted(departedMembers());
+            case FrameKinds.EVICTED -> new LiveFrame.Evicted(departedMembers());
             case FrameKinds.ENDED -> new LiveFrame.Ended(stream(), position("end offset of a stream"), endCause());
             case FrameKinds.FORGET -> new LiveFrame.Forget(stream(), endCause());
             case FrameKinds.IGNORED -> new LiveFrame.Ignored(alias());
@@ -186,7 +179,7 @@ final class FrameReader {
         return new HeldRange(alias(), position("first position"), offsetOrNone("end of the log"));
     }
 
-    private TopicInterest wish() throws LiveFormatException {
+    private TopicInterest topicInterest() throws LiveFormatException {
         return new TopicInterest(topic(), in.flag("wish"));
     }
 

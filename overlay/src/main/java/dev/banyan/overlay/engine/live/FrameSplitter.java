@@ -11,10 +11,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/**
- * Splits an oversized frame of the publish/subscribe protocol into several frames of the same kind, by distributing the
- * entries of its lists among them.
- */
+/** Splits an oversized frame into several of the same kind, by distributing the entries of its lists among them. */
 final class FrameSplitter {
     private final int limitBytes;
 
@@ -23,18 +20,17 @@ final class FrameSplitter {
     }
 
     /**
-     * Returns the resulting frames (the parts) in order. A frame of a kind that this method does not name is returned
-     * unchanged, even if it is too long.
+     * Returns the parts in order. A frame of a kind without such lists is returned unchanged, even if it is too long.
      */
     List<LiveFrame> split(LiveFrame frame) {
         if (frame instanceof LiveFrame.Positions positions) {
             return split(positions.held(), FrameWriter::held, LiveFrame.Positions::new);
         }
         if (frame instanceof LiveFrame.Interest interest) {
-            return split(interest.wishes(), FrameWriter::wish, LiveFrame.Interest::new);
+            return split(interest.wishes(), FrameWriter::topicInterest, LiveFrame.Interest::new);
         }
-        if (frame instanceof LiveFrame.Evicted struck) {
-            return split(struck.departed(), FrameWriter::departed, LiveFrame.Evicted::new);
+        if (frame instanceof LiveFrame.Evicted evicted) {
+            return split(evicted.departed(), FrameWriter::departed, LiveFrame.Evicted::new);
         }
         if (frame instanceof LiveFrame.Floors floors) {
             return split(floors.floors(), FrameWriter::floor, some -> new LiveFrame.Floors(floors.term(), some));
@@ -63,10 +59,10 @@ final class FrameSplitter {
 
     private List<LiveFrame> split(LiveFrame.Report report) {
         ReportParts parts = new ReportParts(report.height());
-        report.memberRecords().forEach(parts::memberRecord);
-        report.topics().forEach(parts::audience);
-        report.extents().forEach(parts::extent);
-        report.departed().forEach(parts::departed);
+        report.memberRecords().forEach(entry -> parts.add(entry, FrameWriter::memberRecord, parts.memberRecords));
+        report.topics().forEach(entry -> parts.add(entry, FrameWriter::audience, parts.topics));
+        report.extents().forEach(entry -> parts.add(entry, FrameWriter::extent, parts.extents));
+        report.departed().forEach(entry -> parts.add(entry, FrameWriter::departed, parts.departed));
         parts.next();
         return parts.done;
     }
@@ -107,22 +103,6 @@ final class FrameSplitter {
         ReportParts(int height) {
             this.height = height;
             this.filling = new Filling(new LiveFrame.Report(height, List.of(), List.of(), List.of(), List.of()));
-        }
-
-        void memberRecord(LiveMembershipRecord entry) {
-            add(entry, FrameWriter::memberRecord, memberRecords);
-        }
-
-        void audience(SubscriberCount entry) {
-            add(entry, FrameWriter::audience, topics);
-        }
-
-        void extent(Extent entry) {
-            add(entry, FrameWriter::extent, extents);
-        }
-
-        void departed(Departed entry) {
-            add(entry, FrameWriter::departed, departed);
         }
 
         private <T> void add(T entry, BiConsumer<FrameWriter, T> writer, List<T> list) {

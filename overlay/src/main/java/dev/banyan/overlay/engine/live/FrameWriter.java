@@ -19,11 +19,9 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Serializes the frames of the publish/subscribe protocol, field by field. {@link FrameReader} reads the fields in the
- * same order.
+ * Encodes control frames, field by field.
  *
- * @param more whether the frame is one part of a {@link LiveFrame.Report} that was split into several frames, and
- *     further parts follow
+ * @param more whether the frame is a part of a split {@link LiveFrame.Report}, and further parts follow
  */
 record FrameWriter(FrameOut out, boolean more) implements LiveFrame.Visitor, RecoveryMessage.Visitor {
     private void flag(boolean on) {
@@ -31,7 +29,7 @@ record FrameWriter(FrameOut out, boolean more) implements LiveFrame.Visitor, Rec
     }
 
     /** Writes {@code value + 1}, so that an absent offset (-1) is encoded as 0. */
-    private void oneMore(long value) {
+    private void offsetOrNone(long value) {
         out.number(value + 1);
     }
 
@@ -64,10 +62,10 @@ record FrameWriter(FrameOut out, boolean more) implements LiveFrame.Visitor, Rec
     void held(HeldRange held) {
         out.number(held.alias());
         position(held.low());
-        oneMore(held.have());
+        offsetOrNone(held.have());
     }
 
-    void wish(TopicInterest wish) {
+    void topicInterest(TopicInterest wish) {
         out.text(wish.topic());
         flag(wish.wanted());
     }
@@ -92,7 +90,7 @@ record FrameWriter(FrameOut out, boolean more) implements LiveFrame.Visitor, Rec
 
     void extent(Extent extent) {
         out.number(extent.stream());
-        oneMore(extent.least() == Extent.NOBODY ? -1 : extent.least());
+        offsetOrNone(extent.least() == Extent.NOBODY ? -1 : extent.least());
         position(extent.most());
         flag(extent.published());
         out.number(extent.demoted());
@@ -119,12 +117,12 @@ record FrameWriter(FrameOut out, boolean more) implements LiveFrame.Visitor, Rec
 
     @Override
     public void streamAnnounced(LiveFrame.StreamAnnounced frame) {
-        out.u8(FrameKinds.STREAM_TOLD);
+        out.u8(FrameKinds.STREAM_ANNOUNCED);
         out.number(frame.alias());
         stream(frame.stream());
         position(frame.low());
         position(frame.last());
-        oneMore(frame.have());
+        offsetOrNone(frame.have());
         out.number(frame.floor());
         flag(frame.publisherBelow());
     }
@@ -161,7 +159,7 @@ record FrameWriter(FrameOut out, boolean more) implements LiveFrame.Visitor, Rec
     @Override
     public void interest(LiveFrame.Interest frame) {
         out.u8(FrameKinds.INTEREST);
-        list(frame.wishes(), this::wish);
+        list(frame.wishes(), this::topicInterest);
     }
 
     @Override
@@ -210,8 +208,8 @@ record FrameWriter(FrameOut out, boolean more) implements LiveFrame.Visitor, Rec
     }
 
     @Override
-    public void struck(LiveFrame.Evicted frame) {
-        out.u8(FrameKinds.STRUCK);
+    public void evicted(LiveFrame.Evicted frame) {
+        out.u8(FrameKinds.EVICTED);
         list(frame.departed(), this::departed);
     }
 

@@ -7,12 +7,7 @@ import dev.banyan.overlay.engine.live.core.StreamId;
  * Thread-safe; calls from one thread take effect in order.
  */
 public interface IncomingStreams {
-    /**
-     * Grants flow-control credit, which limits the number of bytes that are delivered to the listener.
-     *
-     * @param bytes the total credit since the start of the subscription; a value lower than an earlier one has no
-     *     effect
-     */
+    /** Grants credit, in bytes since the start of the subscription. A value lower than an earlier one has no effect. */
     void grant(long bytes);
 
     /**

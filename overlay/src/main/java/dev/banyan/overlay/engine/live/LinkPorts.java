@@ -12,11 +12,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The tree links (the connections to the parent and the children) of one group, each wrapped in a {@link Port}. They
- * are indexed by the link numbers that the <em>core</em> uses. The core is the state machine for publish/subscribe
- * streams ({@link dev.banyan.overlay.engine.live.core.LiveCore}). Use this class only on the group's event loop.
- */
+/** The tree links of one group, by the numbers that the core uses. Use it only on the group's event loop. */
 final class LinkPorts {
     /**
      * The maximum size of a port's queue of waiting frames. Above this size, the oldest frames are passed to the link
@@ -32,8 +28,8 @@ final class LinkPorts {
         final Link link;
         final LiveDecoder decoder = new LiveDecoder();
         /**
-         * The core's estimate of the link's unsent bytes: the last result of {@link #unsent}, plus the stream bytes
-         * sent since then.
+         * The core's estimate of the unsent bytes: the last result of {@link #unsent}, plus the stream bytes sent
+         * since.
          */
         private long believedUnsent;
 
@@ -130,12 +126,7 @@ final class LinkPorts {
         }
     }
 
-    /**
-     * Sends bytes of a stream.
-     *
-     * @return whether the link is <em>full</em>, which means that its estimated unsent bytes have reached half of
-     *     {@code unsentLimitBytes}; {@link #flushFull} then checks whether its socket accepts more
-     */
+    /** Sends bytes of a stream. Returns whether the link is estimated to be full, so that {@link #flushFull} is due. */
     boolean sendData(int number, int alias, long from, int bytes, List<ByteBuf> parts) {
         Port port = byNumber.get(number);
         if (port == null) {
@@ -166,8 +157,7 @@ final class LinkPorts {
     }
 
     /**
-     * Flushes the full links to their sockets. Calls {@code then} for each port that now has fewer unsent bytes than
-     * the core assumes.
+     * Flushes the full links, and calls {@code then} for each that now has fewer unsent bytes than the core assumes.
      */
     void flushFull(Consumer<Port> then) {
         for (Port port : List.copyOf(byNumber.values())) {
@@ -184,10 +174,7 @@ final class LinkPorts {
         return port.believedUnsent >= unsentLimitBytes / 2;
     }
 
-    /**
-     * Returns the actual number of unsent bytes, and records it as the core's estimate. The caller must pass it to the
-     * core.
-     */
+    /** Returns the actual number of unsent bytes, which the caller must pass to the core, and updates the estimate. */
     static long unsent(Port port) {
         port.believedUnsent = port.link.unsentBytes() + port.backlogBytes;
         return port.believedUnsent;

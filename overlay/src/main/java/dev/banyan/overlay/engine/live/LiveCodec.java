@@ -10,7 +10,7 @@ import java.util.List;
 
 /**
  * Encodes the control frames and the data of publish/subscribe streams as frame payloads, for the link between a parent
- * and a child in the tree. A <em>stream</em> is the output of one publisher on one topic.
+ * and a child in the tree.
  *
  * <p>A frame of type {@link #LIVE_CONTROL} is {@code u8 kind}, followed by the fields of that {@link LiveFrame}. A
  * numeric field is a QUIC variable-length integer of 1 to 8 bytes (RFC 9000, section 16). A text is its length in
@@ -18,8 +18,7 @@ import java.util.List;
  * that changes with every restart) and its address.
  *
  * <p>A frame of type {@link #LIVE_DATA} is {@code u32 alias, i64 offset}, followed by at least one byte of the stream.
- * The <em>alias</em> is the number under which the sender announced the stream on this link. Integers are big-endian in
- * both types of frame.
+ * The alias is the sender's. Integers are big-endian in both types of frame.
  *
  * <p>A later protocol version may append fields to a control frame and add kinds. Readers skip the fields and kinds
  * that they do not know.
@@ -45,10 +44,7 @@ public final class LiveCodec {
     /** The maximum length of a node's name and of its address, in characters. The link handshake has the same limit. */
     static final int NODE_CHARS_MAX = 200;
 
-    /**
-     * The maximum total size of a control frame that is sent in several parts. It is enough for a {@link
-     * LiveFrame.Report} that lists 100,000 members with long names.
-     */
+    /** The maximum total size of a split frame: enough for a report of 100,000 members with long names. */
     static final int REPORT_BYTES_MAX = 32 << 20;
 
     /** The lowest allowed payload limit, which fits a frame with the longest possible list entry. */

@@ -11,10 +11,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decodes the control frames of publish/subscribe streams ({@link LiveCodec#LIVE_CONTROL}) that arrive on one link, in
- * order of arrival. It reassembles a {@link LiveFrame.Report} (the changes in a child's subtree) that was split because
- * of its size. Every numeric field is validated, and memory use is proportional to the bytes received. Not thread-safe.
- * After an error, the decoder is unusable and the link must be closed.
+ * Decodes the control frames that arrive on one link, in order of arrival. It reassembles a {@link LiveFrame.Report}
+ * that was split because of its size. Every numeric field is validated, and memory use is proportional to the bytes
+ * received. Not thread-safe. After an error, the decoder is unusable and the link must be closed.
  */
 public final class LiveDecoder {
     private final FrameReader reader = new FrameReader();
@@ -47,8 +46,7 @@ public final class LiveDecoder {
     }
 
     /**
-     * Whether this version of the software knows the frame's kind. Also true for an empty payload, so that {@link
-     * #decode} rejects it instead of skipping it.
+     * Whether this version knows the frame's kind. Also true for an empty payload, which {@link #decode} must reject.
      */
     static boolean knows(ByteBuf payload) {
         return !payload.isReadable() || FrameKinds.isKnown(payload.getUnsignedByte(payload.readerIndex()));

@@ -11,17 +11,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Holds this node's <em>logs</em> for the publish/subscribe streams of one group. A log is an in-memory buffer with the
- * bytes of one stream. Use this class only on the group's event loop.
- */
+/** Holds the logs of one group's streams. Use it only on the group's event loop. */
 final class LiveLogs {
     private static final Logger LOG = LoggerFactory.getLogger(LiveShell.class);
 
     private static final class Log {
         final StreamLog bytes;
         final MessageScan scan;
-        boolean complained;
+        boolean corruptionLogged;
 
         Log(StreamLog bytes, StreamPosition at) {
             this.bytes = bytes;
@@ -31,17 +28,11 @@ final class LiveLogs {
 
     private final ByteBufAllocator allocator;
     private final Map<StreamId, Log> logs = new HashMap<>();
-    /**
-     * The received buffers, by handle, for which {@link #appendReceived} or {@link #dropReceived} has not been called
-     * yet.
-     */
+    /** The buffers, by handle, that await {@link #appendReceived} or {@link #dropReceived}. */
     private final Map<Long, ByteBuf> received = new HashMap<>();
 
     private long lastHandle;
-    /**
-     * The stream of the last lookup, whose log is cached in {@link #latest}. Most calls concern the same stream as the
-     * previous call.
-     */
+    /** The stream of the last lookup, whose log is cached in {@link #latest}. Most calls concern the same stream. */
     private @Nullable StreamId latestId;
 
     private @Nullable Log latest;
@@ -61,8 +52,8 @@ final class LiveLogs {
         Log log = log(stream);
         log.bytes.append(bytes);
         log.scan.advance();
-        if (log.scan.isCorrupt() && !log.complained) {
-            log.complained = true;
+        if (log.scan.isCorrupt() && !log.corruptionLogged) {
+            log.corruptionLogged = true;
             LOG.warn(
                     "stream {} is corrupt after {}: the publisher's node is faulty or malicious; no"
                             + " further messages of this stream are delivered",
@@ -71,15 +62,11 @@ final class LiveLogs {
         }
     }
 
-    /** Returns the scanner that tracks the log's message boundaries. */
     MessageScan scan(StreamId stream) {
         return log(stream).scan;
     }
 
-    /**
-     * Takes ownership of a received buffer until {@link #appendReceived} or {@link #dropReceived}, and returns its
-     * handle.
-     */
+    /** Owns a received buffer until {@link #appendReceived} or {@link #dropReceived}, and returns its handle. */
     long received(ByteBuf bytes) {
         received.put(++lastHandle, bytes);
         return lastHandle;

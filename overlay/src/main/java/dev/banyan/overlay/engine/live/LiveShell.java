@@ -40,21 +40,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The I/O shell of one group's live (publish/subscribe) streams at one node. It passes events from links and
- * applications, the <em>inputs</em>, to the group's state machine, the <em>core</em> ({@link LiveCore}), and executes
- * the actions that the core returns, the <em>effects</em>. It also stores the bytes of each stream, in the stream's
- * <em>log</em>. All work runs on the group's event loop; the methods of {@link LiveStreams} may be called from any
- * thread.
- *
- * <p>A <em>link</em>, or tree link, is a connection to this node's parent or to one of its children. A link is
- * <em>full</em> when its unsent bytes have reached {@link LiveSettings#unsentLimitBytes}.
+ * The I/O shell of one group's live streams at one node. It passes events from tree links and applications to the
+ * {@link LiveCore}, executes its effects, and stores the logs. All work runs on the group's event loop; the methods of
+ * {@link LiveStreams} may be called from any thread.
  */
 public final class LiveShell implements LiveStreams {
     /**
      * The dependencies of a shell.
      *
-     * @param self the ID of this node, which changes with every restart
-     * @param loop the group's event loop
      * @param controlFrameLimit the maximum payload of a control frame on a link, in bytes
      * @param publisherNumbers returns a new number for each publisher of this node; called from any thread
      * @param nanoClock monotonic time
@@ -74,11 +67,9 @@ public final class LiveShell implements LiveStreams {
 
     private static final Logger LOG = LoggerFactory.getLogger(LiveShell.class);
     /**
-     * The maximum number of rounds in one call of {@link #run}. In each round, the core processes its inputs and sends
-     * data; between rounds, the full links are flushed. Further rounds wait until the event loop has polled its sockets
-     * again.
+     * The maximum rounds of sending and flushing in one {@link #run}, before the event loop polls its sockets again.
      */
-    private static final int FILLS_IN_A_ROW = 8;
+    private static final int ROUNDS_MAX = 8;
 
     /**
      * The machine is assumed to have been suspended if the wall clock has advanced this much more than the monotonic
@@ -98,7 +89,7 @@ public final class LiveShell implements LiveStreams {
     private final EffectRunner runner;
     private boolean handling;
     private boolean filled;
-    private boolean goOnScheduled;
+    private boolean flushScheduled;
     private boolean runScheduled;
     private boolean leaving;
     private boolean closed;
@@ -170,26 +161,22 @@ public final class LiveShell implements LiveStreams {
 
     @Override
     public CompletionStage<LiveUse> use() {
-        return look(LiveCore::use, LiveUse.none(wiring.settings()));
+        return query(LiveCore::use, LiveUse.none(wiring.settings()));
     }
 
     @Override
     public CompletionStage<List<TopicUse>> topics() {
-        return look(LiveCore::topics, List.of());
+        return query(LiveCore::topics, List.of());
     }
 
-    /**
-     * Queries the core on the event loop.
-     *
-     * @param unused the answer if no topic has been used yet
-     */
-    private <T> CompletionStage<T> look(Function<LiveCore, T> question, T unused) {
+    /** Queries the core on the event loop, or answers {@code unused} if no topic has been used yet. */
+    private <T> CompletionStage<T> query(Function<LiveCore, T> question, T unused) {
         CompletableFuture<T> answer = new CompletableFuture<>();
-        Runnable look = () -> {
+        Runnable query = () -> {
             LiveFeed streams = wiring.owner().streamsIfAny();
             answer.complete(streams == null ? unused : question.apply(streams.core()));
         };
-        if (!later(look)) {
+        if (!later(query)) {
             answer.completeExceptionally(new IllegalStateException("this node has stopped"));
         }
         return answer;
@@ -244,7 +231,7 @@ public final class LiveShell implements LiveStreams {
     public void linkDrained(int number) {
         LinkPorts.Port drained = ports.of(number);
         if (handling && (drained == null || !drained.hasBacklog())) {
-            // This call comes from the flush in goesOn(), which checks the link's unsent bytes itself afterwards.
+            // This call comes from flushFullLinks(), which checks the link's unsent bytes itself afterwards.
             return;
         }
         // Resume in a separate task. Otherwise each flush at the end of an event-loop iteration would trigger the next
@@ -317,10 +304,7 @@ public final class LiveShell implements LiveStreams {
         runSoon();
     }
 
-    /**
-     * Schedules {@link #run} for the end of this event-loop iteration, so that the input from all sockets and
-     * publishers is processed as one batch.
-     */
+    /** Schedules {@link #run} for the end of this event-loop iteration, so that all input is processed as one batch. */
     private void runSoon() {
         if (!runScheduled) {
             runScheduled = true;
@@ -340,18 +324,17 @@ public final class LiveShell implements LiveStreams {
     public void closePublishers() {
         leaving = true;
         applications.publishers().forEach(publisher -> publisher.finish("this node is leaving the group"));
-        later(this::lookAtPublishers);
+        later(this::checkPublishersClosed);
     }
 
-    private void lookAtPublishers() {
+    private void checkPublishersClosed() {
         if (leaving && !closed && applications.publishers().stream().noneMatch(LocalPublisher::isWaiting)) {
             wiring.owner().publishersClosed();
         }
     }
 
     /**
-     * Fails the publishers whose messages are not yet in the logs. Called when {@code banyan.live.leave-timeout} has
-     * expired.
+     * Fails the publishers whose messages are not yet in the logs, once {@code banyan.live.leave-timeout} has expired.
      */
     public void failWaitingPublishers() {
         applications.publishers().stream()
@@ -360,9 +343,7 @@ public final class LiveShell implements LiveStreams {
     }
 
     /**
-     * Closes the shell because the node has left the group or is stopping, and notifies all publishers and subscribers.
-     *
-     * @param failure whether the cause is an internal error
+     * Closes the shell, and notifies all publishers and subscribers; {@code failure} if an internal error is the cause.
      */
     public void close(String reason, boolean failure) {
         if (closed) {
@@ -441,7 +422,7 @@ public final class LiveShell implements LiveStreams {
             int fills = 0;
             do {
                 streams().run(wiring.nanoClock().getAsLong());
-            } while (++fills < FILLS_IN_A_ROW && goesOn());
+            } while (++fills < ROUNDS_MAX && flushFullLinks());
         } catch (RuntimeException e) {
             wiring.owner().failed(e);
         } finally {
@@ -450,28 +431,22 @@ public final class LiveShell implements LiveStreams {
         settled();
     }
 
-    /**
-     * Called when the core has processed all queued inputs, including any that the {@link StreamsOwner} submitted
-     * directly.
-     */
+    /** Called when the core has processed all queued inputs, including those from the {@link StreamsOwner}. */
     void settled() {
         if (handling || closed) {
             return;
         }
         wiring.owner().settled();
         if (leaving) {
-            lookAtPublishers();
+            checkPublishersClosed();
         }
         if (filled) {
-            goOnNextTurn();
+            flushInNextIteration();
         }
     }
 
-    /**
-     * Flushes the full links, and returns whether the core has new input, typically because a link can accept more
-     * data.
-     */
-    private boolean goesOn() {
+    /** Flushes the full links, and returns whether the core has new input, typically because a link has room again. */
+    private boolean flushFullLinks() {
         if (!filled || closed) {
             return false;
         }
@@ -487,21 +462,20 @@ public final class LiveShell implements LiveStreams {
     }
 
     /**
-     * Records that a link is estimated to be full. The core treats the link as full until this shell reports the link's
-     * actual number of unsent bytes.
+     * Records that a link is estimated to be full. The core treats it as full until it learns the actual unsent bytes.
      */
     void linkFilled() {
         filled = true;
     }
 
-    private void goOnNextTurn() {
-        if (!goOnScheduled) {
-            goOnScheduled = true;
+    private void flushInNextIteration() {
+        if (!flushScheduled) {
+            flushScheduled = true;
             LinkLoops.atEndOfTurn(
                     wiring.loop(),
                     () -> later(() -> {
-                        goOnScheduled = false;
-                        if (goesOn()) {
+                        flushScheduled = false;
+                        if (flushFullLinks()) {
                             run();
                         }
                     }));

@@ -8,9 +8,8 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The interface through which higher-level services use one group's live streams at one node. A stream is the sequence
- * of messages of one publisher on one topic. All methods may be called from any thread. Listeners are called
- * sequentially on the group's event loop, and must not block.
+ * One group's live streams at one node. All methods may be called from any thread. Listeners are called sequentially on
+ * the group's event loop, and must not block.
  */
 public interface LiveStreams {
     /**

@@ -10,24 +10,24 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /** A local publisher's stream. It queues commands from any thread, and executes them on the group's event loop. */
 final class LocalPublisher implements OutgoingStream {
-    private sealed interface Order {
-        record Bytes(ByteBuf messages) implements Order {}
+    private sealed interface Command {
+        record Bytes(ByteBuf messages) implements Command {}
 
-        record Receipt(long number, long end) implements Order {}
+        record Receipt(long number, long end) implements Command {}
 
-        record Close() implements Order {}
+        record Close() implements Command {}
     }
 
     private final LiveShell shell;
     private final StreamId stream;
     private final PublisherListener listener;
-    private final Queue<Order> orders = new ConcurrentLinkedQueue<>();
-    private final AtomicBoolean called = new AtomicBoolean();
+    private final Queue<Command> commands = new ConcurrentLinkedQueue<>();
+    private final AtomicBoolean scheduled = new AtomicBoolean();
     private final ArrayDeque<ByteBuf> waiting = new ArrayDeque<>();
-    private long mayUntil;
+    private long limit;
     private long written;
     private boolean closing;
-    private boolean over;
+    private boolean ended;
     private boolean failed;
 
     LocalPublisher(LiveShell shell, StreamId stream, PublisherListener listener) {
@@ -43,12 +43,12 @@ final class LocalPublisher implements OutgoingStream {
 
     @Override
     public void write(ByteBuf messages) {
-        order(new Order.Bytes(messages));
+        submit(new Command.Bytes(messages));
     }
 
     @Override
     public void askReceipt(long number, long end) {
-        order(new Order.Receipt(number, end));
+        submit(new Command.Receipt(number, end));
     }
 
     @Override
@@ -58,58 +58,58 @@ final class LocalPublisher implements OutgoingStream {
 
     @Override
     public void close() {
-        order(new Order.Close());
+        submit(new Command.Close());
     }
 
-    private void order(Order order) {
-        orders.add(order);
-        if (called.compareAndSet(false, true) && !shell.later(this::takeOrders)) {
+    private void submit(Command command) {
+        commands.add(command);
+        if (scheduled.compareAndSet(false, true) && !shell.later(this::runCommands)) {
             // The event loop has stopped, so the queued commands would never be executed.
-            dropOrders();
+            dropCommands();
         }
     }
 
-    private void takeOrders() {
-        called.set(false);
-        for (Order order = orders.poll(); order != null; order = orders.poll()) {
-            if (order instanceof Order.Bytes bytes) {
+    private void runCommands() {
+        scheduled.set(false);
+        for (Command command = commands.poll(); command != null; command = commands.poll()) {
+            if (command instanceof Command.Bytes bytes) {
                 take(bytes.messages());
-            } else if (order instanceof Order.Receipt receipt && !over) {
+            } else if (command instanceof Command.Receipt receipt && !ended) {
                 shell.tell((core, now) -> core.receiptAsked(now, stream, receipt.number(), receipt.end()));
-            } else if (order instanceof Order.Close) {
+            } else if (command instanceof Command.Close) {
                 closing = true;
             }
         }
-        writeOn();
+        writeWaiting();
     }
 
     private void take(ByteBuf messages) {
-        if (over || closing) {
+        if (ended || closing) {
             messages.release();
         } else {
             waiting.add(messages);
         }
     }
 
-    private void dropOrders() {
-        for (Order order = orders.poll(); order != null; order = orders.poll()) {
-            if (order instanceof Order.Bytes bytes) {
+    private void dropCommands() {
+        for (Command command = commands.poll(); command != null; command = commands.poll()) {
+            if (command instanceof Command.Bytes bytes) {
                 bytes.messages().release();
             }
         }
     }
 
-    /** Allows this publisher to append to the stream's log (the node's buffer of the stream) up to the given offset. */
+    /** Allows this publisher to append to the log up to the given offset. */
     void may(long until) {
-        mayUntil = until;
-        writeOn();
+        limit = until;
+        writeWaiting();
     }
 
-    private void writeOn() {
+    private void writeWaiting() {
         long before = written;
-        while (!over && !waiting.isEmpty() && written < mayUntil) {
+        while (!ended && !waiting.isEmpty() && written < limit) {
             ByteBuf next = waiting.element();
-            long room = mayUntil - written;
+            long room = limit - written;
             ByteBuf part;
             if (next.readableBytes() <= room) {
                 part = waiting.remove();
@@ -123,36 +123,30 @@ final class LocalPublisher implements OutgoingStream {
             shell.published(stream, written - before);
             listener.written(written);
         }
-        if (closing && waiting.isEmpty() && !over) {
-            over = true;
+        if (closing && waiting.isEmpty() && !ended) {
+            ended = true;
             shell.tell((core, now) -> core.publisherClosed(now, stream));
         }
     }
 
     /** Whether any submitted bytes or commands are still pending. */
     boolean isWaiting() {
-        return !waiting.isEmpty() || !orders.isEmpty();
+        return !waiting.isEmpty() || !commands.isEmpty();
     }
 
-    /**
-     * Stops accepting messages, after letting the listener submit those that it has buffered. Submitted messages are
-     * still written.
-     */
+    /** Lets the listener submit its buffered messages, and accepts no more. Submitted messages are still written. */
     void finish(String reason) {
         if (!failed) {
             listener.leaving(reason);
         }
-        takeOrders();
+        runCommands();
         closing = true;
-        writeOn();
+        writeWaiting();
     }
 
-    /**
-     * Whether {@code LiveCore}, the state machine that manages this node's streams, has accepted the stream. If so, it
-     * decides when the stream's log is discarded; otherwise the caller must discard the log.
-     */
+    /** Whether the core has accepted the stream. If not, the caller must discard the log. */
     boolean wasAdmitted() {
-        return mayUntil > 0;
+        return limit > 0;
     }
 
     PublisherListener listener() {
@@ -160,10 +154,10 @@ final class LocalPublisher implements OutgoingStream {
     }
 
     void fail(String reason) {
-        over = true;
+        ended = true;
         waiting.forEach(ByteBuf::release);
         waiting.clear();
-        dropOrders();
+        dropCommands();
         if (!failed) {
             failed = true;
             listener.failed(reason);

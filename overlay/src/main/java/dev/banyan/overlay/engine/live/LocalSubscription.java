@@ -4,16 +4,13 @@ import dev.banyan.overlay.engine.live.core.StreamId;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
-/**
- * A subscription to a topic by a subscriber on this node. It accepts calls from any thread, and executes them on the
- * event loop of the topic's group.
- */
+/** A local subscription. It accepts calls from any thread, and executes them on the group's event loop. */
 final class LocalSubscription implements IncomingStreams {
     private final LiveShell shell;
     private final long number;
     private final SubscriberListener listener;
     private final AtomicLong granted = new AtomicLong();
-    private final AtomicBoolean called = new AtomicBoolean();
+    private final AtomicBoolean grantScheduled = new AtomicBoolean();
 
     LocalSubscription(LiveShell shell, long number, SubscriberListener listener) {
         this.shell = shell;
@@ -28,13 +25,13 @@ final class LocalSubscription implements IncomingStreams {
     @Override
     public void grant(long bytes) {
         granted.accumulateAndGet(bytes, Math::max);
-        if (called.compareAndSet(false, true)) {
-            shell.later(this::tellGrant);
+        if (grantScheduled.compareAndSet(false, true)) {
+            shell.later(this::submitGrant);
         }
     }
 
-    private void tellGrant() {
-        called.set(false);
+    private void submitGrant() {
+        grantScheduled.set(false);
         long bytes = granted.get();
         shell.tell((core, now) -> core.granted(now, number, bytes));
     }

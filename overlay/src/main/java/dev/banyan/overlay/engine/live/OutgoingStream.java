@@ -19,23 +19,16 @@ public interface OutgoingStream {
     void write(ByteBuf messages);
 
     /**
-     * Requests an acknowledgement that the subscribing members have all messages up to the given message. The
-     * acknowledgement is passed to {@link PublisherListener#receipt}. It lists the members that were not waited for,
-     * such as slow ones.
+     * Requests an acknowledgement, for {@link PublisherListener#receipt}.
      *
      * @param number the number of a message that has already been submitted
      * @param end the end offset of that message in the stream
      */
     void askReceipt(long number, long end);
 
-    /**
-     * Runs the task on the thread of {@link PublisherListener} after the delay, unless the node has stopped by then.
-     */
+    /** Runs the task on the group's event loop after the delay, unless the node has stopped by then. */
     void after(Duration delay, Runnable task);
 
-    /**
-     * Ends the stream after the submitted messages. The node keeps the stream's log until the subscribing members have
-     * received it, but may stop waiting for a member, for example one that is too slow. Idempotent.
-     */
+    /** Ends the stream after the submitted messages, which are still delivered. Idempotent. */
     void close();
 }

@@ -4,24 +4,13 @@ import dev.banyan.overlay.engine.live.core.LiveEffect;
 
 /** The callbacks of a local publisher. They run on the group's event loop and must not block. */
 public interface PublisherListener {
-    /**
-     * Called when the stream's bytes below an offset are in this node's send buffer and ready to be sent.
-     *
-     * @param offset never decreases
-     */
+    /** Called when the stream's bytes below an offset, which never decreases, are in the log and ready to be sent. */
     void written(long offset);
 
-    /**
-     * Called when a message for which the publisher requested an acknowledgement has reached every subscribing member.
-     * The exceptions are the members that the acknowledgement did not wait for, for example because they left or were
-     * too slow. {@link LiveEffect.ReceiptReady#departed} lists them.
-     */
+    /** Called with each requested acknowledgement. */
     void receipt(LiveEffect.ReceiptReady receipt);
 
-    /**
-     * Called when the number of members that subscribe to the topic changes, as counted by the root of the group's
-     * tree.
-     */
+    /** Called when the root's count of the members that subscribe to the topic changes. */
     void audience(int members);
 
     /**
@@ -30,9 +19,6 @@ public interface PublisherListener {
      */
     void leaving(String reason);
 
-    /**
-     * Called when the publisher has failed. Messages that were submitted but not written are lost. This is the last
-     * callback.
-     */
+    /** The last callback of a failed publisher. Messages that were submitted but not written are lost. */
     void failed(String reason);
 }

@@ -12,21 +12,16 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bytes of one stream that this node holds, by offset. A <em>chunk</em> is the content of one buffer that is
- * appended. A large chunk is <em>retained</em> if its underlying buffer is nearly full and at most {@value #PIN_FACTOR}
- * times as large as the chunk: the log keeps a reference to that buffer instead of copying it. All other chunks are
- * copied into <em>slabs</em>, which are buffers of up to 64 KiB that the log fills consecutively. A log therefore
- * usually occupies little more memory than its size. A retained buffer may also contain bytes of other streams,
- * however, so in the worst case the log keeps {@value #PIN_FACTOR} times its size allocated. Use the log only on the
- * group's event loop.
+ * The bytes of one stream that this node holds, by offset. Use it only on the group's event loop.
+ *
+ * <p>A large appended chunk is retained instead of copied if its underlying buffer is nearly full and at most {@value
+ * #PIN_FACTOR} times as large as the chunk. All other chunks are copied into slabs of up to 64 KiB. A log therefore
+ * usually occupies little more memory than its size, and at worst {@value #PIN_FACTOR} times as much.
  */
 final class StreamLog {
     private static final int PIN_FACTOR = 4;
 
-    /**
-     * A buffer is retained only if at least this fraction of it contains data. Socket reads fill their buffers only at
-     * high data rates.
-     */
+    /** The fraction of a retained buffer that must hold data. Socket reads fill their buffers only at high rates. */
     private static final double RETAINED_FILL_MIN = 0.875;
 
     private static final int SLAB_BYTES_MIN = 1024;
@@ -68,10 +63,7 @@ final class StreamLog {
             return from >= offset && from + count <= end();
         }
 
-        /**
-         * Reads an int through a cached NIO view, which is faster than the {@code ByteBuf} when there are many small
-         * messages.
-         */
+        /** Reads through a cached NIO view, which is faster than the {@code ByteBuf} for many small messages. */
         int intAt(long at) {
             ByteBuffer view = ints;
             if (view == null) {
@@ -156,8 +148,7 @@ final class StreamLog {
                 slabBytes = Math.min(SLAB_BYTES_MAX, Math.max(grownBytes, bytes.readableBytes()));
                 target = addSlabSegment(allocator.directBuffer(slabBytes, slabBytes));
             } else if (target.end() != end) {
-                // A retained chunk was appended after the slab's last bytes, so the rest of the slab needs a new
-                // segment.
+                // A retained chunk follows the slab's last bytes, so the rest of the slab needs a new segment.
                 target = addSlabSegment(target.bytes.retain());
             }
             int part = Math.min(bytes.readableBytes(), target.bytes.writableBytes());

@@ -3,12 +3,7 @@ package dev.banyan.overlay.engine.live;
 import dev.banyan.overlay.engine.live.core.LiveFeed;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The operations that a {@link LiveShell} needs from its group. The shell performs the I/O for the group's
- * publish/subscribe streams. Their logic is in a state machine, the <em>core</em>, which processes a queue of
- * <em>inputs</em>: events such as a received frame or a new subscription. All methods are called on the group's event
- * loop.
- */
+/** The operations that a {@link LiveShell} needs from its group. All methods are called on the group's event loop. */
 public interface StreamsOwner {
     /** Returns the core's input queue. Creates the core and the queue on first use. */
     LiveFeed streams();

@@ -8,11 +8,7 @@ import io.netty.buffer.ByteBuf;
 import java.time.Duration;
 import java.util.OptionalLong;
 
-/**
- * The callbacks of a local subscription. They run on the group's event loop and must not block. A subscription receives
- * one stream from each publisher of its topic. On a <em>signed topic</em>, publishers sign their messages, and the
- * subscriber's node verifies them.
- */
+/** The callbacks of a local subscription. They run on the group's event loop and must not block. */
 public interface SubscriberListener {
     /** Called when the subscription is ready: every message published from now on will reach it. */
     void ready();
@@ -29,9 +25,7 @@ public interface SubscriberListener {
     void started(StreamId stream, StreamPosition at, long fromNumber);
 
     /**
-     * Delivers the next bytes of a stream, which may begin and end within a message.
-     *
-     * @param bytes a heap buffer, which the listener owns
+     * Delivers the next bytes of a stream, which may begin and end within a message. The listener owns the heap buffer.
      */
     void delivered(StreamId stream, ByteBuf bytes);
 
@@ -41,10 +35,7 @@ public interface SubscriberListener {
      */
     void gap(StreamId stream, StreamPosition resume, GapReason reason);
 
-    /**
-     * Reports that the subscription may have missed messages that cannot be identified, so that {@link #gap} will not
-     * report them. The subscription continues.
-     */
+    /** Reports an interruption. The subscription continues. */
     default void interrupted() {}
 
     /** Like {@link #interrupted}, but only messages that no store has acknowledged can be missing. */
@@ -52,10 +43,7 @@ public interface SubscriberListener {
         interrupted();
     }
 
-    /**
-     * Whether the listener rejects all messages of a stream. If so, acknowledgements to the publisher must not count
-     * this member as a recipient.
-     */
+    /** Whether the listener rejects all messages of a stream, so that acknowledgements must not count this member. */
     default boolean refuses(StreamId stream) {
         return false;
     }
@@ -88,27 +76,16 @@ public interface SubscriberListener {
         interrupted();
     }
 
-    /**
-     * On a durable topic (one whose messages are stored for replay), reports that all stored messages up to the
-     * position {@code cursor} have been delivered.
-     */
+    /** On a durable topic, reports that all stored messages up to the position {@code cursor} have been delivered. */
     default void cursorMoved(String cursor) {}
 
-    /**
-     * On a durable topic (one whose messages are stored for replay), reports that the replay of the stored messages has
-     * ended.
-     */
+    /** On a durable topic, reports that the replay of the stored messages has ended. */
     default void replayEnded() {}
 
     /** Called when a stream has ended. Nothing more of it is delivered unless {@link #started} is called again. */
     void ended(StreamId stream, EndCause cause);
 
-    /**
-     * Called when the stream stops waiting for this subscription, because the subscription was too slow. The
-     * subscription continues, but may miss messages.
-     *
-     * @param stalled how long the subscription stalled the stream
-     */
+    /** Called when this subscription is demoted after stalling the stream. It continues, but may miss messages. */
     void demoted(StreamId stream, Duration stalled);
 
     /**

@@ -11,24 +11,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks absences: periods in which a member is cut off from the tree, and may publish or miss messages. Each node
- * forwards the absences that it knows of towards the root. To <em>interrupt</em> a subscription is to notify it that it
- * may have missed messages. The root interrupts subscriptions if an absent member does not return, or if streams were
- * forgotten before the member returned. In a few other cases, described at the methods, a node interrupts the
- * subscriptions in its own subtree.
+ * forwards the absences that it knows of towards the root. The root interrupts subscriptions if an absent member does
+ * not return, or if streams were forgotten (are no longer offered) before the member returned.
  *
- * <p>A <em>stream</em> is the output of one publisher on one topic. After a stream has ended, a node's {@link Archive}
- * keeps it available to neighbours for the time {@code banyan.live.retain}. A stream is <em>forgotten</em> once it is
- * no longer available there.
- *
- * <p>A <em>loss</em> is an event at which a root interrupts all subscriptions in its tree. The root sends a
- * <em>coverage message</em> ({@link RecoveryMessage.Coverage}) down the tree, which carries its count of losses and
- * states whether any member is absent or the root is leaving.
+ * <p>A loss is the root's interruption of all subscriptions in its tree.
  */
 final class Absences {
-    /**
-     * The time that the root waits for an absent member before it declares a loss. It allows for an outage of one
-     * minute, plus ample time for the separated trees to merge.
-     */
+    /** The root declares a loss after this absence: an outage of one minute, plus ample time for the trees to merge. */
     private static final long RETURN_TIMEOUT_NANOS = 120_000_000_000L;
 
     /**
@@ -37,10 +26,7 @@ final class Absences {
      */
     private static final long DELIVERY_NANOS = 10_000_000_000L;
 
-    /**
-     * After a partition has ended, streams keep more of their old bytes in memory than usual for this long, so that
-     * returning members can catch up.
-     */
+    /** The time after a partition for which logs keep more old bytes, so that returning members can catch up. */
     private static final long CATCH_UP_NANOS = 30_000_000_000L;
 
     /** The maximum time that a leaving root waits for its children to confirm that they know it is leaving. */
@@ -83,7 +69,7 @@ final class Absences {
     private long pauseEndNanos = LiveState.NEVER;
 
     /** The time at which the former parent was last known to be reachable, in {@link LiveState#elapsedNanos}. */
-    private long heardNanos = Long.MAX_VALUE;
+    private long lastContactNanos = Long.MAX_VALUE;
 
     private @Nullable PeerLink parent;
     private @Nullable PeerLink coveredBy;
@@ -102,13 +88,13 @@ final class Absences {
             dropDelivered();
             rootSinceNanos = state.elapsedNanos();
             reviewNanos = state.nowNanos;
-            missRoot(state.self);
+            noteFormerRootAbsent(state.self);
             return;
         }
         if (leaving) {
             return;
         }
-        roster.missingMembers().forEach(this::miss);
+        roster.missingMembers().forEach(this::noteAbsent);
         long since = Stream.concat(absent.values().stream(), overdue.values().stream())
                 .mapToLong(Absence::sinceNanos)
                 .min()
@@ -172,41 +158,33 @@ final class Absences {
                     known.root(), known.partial(), true, known.losses(), 0, known.retainNanos()));
         }
         if (!link.refusedStreams.isEmpty() && (processGone || link.leaving)) {
-            lostHere();
+            requestLoss();
         }
     }
 
     /**
-     * Handles a stream that a neighbour has announced and for which this node has no room. The announcement's {@code
-     * floor} is the offset up to which the stream's messages have been acknowledged to the publisher. If it is above
-     * zero, messages were acknowledged although subscribers that depend on this node may not have received them. If the
-     * neighbour is a child, this node then makes the root interrupt all subscriptions. Otherwise, it interrupts the
-     * subscriptions to the stream's topic in its own subtree.
+     * Handles an announced stream for which this node has no room. If its low watermark is above zero, messages were
+     * acknowledged that subscribers which depend on this node may lack. The root must then interrupt all subscriptions
+     * if the stream came from a child; otherwise this node interrupts the topic in its subtree.
      */
     void refused(PeerLink link, LiveFrame.StreamAnnounced stream) {
         if (link.isChild() && link.refusedStreams.size() < state.settings.streamLimit()) {
             link.refusedStreams.add(stream.stream());
         }
         if (stream.floor() > 0 && link.isChild()) {
-            lostHere();
+            requestLoss();
         } else if (stream.floor() > 0) {
             interrupt(new RecoveryMessage.Interrupted(
                     Optional.empty(), Optional.of(stream.stream().topic()), LiveFrame.Report.HEIGHT_MAX));
         }
     }
 
-    /**
-     * Makes the root interrupt all subscriptions, because this node cannot keep track of some messages that subscribers
-     * may miss. To do so, the node reports itself as an absent member that has forgotten a stream.
-     */
-    private void lostHere() {
+    /** Makes the root declare a loss, by reporting this node as an absent member that has forgotten a stream. */
+    private void requestLoss() {
         state.involved = true;
         note(state.self, new Absence(state.elapsedNanos(), state.elapsedNanos(), state.nowNanos));
     }
 
-    /**
-     * Handles a list of departed members. Only the members that the root has evicted for being unreachable matter here.
-     */
     void evicted(List<Departed> members) {
         int own = 0;
         for (Departed member : members) {
@@ -216,7 +194,7 @@ final class Absences {
             if (member.member().equals(state.self)) {
                 own++;
             } else if (state.root) {
-                miss(member.member());
+                noteAbsent(member.member());
             }
         }
         // Every new parent repeats the list of past evictions. This node has therefore been evicted again only if the
@@ -245,21 +223,21 @@ final class Absences {
         wasEvicted = false;
     }
 
-    private void miss(NodeId member) {
+    private void noteAbsent(NodeId member) {
         note(member, new Absence(state.elapsedNanos(), LiveState.NEVER, state.nowNanos));
     }
 
-    private void missRoot(NodeId next) {
+    private void noteFormerRootAbsent(NodeId next) {
         RecoveryMessage.Coverage known = coverage;
         if (known != null
                 && !known.root().equals(next)
                 && !known.root().equals(state.self)
                 && (!known.ended() || known.partial())) {
-            miss(known.root());
+            noteAbsent(known.root());
         }
     }
 
-    void told(RecoveryMessage.Absent message) {
+    void absentReceived(RecoveryMessage.Absent message) {
         long forgotten = message.forgottenAgeNanos() == RecoveryMessage.AGE_NANOS_MAX
                 ? LiveState.NEVER
                 : state.elapsedNanos() - message.forgottenAgeNanos();
@@ -276,7 +254,7 @@ final class Absences {
         if (absent.size() >= state.settings.rosterLimit()
                 && !absent.containsKey(member)
                 && !member.equals(state.self)) {
-            lostHere();
+            requestLoss();
             return;
         }
         // Schedule an immediate review() only for a new absence. A review takes time in proportion to the group's size,
@@ -285,10 +263,10 @@ final class Absences {
             reviewNanos = state.nowNanos;
         }
         reviewNanos = Math.min(reviewNanos, deadlineNanos(merged));
-        passOn(member, merged);
+        forward(member, merged);
     }
 
-    private void passOn(NodeId member, Absence absence) {
+    private void forward(NodeId member, Absence absence) {
         if (parent != null && !state.root) {
             state.send(
                     parent,
@@ -303,10 +281,7 @@ final class Absences {
         }
     }
 
-    /**
-     * Called before a child's report is applied. A report describes the members of the child's subtree, their
-     * subscriptions and their progress.
-     */
+    /** Called before a child's report is applied. */
     void reporting(PeerLink child, LiveFrame.Report report) {
         // Send the coverage message to a child that has just attached. Such a child's report starts with the record of
         // the child's own membership. This holds for the first report on a link, and also when a child returns to this
@@ -315,15 +290,15 @@ final class Absences {
                 || (!report.memberRecords().isEmpty()
                         && report.memberRecords().get(0).node().equals(child.peer))) {
             child.covered = true;
-            tell(child);
-            tellLatestLoss(child);
+            sendCoverage(child);
+            sendLatestLoss(child);
         }
         if (!report.memberRecords().isEmpty() && !(absent.isEmpty() && overdue.isEmpty())) {
             reviewNanos = state.nowNanos;
         }
     }
 
-    void told(PeerLink from, RecoveryMessage.Coverage message) {
+    void coverageReceived(PeerLink from, RecoveryMessage.Coverage message) {
         if (from.isChild()) {
             from.knowsRootEnded = true;
         } else if (message.ended() && message.root().equals(from.peer)) {
@@ -334,7 +309,7 @@ final class Absences {
         }
         reportIfLate(from, message.root());
         coveredBy = from;
-        missRoot(message.root());
+        noteFormerRootAbsent(message.root());
         coverageLossNanos = state.elapsedNanos() - message.lossAgeNanos();
         adopt(new RecoveryMessage.Coverage(
                 message.root(), message.partial(), message.ended(), message.losses(), 0, message.retainNanos()));
@@ -355,11 +330,11 @@ final class Absences {
         long graceNanos = state.settings.orphanGrace().toNanos();
         // A frame that was read right after a pause of this process may have been sent at the start of the pause, so it
         // proves contact only up to that start.
-        heardNanos = former.lastFrameNanos < pauseEndNanos + graceNanos
+        lastContactNanos = former.lastFrameNanos < pauseEndNanos + graceNanos
                 ? Math.min(former.lastFrameNanos, pauseStartNanos)
                 : former.lastFrameNanos;
-        if (replaced && state.elapsedNanos() - heardNanos > graceNanos) {
-            note(state.self, new Absence(heardNanos, LiveState.NEVER, state.nowNanos));
+        if (replaced && state.elapsedNanos() - lastContactNanos > graceNanos) {
+            note(state.self, new Absence(lastContactNanos, LiveState.NEVER, state.nowNanos));
         }
     }
 
@@ -371,9 +346,9 @@ final class Absences {
      *
      * <p>The notice is ignored here once the current parent has confirmed this node's request for the topic.
      */
-    void told(PeerLink from, RecoveryMessage.Dropped message) {
+    void droppedReceived(PeerLink from, RecoveryMessage.Dropped message) {
         if (from == state.parent
-                && state.elapsedNanos() - message.ageNanos() >= heardNanos
+                && state.elapsedNanos() - message.ageNanos() >= lastContactNanos
                 && state.covering(message.topic()).stream()
                         .anyMatch(topic ->
                                 topic.synced && topic.audience().members() > 0 && !from.synced.contains(topic.name))) {
@@ -388,16 +363,16 @@ final class Absences {
         coverage = next;
         state.retainNanos = Math.max(state.settings.retain().toNanos(), next.retainNanos());
         interruptOnce(new Loss(next.root(), next.losses(), coverageLossNanos));
-        state.links.values().forEach(this::tell);
+        state.links.values().forEach(this::sendCoverage);
     }
 
-    void told(PeerLink from, RecoveryMessage.Lost message) {
+    void lostReceived(PeerLink from, RecoveryMessage.Lost message) {
         Loss loss = new Loss(message.root(), message.losses(), state.elapsedNanos() - message.ageNanos());
         // Ignore a loss that is older than the latest known loss, which has already interrupted the same subscriptions.
         if (isLatest(loss) && interruptOnce(loss)) {
             state.links.values().stream()
                     .filter(link -> link != from && (link.covered || link == state.parent))
-                    .forEach(this::tellLatestLoss);
+                    .forEach(this::sendLatestLoss);
         }
     }
 
@@ -406,9 +381,7 @@ final class Absences {
     }
 
     /**
-     * Interrupts the local subscriptions that were already <em>ready</em> at the time of the loss. A subscription is
-     * ready once its application has been told that it will miss no further message. Returns false, and does nothing,
-     * if the loss is already known.
+     * Interrupts the local subscriptions that were ready at the time of the loss. Returns false if it is already known.
      */
     private boolean interruptOnce(Loss loss) {
         if (loss.number() <= lossesSeen.getOrDefault(loss.root(), 0L)) {
@@ -429,14 +402,14 @@ final class Absences {
         return true;
     }
 
-    private void tellLatestLoss(PeerLink link) {
+    private void sendLatestLoss(PeerLink link) {
         Loss loss = latestLoss;
         if (loss != null) {
             state.send(link, new RecoveryMessage.Lost(loss.root(), loss.number(), state.age(loss.nanos())));
         }
     }
 
-    private void tell(PeerLink child) {
+    private void sendCoverage(PeerLink child) {
         RecoveryMessage.Coverage known = coverage;
         if (known != null && child.covered) {
             state.send(
@@ -451,25 +424,24 @@ final class Absences {
         }
     }
 
-    /** Interrupts the subscriptions at and below this node. */
     void interruptSubtree() {
         interrupt(new RecoveryMessage.Interrupted(Optional.empty(), Optional.empty(), LiveFrame.Report.HEIGHT_MAX));
     }
 
-    void interrupt(RecoveryMessage.Interrupted order) {
+    void interrupt(RecoveryMessage.Interrupted request) {
         // If the request names a member, it is forwarded only to the child whose subtree contains that member. If there
         // is no such child, because the member is this node or has moved away, the request applies to this node's whole
         // subtree.
-        NodeId via = order.member().map(roster::via).orElse(null);
+        NodeId via = request.member().map(roster::via).orElse(null);
         for (SubscriptionState subscription : state.subscriptions.values()) {
-            if (via == null && order.topic().map(subscription.topic::covers).orElse(true)) {
+            if (via == null && request.topic().map(subscription.topic::covers).orElse(true)) {
                 subscription.interrupt(state);
             }
         }
-        Optional<NodeId> member = via == null ? Optional.empty() : order.member();
+        Optional<NodeId> member = via == null ? Optional.empty() : request.member();
         for (PeerLink link : state.links.values()) {
-            if (link.covered && order.hops() > 0 && (via == null || via.equals(link.peer))) {
-                state.send(link, new RecoveryMessage.Interrupted(member, order.topic(), order.hops() - 1));
+            if (link.covered && request.hops() > 0 && (via == null || via.equals(link.peer))) {
+                state.send(link, new RecoveryMessage.Interrupted(member, request.topic(), request.hops() - 1));
             }
         }
     }
@@ -482,13 +454,13 @@ final class Absences {
             dropDelivered();
             parent = state.parent;
             parentSinceNanos = state.nowNanos;
-            absent.forEach(this::passOn);
+            absent.forEach(this::forward);
             if (parent != null) {
-                tellLatestLoss(parent);
+                sendLatestLoss(parent);
             }
         }
         if (state.root) {
-            lead();
+            tickAsRoot();
         }
         boolean detached = !state.root && (parent == null || (coverage != null && parent != coveredBy));
         if (detached != state.detached) {
@@ -509,7 +481,7 @@ final class Absences {
         }
     }
 
-    private void lead() {
+    private void tickAsRoot() {
         if (state.nowNanos >= reviewNanos) {
             review();
         }
@@ -542,7 +514,7 @@ final class Absences {
                 if (!restarted) {
                     overdue.put(member, absence);
                 }
-                lose();
+                declareLoss();
             } else {
                 reviewNanos = Math.min(reviewNanos, deadline);
             }
@@ -562,7 +534,7 @@ final class Absences {
             return false;
         }
         if (absence.forgottenNanos() >= rootSinceNanos) {
-            lose();
+            declareLoss();
         } else if (!member.equals(state.self)
                 && state.archive.forgottenNanos >= Math.max(absence.sinceNanos() - DELIVERY_NANOS, rootSinceNanos)) {
             // The root has forgotten a stream that the member may have missed. The check starts DELIVERY_NANOS before
@@ -573,7 +545,7 @@ final class Absences {
         return true;
     }
 
-    private void lose() {
+    private void declareLoss() {
         losses++;
         lossNanos = state.elapsedNanos();
     }

@@ -6,14 +6,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Announces publish/subscribe streams to this node's tree neighbours ({@link LiveFrame.StreamAnnounced}), and sends
- * them updates of each stream's position and low watermark. Only the latest values are sent, so the pending state is
- * bounded.
- *
- * <p>A <em>position</em> is the range of bytes in this node's <em>log</em>, its stored part of the stream. The <em>low
- * watermark</em> ("floor" in identifiers) is the offset up to which all members have the stream, except those that the
- * root no longer waits for. A node's <em>archive</em> keeps ended streams for a limited time, so that neighbours can
- * still request them.
+ * Announces streams to neighbours, and sends them updates of each stream's position (the range of bytes in the log) and
+ * low watermark. Only the latest values are sent, so the pending state is bounded.
  */
 final class Announcer {
     private static final int ENTRIES_PER_FRAME = 64;
@@ -25,19 +19,18 @@ final class Announcer {
     }
 
     /**
-     * Announces a stream on a link, unless it is already announced there. If the peer has refused the stream
-     * repeatedly, the stream is not announced again before {@link Channel#tellAgainNanos}.
+     * Announces a stream on a link, unless it is already announced there or {@link Channel#reannounceNanos} forbids it.
      */
-    void introduce(StreamState stream, PeerLink link) {
+    void announce(StreamState stream, PeerLink link) {
         Channel channel = link.channel(stream);
-        boolean isRefused = channel.ignored && channel.insisted;
-        if (channel.ownAlias != 0 || (isRefused && state.nowNanos < channel.tellAgainNanos())) {
+        boolean isRefused = channel.ignored && channel.reannounced;
+        if (channel.ownAlias != 0 || (isRefused && state.nowNanos < channel.reannounceNanos())) {
             return;
         }
         channel.ignored = false;
-        tellHistory(stream, link);
-        link.name(channel);
-        channel.toldHave = shown(stream);
+        sendHistory(stream, link);
+        link.assignOwnAlias(channel);
+        channel.advertisedHave = advertisedEnd(stream);
         state.send(
                 link,
                 new LiveFrame.StreamAnnounced(
@@ -45,12 +38,12 @@ final class Announcer {
                         stream.id,
                         stream.low,
                         stream.last,
-                        channel.toldHave,
+                        channel.advertisedHave,
                         stream.floor,
                         stream.isPublishedBelow()));
-        tellAwaited(channel);
+        scheduleAwaited(channel);
         if (stream.isEnded()) {
-            state.send(link, new LiveFrame.Ended(stream.id, stream.lastOfAll, stream.endCause));
+            state.send(link, new LiveFrame.Ended(stream.id, stream.finalPosition, stream.endCause));
         }
         if (link == state.parent) {
             // Have the stream re-evaluated, because this node may now receive it from the parent.
@@ -66,57 +59,47 @@ final class Announcer {
         }
     }
 
-    /**
-     * Announces a stream to the parent, and to the neighbours that want its topic or have announced the stream
-     * themselves.
-     */
-    void introduceToNeighbours(StreamState stream) {
+    void announceToNeighbours(StreamState stream) {
         for (PeerLink link : state.links.values()) {
             Channel known = link.channels.get(stream.id);
-            boolean spokenOf = known != null && known.peerAlias > 0;
-            if (link == state.parent || spokenOf || stream.topic.isWantedThrough(link.number)) {
-                introduce(stream, link);
+            boolean announcedByPeer = known != null && known.peerAlias > 0;
+            if (link == state.parent || announcedByPeer || stream.topic.isWantedThrough(link.number)) {
+                announce(stream, link);
             }
         }
     }
 
-    void tellHistory(StreamState stream, PeerLink link) {
+    void sendHistory(StreamState stream, PeerLink link) {
         state.send(link, stream.history(state.elapsedNanos()));
     }
 
-    void tellAcknowledged(StreamState stream, PeerLink link) {
+    void sendAcknowledged(StreamState stream, PeerLink link) {
         if (stream.acknowledged != null) {
             state.send(link, stream.acknowledged);
         }
     }
 
-    /**
-     * Notifies a neighbour that an ended stream can be requested from this node's archive. Does nothing for an empty
-     * stream.
-     */
+    /** Offers an archived stream to a neighbour, unless the stream is empty. */
     void offer(StreamState stream, PeerLink link) {
         if (stream.end > 0) {
-            tellAcknowledged(stream, link);
+            sendAcknowledged(stream, link);
             state.send(
                     link,
                     new RecoveryMessage.Retained(
                             stream.history(state.elapsedNanos()),
-                            stream.lastOfAll,
+                            stream.finalPosition,
                             stream.endCause,
-                            state.age(stream.retiredNanos)));
+                            state.age(stream.firstArchivedNanos)));
         }
     }
 
-    /**
-     * Calls {@link #offer} for the parent, and for the children that want the stream's topic. Skips the link {@code
-     * except}.
-     */
+    /** Offers the stream to the parent, and to the children that want its topic. */
     void offerToNeighbours(StreamState stream, @Nullable PeerLink except) {
         state.linksFor(state.patterns.covering(stream.id.topic()), except).forEach(link -> offer(stream, link));
     }
 
-    private static long shown(StreamState stream) {
-        return stream.held ? stream.have : Channel.NOTHING_SAID;
+    private static long advertisedEnd(StreamState stream) {
+        return stream.held ? stream.have : Channel.NO_LOG;
     }
 
     /**
@@ -134,18 +117,20 @@ final class Announcer {
      * <p>Also announces the stream again to neighbours that have refused it, if that retry is due.
      */
     void changed(StreamState stream) {
-        long have = shown(stream);
+        long have = advertisedEnd(stream);
         for (int i = 0; i < stream.channels.size(); i++) {
             Channel channel = stream.channels.get(i);
-            if (state.nowNanos >= channel.tellAgainNanos()) {
-                introduce(stream, channel.link);
+            if (state.nowNanos >= channel.reannounceNanos()) {
+                announce(stream, channel.link);
             }
-            if (channel.ownAlias == 0 || channel.toldHave == have || (channel.out.open && have >= channel.toldHave)) {
+            if (channel.ownAlias == 0
+                    || channel.advertisedHave == have
+                    || (channel.out.open && have >= channel.advertisedHave)) {
                 continue;
             }
-            boolean abreast = channel != stream.upstream
-                    && (channel.toldHave == Channel.NOTHING_SAID || channel.peerHave >= channel.toldHave);
-            if (abreast || have < channel.toldHave) {
+            boolean caughtUp = channel != stream.upstream
+                    && (channel.advertisedHave == Channel.NO_LOG || channel.peerHave >= channel.advertisedHave);
+            if (caughtUp || have < channel.advertisedHave) {
                 channel.link.urgent.add(channel);
             } else {
                 channel.link.stale.add(channel);
@@ -153,31 +138,27 @@ final class Announcer {
         }
     }
 
-    /**
-     * Records that the stream's publisher is waiting for the low watermark to reach the offset {@code until}, and
-     * schedules a notification of the neighbours.
-     */
+    /** Records that the publisher awaits the acknowledgement of offset {@code until}, and schedules notices of that. */
     void awaited(StreamState stream, long until) {
         if (until <= stream.awaited) {
             return;
         }
         stream.awaited = until;
         for (int i = 0; i < stream.channels.size(); i++) {
-            tellAwaited(stream.channels.get(i));
+            scheduleAwaited(stream.channels.get(i));
         }
         state.touch(stream);
     }
 
-    private static void tellAwaited(Channel channel) {
+    private static void scheduleAwaited(Channel channel) {
         StreamState stream = channel.stream;
-        if (channel.ownAlias != 0 && stream.awaited > Math.max(channel.awaited, stream.toldFloor)) {
+        if (channel.ownAlias != 0 && stream.awaited > Math.max(channel.awaited, stream.rootFloor)) {
             channel.link.awaitedNews.add(channel);
         }
     }
 
-    /** Sends {@code Forget}, the order to archive an ended stream, to every child to which the stream was announced. */
     void forget(StreamState stream) {
-        stream.forEachChildTold(child -> forget(stream, child));
+        stream.forEachAnnouncedChild(child -> forget(stream, child));
     }
 
     /**
@@ -188,23 +169,20 @@ final class Announcer {
         while (!child.floorNews.isEmpty()) {
             sendFloors(child);
         }
-        tellAcknowledged(stream, child);
+        sendAcknowledged(stream, child);
         state.send(child, new LiveFrame.Forget(stream.id, stream.endCause));
     }
 
     void floorChanged(StreamState stream) {
         for (int i = 0; i < stream.channels.size(); i++) {
             Channel channel = stream.channels.get(i);
-            if (channel.isToldBelow()) {
+            if (channel.isAnnouncedToChild()) {
                 channel.link.floorNews.add(channel);
             }
         }
     }
 
-    /**
-     * Schedules all low watermarks to be sent again, because they carry the identity of the root ({@link RootTerm}),
-     * which has changed.
-     */
+    /** Schedules all low watermarks to be sent again, because they carry the {@link RootTerm}, which has changed. */
     void allFloorsChanged() {
         state.streams.values().forEach(this::floorChanged);
     }
@@ -233,7 +211,7 @@ final class Announcer {
     long nextWakeNanos(StreamState stream) {
         long next = Long.MAX_VALUE;
         for (int i = 0; i < stream.channels.size(); i++) {
-            next = Math.min(next, stream.channels.get(i).tellAgainNanos());
+            next = Math.min(next, stream.channels.get(i).reannounceNanos());
         }
         return next;
     }
@@ -266,8 +244,8 @@ final class Announcer {
             due.remove();
             link.stale.remove(channel);
             if (channel.ownAlias != 0) {
-                channel.toldHave = shown(channel.stream);
-                held.add(new HeldRange(channel.ownAlias, channel.stream.low, channel.toldHave));
+                channel.advertisedHave = advertisedEnd(channel.stream);
+                held.add(new HeldRange(channel.ownAlias, channel.stream.low, channel.advertisedHave));
             }
         }
         if (!held.isEmpty()) {
@@ -287,7 +265,7 @@ final class Announcer {
             news.remove();
             if (channel.ownAlias != 0) {
                 StreamState stream = channel.stream;
-                floors.add(new Floor(channel.ownAlias, stream.toldFloor, stream.frozen, stream.members));
+                floors.add(new Floor(channel.ownAlias, stream.rootFloor, stream.frozen, stream.members));
             }
         }
         if (!floors.isEmpty()) {

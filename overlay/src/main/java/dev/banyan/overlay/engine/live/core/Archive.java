@@ -9,15 +9,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the ended streams that have left the table of active streams ({@link LiveState#streams}). During the
- * <em>retention time</em>, {@code banyan.live.retain}, an archived stream is <em>offered</em>: neighbours are notified
- * that they can request it. During that time the stream keeps its log (its bytes), as long as active streams do not
- * need the memory. The stream then remains as a <em>tombstone</em>: an entry without a log, which only records that the
- * stream has ended. Tombstones are dropped, oldest first, when their age exceeds {@code LiveSettings.tombstoneKeep} or
- * the archive has more than {@code banyan.live.tombstone-limit} entries.
+ * Holds the ended streams that have left the stream table. While a stream is offered, it keeps its log, as long as
+ * active streams do not need the memory. It then remains as a tombstone. Tombstones are dropped, oldest first, when
+ * their age exceeds {@code LiveSettings.tombstoneKeep} or the archive has more than {@code banyan.live.tombstone-limit}
+ * entries.
  *
- * <p>A log is <em>pinned</em>, which protects it from eviction, while it is transferred to or from a neighbour, or read
- * by a local subscriber that has not been classified as too slow.
+ * <p>A log is pinned, which protects it from eviction, while it is transferred to or from a neighbour, or read by a
+ * local subscriber that is not demoted.
  */
 final class Archive {
     /** The sizes of a log's smallest and largest buffer. */
@@ -102,8 +100,8 @@ final class Archive {
     }
 
     void add(StreamState stream, long ageNanos) {
-        stream.retired = true;
-        stream.retiredNanos = state.elapsedNanos() - ageNanos;
+        stream.archived = true;
+        stream.firstArchivedNanos = state.elapsedNanos() - ageNanos;
         stream.archivedNanos = state.elapsedNanos();
         long retainNanos = state.retainNanos;
         // A root offers a stream for at least half of the retention time, however old the stream is. A new root does
@@ -124,19 +122,16 @@ final class Archive {
         streams.remove(stream.id);
         offered.remove(stream);
         evictable.remove(stream);
-        stream.retired = false;
+        stream.archived = false;
     }
 
     /** Estimates the memory that a log of {@code logBytes} occupies, including the unused part of its last buffer. */
     static long cost(StreamState stream, long logBytes) {
-        long unused = stream.lastOfAll.number() > 1 ? Math.min(logBytes, BUFFER_BYTES_MAX) : 0;
+        long unused = stream.finalPosition.number() > 1 ? Math.min(logBytes, BUFFER_BYTES_MAX) : 0;
         return Math.max(BUFFER_BYTES_MIN, logBytes + unused);
     }
 
-    /**
-     * Whether there is room to pin the stream's log, which protects it from eviction until local subscribers have read
-     * it.
-     */
+    /** Whether there is room to pin the stream's log. */
     boolean canPin(StreamState stream) {
         long cost = cost(stream, stream.have - stream.stored);
         return pinnedCount < state.settings.tombstoneLimit() / 2
@@ -148,14 +143,10 @@ final class Archive {
         return cost(stream, logBytes) <= state.memory.freeBytes() + (stream.pinned ? stream.archivedBytes : 0);
     }
 
-    /**
-     * Updates the memory charged for the log, and discards a log that is no longer needed. The log is pinned while it
-     * is being transferred to or from a neighbour, or read by a local subscriber. A subscriber that has been classified
-     * as too slow does not pin the log.
-     */
+    /** Updates the memory charged for the log, pins or unpins it, and discards it if it is no longer needed. */
     void account(StreamState stream) {
         boolean inUse =
-                !stream.channels.isEmpty() || stream.subscribers.stream().anyMatch(Cursor::gates);
+                !stream.channels.isEmpty() || stream.subscribers.stream().anyMatch(Cursor::isWaitedFor);
         charge(stream, stream.held ? cost(stream, stream.limit - stream.stored) : 0, stream.held && inUse);
         if (!stream.held || inUse) {
             evictable.remove(stream);
@@ -174,9 +165,7 @@ final class Archive {
         stream.pinned = pinned;
     }
 
-    /**
-     * Discards the log. Subscriptions that are still reading it are notified of a gap (a range of missing messages).
-     */
+    /** Discards the log. Subscriptions that are still reading it get a gap. */
     void discard(StreamState stream) {
         for (Cursor cursor : List.copyOf(stream.subscribers)) {
             ((SubscriptionState) cursor.outlet)
@@ -198,7 +187,7 @@ final class Archive {
         while (!evictable.isEmpty() && bytes > state.memory.sharedBytes() - state.memory.usedBytes()) {
             discard(evictable.iterator().next());
         }
-        for (StreamState stream = surplus(); stream != null; stream = surplus()) {
+        for (StreamState stream = nextToDrop(); stream != null; stream = nextToDrop()) {
             onDrop.accept(stream);
             if (offered.contains(stream) && stream.end > 0) {
                 state.earlyDrops.dropped(stream);
@@ -216,7 +205,7 @@ final class Archive {
         }
     }
 
-    private @Nullable StreamState surplus() {
+    private @Nullable StreamState nextToDrop() {
         if (streams.isEmpty()) {
             return null;
         }

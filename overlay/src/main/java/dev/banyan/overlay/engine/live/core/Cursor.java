@@ -2,11 +2,7 @@ package dev.banyan.overlay.engine.live.core;
 
 import org.jspecify.annotations.Nullable;
 
-/**
- * A reader's position in a stream's log, the bytes of the stream that this node stores. The reader, or <em>outlet</em>,
- * is either a link to a neighbour or a local subscription. A stream <em>stalls</em> when its flow-control window is
- * full, so that it cannot advance.
- */
+/** A reader's position in a stream's log. */
 final class Cursor {
     final StreamState stream;
     final Outlet outlet;
@@ -24,16 +20,10 @@ final class Cursor {
     private long paceSinceNanos;
     private long paceBytes;
 
-    /**
-     * The sequence number ({@link StreamState#standstill}) of the last stall for which this reader was reported to
-     * operators as the cause. This field limits such reports to one per stall.
-     */
-    long blockTold;
+    /** The last stall ({@link StreamState#stallNumber}) for which this reader was reported to operators as the cause. */
+    long reportedStall;
 
-    /**
-     * If the stream has ended and the reader is a subscription that has not read all of it yet: the bytes of memory
-     * that the stream counts against that subscription's quota. Otherwise 0.
-     */
+    /** The memory that the ended stream adds to the subscription's backlog; otherwise 0. */
     long backlogBytes;
 
     /** Whether the cursor is in its outlet's queue of cursors that have bytes to send or deliver. */
@@ -54,7 +44,7 @@ final class Cursor {
     }
 
     /** Whether the log must keep the bytes that this cursor has not read yet. */
-    boolean gates() {
+    boolean isWaitedFor() {
         return open && !demoted;
     }
 
@@ -63,7 +53,7 @@ final class Cursor {
      * reaches the end of the log. It also ends if the reader has read steadily for one grace period ({@code
      * banyan.live.slow-grace}), at a rate of at least {@code banyan.live.slow-progress} bytes per period.
      */
-    void forgive(long bytes, long nowNanos, LiveSettings settings) {
+    void recordProgress(long bytes, long nowNanos, LiveSettings settings) {
         long graceNanos = settings.slowGrace().toNanos();
         long nanos = nowNanos - paceSinceNanos;
         paceBytes += bytes;

@@ -6,11 +6,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records the topics in which an ended stream (the messages of one publisher) was dropped early, for example because
- * the {@link Archive} held too many streams. The archive normally keeps such a stream for {@code banyan.live.retain},
- * and notifies new neighbours of it. A record lasts until the stream would have expired, and has two effects. New
- * neighbours are sent a {@link RecoveryMessage.Dropped} in place of the usual notification. New subscriptions to the
- * topic that start at a given message number are notified that they may have missed messages.
+ * Records the topics of which the {@link Archive} dropped a stream that it should still offer. Until that stream would
+ * have expired, new neighbours are sent {@link RecoveryMessage.Dropped} in place of the offer, and new subscriptions to
+ * the topic that start at a message number are interrupted.
  */
 final class EarlyDrops {
     /**
@@ -20,10 +18,7 @@ final class EarlyDrops {
      */
     private static final long NEWS_NANOS = 1_000_000_000;
 
-    /**
-     * The key of a record that applies to all topics. The oldest records are merged into it when there are more records
-     * than {@code banyan.live.topic-limit}.
-     */
+    /** The key into which the oldest records are merged when there are more than {@code banyan.live.topic-limit}. */
     private static final Optional<String> ANY_TOPIC = Optional.empty();
 
     private final LiveState state;
@@ -32,29 +27,25 @@ final class EarlyDrops {
      * For each topic, the time at which its newest dropped stream was first archived, in {@link
      * LiveState#elapsedNanos}. The least recently updated topic comes first.
      */
-    private final LinkedHashMap<Optional<String>, Long> retiredNanos = new LinkedHashMap<>();
+    private final LinkedHashMap<Optional<String>, Long> firstArchivedNanos = new LinkedHashMap<>();
 
     EarlyDrops(LiveState state) {
         this.state = state;
     }
 
-    /**
-     * Records a dropped stream. The current neighbours need no notice, because they learned of the stream when it was
-     * archived.
-     */
+    /** Records a dropped stream. The current neighbours need no notice, because they were offered the stream. */
     void dropped(StreamState stream) {
-        record(Optional.of(stream.id.topic()), stream.retiredNanos);
+        record(Optional.of(stream.id.topic()), stream.firstArchivedNanos);
     }
 
-    void told(PeerLink from, RecoveryMessage.Dropped message) {
+    void received(PeerLink from, RecoveryMessage.Dropped message) {
         long nanos = state.elapsedNanos() - message.ageNanos();
         if (isExpired(nanos)) {
             return;
         }
         for (SubscriptionState subscription : state.subscriptions.values()) {
-            // A subscription becomes ready when the application is told that it will miss no later message. If this
-            // node was the root at that time, no parent had sent it any records. Such a subscription is therefore
-            // checked against records that arrive later.
+            // A subscription that became ready while this node was the root had no records from a parent, so check it
+            // now.
             if (subscription.readyAtRoot
                     && nanos <= subscription.readyNanos
                     && affects(message.topic(), subscription)) {
@@ -62,7 +53,7 @@ final class EarlyDrops {
                 subscription.interrupt(state);
             }
         }
-        if (nanos < retiredNanos.getOrDefault(message.topic(), LiveState.NEVER) + NEWS_NANOS) {
+        if (nanos < firstArchivedNanos.getOrDefault(message.topic(), LiveState.NEVER) + NEWS_NANOS) {
             return;
         }
         record(message.topic(), nanos);
@@ -70,14 +61,14 @@ final class EarlyDrops {
     }
 
     private void record(Optional<String> topic, long nanos) {
-        Long known = retiredNanos.remove(topic);
-        retiredNanos.put(topic, known == null ? nanos : Math.max(known, nanos));
-        if (retiredNanos.size() > state.settings.topicLimit() + 1) {
-            Optional<String> oldest = retiredNanos.keySet().stream()
+        Long known = firstArchivedNanos.remove(topic);
+        firstArchivedNanos.put(topic, known == null ? nanos : Math.max(known, nanos));
+        if (firstArchivedNanos.size() > state.settings.topicLimit() + 1) {
+            Optional<String> oldest = firstArchivedNanos.keySet().stream()
                     .filter(Optional::isPresent)
                     .findFirst()
                     .orElseThrow();
-            record(ANY_TOPIC, Objects.requireNonNull(retiredNanos.remove(oldest)));
+            record(ANY_TOPIC, Objects.requireNonNull(firstArchivedNanos.remove(oldest)));
         }
     }
 
@@ -86,8 +77,8 @@ final class EarlyDrops {
      * null, the link leads to a new parent, which is sent all records.
      */
     void offer(@Nullable TopicState wanted, PeerLink link) {
-        retiredNanos.values().removeIf(this::isExpired);
-        retiredNanos.forEach((topic, nanos) -> {
+        firstArchivedNanos.values().removeIf(this::isExpired);
+        firstArchivedNanos.forEach((topic, nanos) -> {
             if (wanted == null || topic.map(wanted::covers).orElse(true)) {
                 state.send(link, new RecoveryMessage.Dropped(topic, state.age(nanos)));
             }
@@ -96,8 +87,8 @@ final class EarlyDrops {
 
     /** Whether the subscription starts at a given message number, and covers a topic that has an unexpired record. */
     boolean affects(SubscriptionState subscription) {
-        retiredNanos.values().removeIf(this::isExpired);
-        return retiredNanos.keySet().stream().anyMatch(topic -> affects(topic, subscription));
+        firstArchivedNanos.values().removeIf(this::isExpired);
+        return firstArchivedNanos.keySet().stream().anyMatch(topic -> affects(topic, subscription));
     }
 
     private static boolean affects(Optional<String> topic, SubscriptionState subscription) {

@@ -1,6 +1,6 @@
 package dev.banyan.overlay.engine.live.core;
 
-/** The reason why a stream (the output of one publisher on one topic) has ended. */
+/** The reason why a stream has ended. */
 public enum EndCause {
     /** The publisher was closed. */
     CLOSED,

@@ -5,16 +5,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ends streams at the same offset on every member, and moves them between the table of active streams ({@link
- * LiveState#streams}) and the {@link Archive} of ended streams. A <em>stream</em> consists of the messages of one
- * publisher on one topic, and travels along the group's tree. A node <em>announces</em> a stream to its neighbours in
- * that tree, and a neighbour can <em>refuse</em> the announcement with {@link LiveFrame.Ignored}. A child sends its
- * parent <em>reports</em> of its subtree's progress.
- *
- * <p>A stream is <em>closed</em> if its publisher ended it, and <em>lost</em> if the root of the tree ended it because
- * the publisher is missing. A lost stream resumes if its publisher returns. To <em>forget</em> a stream is to mark it
- * for archiving, which the root orders with {@link LiveFrame.Forget}. A node <em>offers</em> an archived stream by
- * notifying its neighbours that they can request it.
+ * Ends streams at the same offset on every member, and moves them between the stream table and the {@link Archive}. To
+ * forget a stream is to mark it for archiving, which the root orders with {@link LiveFrame.Forget}.
  */
 final class Endings {
     private final LiveState state;
@@ -22,10 +14,7 @@ final class Endings {
     private final Receipts receipts;
     private final Subscribers subscribers;
     private final Announcer announcer;
-    /**
-     * At the root: the streams whose publisher is missing but which have not been ended yet, with the time at which the
-     * absence was noticed.
-     */
+    /** At the root: the open streams whose publisher is missing, with the time at which that was noticed. */
     private final TreeMap<StreamId, Long> missedSince = new TreeMap<>();
 
     private final Fetches fetches;
@@ -58,7 +47,7 @@ final class Endings {
      * publisher. If a child sent the rejected notice, this node answers with {@link LiveFrame.Resumed}. If the parent
      * sent it, the parent learns from this node's next report that the publisher is present.
      */
-    void told(PeerLink from, LiveFrame.Ended ended) {
+    void endedReceived(PeerLink from, LiveFrame.Ended ended) {
         StreamState stream = state.streams.get(ended.stream());
         if (stream == null || (stream.isEnded() && !isNews(stream, ended))) {
             return;
@@ -77,8 +66,8 @@ final class Endings {
                 // that order: the parent has now sent a new end offset, and waits until this node's subtree has
                 // received the stream up to that offset.
                 stream.forgetting = false;
-                stream.goesOn();
-                announcer.introduceToNeighbours(stream);
+                stream.allowReannouncement();
+                announcer.announceToNeighbours(stream);
             }
             if (isMore) {
                 // Subscriptions that stopped at the earlier end have more to read.
@@ -94,8 +83,7 @@ final class Endings {
     }
 
     /**
-     * Whether a notice replaces the known end. The end of a closed stream is final. The end of a lost stream is
-     * provisional: a notice replaces it if the stream was closed after all, or ends at a higher offset.
+     * Whether a notice replaces the known end. The end of a closed stream is final; that of a lost one is provisional.
      */
     private static boolean isNews(StreamState stream, LiveFrame.Ended ended) {
         return stream.endCause == EndCause.LOST
@@ -143,8 +131,7 @@ final class Endings {
         }
     }
 
-    /** At the root: calls {@link #endIfLost} for each stream whose publisher is missing. */
-    void endTheMissed(long calmSinceNanos) {
+    void endMissing(long calmSinceNanos) {
         for (StreamId id : List.copyOf(missedSince.keySet())) {
             StreamState stream = state.streams.get(id);
             if (stream == null) {
@@ -160,7 +147,7 @@ final class Endings {
      * instead notifies the parent again that the stream was closed. The parent may have ignored the first notice,
      * because it had marked the stream for archiving.
      */
-    void resumeTold(PeerLink parent, StreamId id) {
+    void resumedReceived(PeerLink parent, StreamId id) {
         StreamState stream = state.streams.get(id);
         if (stream == null || !stream.isEnded()) {
             return;
@@ -168,7 +155,7 @@ final class Endings {
         if (stream.endCause == EndCause.LOST) {
             resume(stream);
         } else {
-            state.send(parent, new LiveFrame.Ended(id, stream.lastOfAll, EndCause.CLOSED));
+            state.send(parent, new LiveFrame.Ended(id, stream.finalPosition, EndCause.CLOSED));
         }
     }
 
@@ -178,9 +165,9 @@ final class Endings {
         state.touch(stream);
         state.emit(new LiveEffect.StreamResumed(stream.id));
         subscribers.streamBegan(stream);
-        stream.forEachChildTold(child -> state.send(child, new LiveFrame.Resumed(stream.id)));
-        stream.goesOn();
-        announcer.introduceToNeighbours(stream);
+        stream.forEachAnnouncedChild(child -> state.send(child, new LiveFrame.Resumed(stream.id)));
+        stream.allowReannouncement();
+        announcer.announceToNeighbours(stream);
     }
 
     private long endNanos(long sinceNanos, long calmSinceNanos) {
@@ -198,10 +185,9 @@ final class Endings {
     }
 
     /**
-     * At the root: forgets an ended stream once all members that want it have received it. Members that the root has
-     * stopped waiting for ({@link Departed}) do not count. If the last messages cannot be obtained, because the
-     * publisher and all members that had them are gone, it is enough that the remaining members have the preceding
-     * messages.
+     * At the root: forgets an ended stream once all members that want it and have not departed have received it. If the
+     * last messages cannot be obtained, because the publisher and all members that had them are gone, it is enough that
+     * the remaining members have the preceding messages.
      *
      * @param most the end offset of the last message that any member has
      * @param frozen whether the root is waiting for members to attach, in which case nothing is forgotten
@@ -219,12 +205,11 @@ final class Endings {
     }
 
     /**
-     * Forgets a stream that not all members have received completely. If the publisher is still waiting for the
-     * acknowledgement that the members have received its messages, the stream is marked as lost, even if it was closed.
-     * It then resumes when the publisher returns.
+     * Forgets a stream that not all members have received completely. If the publisher still awaits an acknowledgement,
+     * the stream is marked as lost, even if it was closed, so that it resumes when the publisher returns.
      */
     private void abandon(StreamState stream) {
-        if (!stream.forgetting && stream.awaited > stream.toldFloor) {
+        if (!stream.forgetting && stream.awaited > stream.rootFloor) {
             setCause(stream, EndCause.LOST);
         }
         forget(stream);
@@ -242,7 +227,7 @@ final class Endings {
      * its publisher is in this subtree and has closed it. The publisher's remaining messages must then still be
      * delivered.
      */
-    void forgetTold(LiveFrame.Forget order) {
+    void forgetReceived(LiveFrame.Forget order) {
         StreamState stream = state.streams.get(order.stream());
         if (stream == null || !stream.isEnded()) {
             return;
@@ -263,19 +248,18 @@ final class Endings {
     }
 
     /**
-     * Whether the stream can be archived, because neither this node nor its subtree needs it. This node may grant a new
-     * parent flow-control credit before that parent has announced the stream. Such credit cannot be revoked, so the
-     * result is false until the parent announces or refuses the stream, or its link closes.
+     * Whether the stream can be archived: neither this node nor its subtree needs it, and no parent holds irrevocable
+     * credit ({@link StreamState#ahead}).
      */
     boolean isOver(StreamState stream) {
         return stream.forgetting
                 && stream.ahead == null
                 && (!stream.held || (!stream.appending && (stream.isComplete() || !stream.isAnybodyAhead())))
-                && nobodyIsTaking(stream)
+                && isSentToAll(stream)
                 && subscribers.releaseToArchive(stream);
     }
 
-    private static boolean nobodyIsTaking(StreamState stream) {
+    private static boolean isSentToAll(StreamState stream) {
         for (Channel channel : stream.channels) {
             if (channel.out.open && channel.out.offset < Math.min(stream.end, stream.have)) {
                 return false;
@@ -284,11 +268,8 @@ final class Endings {
         return true;
     }
 
-    /**
-     * Moves a stream for which {@link #isOver} is true to the archive. If this node is missing messages that local
-     * subscriptions want, those messages are then requested from the archives of other nodes.
-     */
-    void bury(StreamState stream) {
+    /** Moves a stream to the archive, and queues it for the local subscriptions that still lack messages of it. */
+    void archive(StreamState stream) {
         state.streams.remove(stream.id);
         missedSince.remove(stream.id);
         stream.topic.streams.remove(stream.id);
@@ -300,8 +281,7 @@ final class Endings {
             if (channel.ownAlias != 0 && channel.peerHave < stream.end) {
                 // Notify the neighbour that this node has no more bytes. A neighbour that receives the stream from this
                 // node, or is about to, would otherwise wait forever.
-                HeldRange nothing = new HeldRange(channel.ownAlias, StreamPosition.START, Channel.NOTHING_SAID);
-                state.send(channel.link, new LiveFrame.Positions(List.of(nothing)));
+                state.send(channel.link, HeldRange.none(channel.ownAlias));
             }
             if (stream.endCause == EndCause.LOST && channel.peerAlias > 0) {
                 // If the stream resumes, this node and the neighbour must announce it to each other again. The
@@ -314,8 +294,8 @@ final class Endings {
             channel.link.forget(channel);
         }
         reports.forget(stream);
-        if (stream.endCause == EndCause.CLOSED && stream.toldFloor > 0) {
-            stream.acknowledge(new RecoveryMessage.Acknowledged(stream.id, stream.toldFloor, stream.members));
+        if (stream.endCause == EndCause.CLOSED && stream.rootFloor > 0) {
+            stream.acknowledge(new RecoveryMessage.Acknowledged(stream.id, stream.rootFloor, stream.members));
         }
         receipts.forget(stream);
         if (stream.held) {
@@ -330,23 +310,22 @@ final class Endings {
         }
         state.archive.add(stream, 0);
         if (!stream.held || hasMore) {
-            subscribers.owe(stream);
+            subscribers.queueArchived(stream);
         }
         announcer.offerToNeighbours(stream, null);
     }
 
-    /** Handles a neighbour's offer of a stream from its archive. */
-    void retainedTold(PeerLink from, RecoveryMessage.Retained retained) {
+    void retainedReceived(PeerLink from, RecoveryMessage.Retained retained) {
         StreamId id = retained.history().stream();
         StreamState known = state.stream(id);
         Channel channel = from.channels.get(id);
-        if (channel != null && !channel.stream.retired) {
+        if (channel != null && !channel.stream.archived) {
             // The neighbour has archived the stream and grants no more credit for it. Stop sending, because an
             // unfinished transfer would keep this node from archiving the stream.
             channel.out.close();
             state.touch(channel.stream);
         }
-        if (known != null && known.local && !known.retired) {
+        if (known != null && known.local && !known.archived) {
             return;
         }
         if (known == null && state.archive.droppedClosed(id)) {
@@ -363,12 +342,12 @@ final class Endings {
         }
         boolean isNewSource = addSource(stream, from);
         LiveFrame.Ended end = new LiveFrame.Ended(id, retained.last(), retained.cause());
-        if (known != null && !known.retired) {
+        if (known != null && !known.archived) {
             stream.heardOf(retained.last());
             if (retained.cause() == EndCause.CLOSED) {
-                told(from, end);
+                endedReceived(from, end);
                 if (from == state.parent) {
-                    forgetTold(new LiveFrame.Forget(id, EndCause.CLOSED));
+                    forgetReceived(new LiveFrame.Forget(id, EndCause.CLOSED));
                 }
             }
             return;
@@ -380,7 +359,7 @@ final class Endings {
         if (known == null || isNews(stream, end)) {
             stream.endAt(retained.last(), retained.cause());
             state.archive.add(stream, retained.ageNanos());
-            subscribers.owe(stream);
+            subscribers.queueArchived(stream);
             announcer.offerToNeighbours(stream, from);
         } else if (isNewSource) {
             sourceFound(stream);
@@ -408,8 +387,7 @@ final class Endings {
     }
 
     /**
-     * Records that the stream can be requested from the child on this link. Returns false if the link leads to a
-     * parent, or the child was already recorded.
+     * Records that the child can supply the stream. Returns false for a parent, or if the child was already recorded.
      */
     private boolean addSource(StreamState stream, PeerLink link) {
         stream.sources.removeIf(number -> !state.links.containsKey(number));
@@ -427,25 +405,22 @@ final class Endings {
     /**
      * Whether an announced stream has ended permanently, so that the announcement must be refused. The archive drops
      * old streams, so an unknown stream may have ended earlier ({@link Archive#mayHaveDropped}). If that is possible,
-     * the stream counts as ended, unless {@code lives} is true and its publisher is another node.
+     * the stream counts as ended, unless {@code active} is true and its publisher is another node.
      *
-     * @param lives whether the announcement comes from a parent, or from a child whose subtree contains the publisher.
+     * @param active whether the announcement comes from a parent, or from a child whose subtree contains the publisher.
      *     Such an announcement shows that the stream is still active, so it can resume a lost stream
      */
-    boolean staysDead(StreamId id, boolean lives) {
+    boolean isFinished(StreamId id, boolean active) {
         StreamState stream = state.archive.get(id);
         if (stream == null) {
             return !state.streams.containsKey(id)
                     && state.archive.mayHaveDropped(id)
-                    && (!lives || id.publisher().equals(state.self));
+                    && (!active || id.publisher().equals(state.self));
         }
-        return stream.endCause != EndCause.LOST || !lives;
+        return stream.endCause != EndCause.LOST || !active;
     }
 
-    /**
-     * Moves a lost stream from the archive back into the table of active streams. The stream keeps its stored bytes if
-     * there is memory for them.
-     */
+    /** Moves a lost stream from the archive back into the stream table. It keeps its log if there is memory for it. */
     void revive(StreamState stream, TopicState topic) {
         fetches.cancel(stream);
         if (!stream.pinned && !state.archive.hasRoomFor(stream, stream.have - stream.stored)) {
@@ -465,18 +440,15 @@ final class Endings {
         return state.archive.get(id) != null;
     }
 
-    /**
-     * Answers the announcement of a stream that has ended permanently. The neighbour is sent the stream's end and, if
-     * it is a child, the order to forget the stream.
-     */
-    void answerForTheDead(PeerLink link, LiveFrame.StreamAnnounced announced) {
+    /** Answers the announcement of a stream that has ended permanently. */
+    void answerFinished(PeerLink link, LiveFrame.StreamAnnounced announced) {
         StreamId id = announced.stream();
         StreamState stream = state.archive.get(id);
         EndCause cause = stream == null ? EndCause.LOST : stream.endCause;
-        state.send(link, new LiveFrame.Ended(id, stream == null ? announced.last() : stream.lastOfAll, cause));
+        state.send(link, new LiveFrame.Ended(id, stream == null ? announced.last() : stream.finalPosition, cause));
         if (link.isChild()) {
             if (stream != null) {
-                announcer.tellAcknowledged(stream, link);
+                announcer.sendAcknowledged(stream, link);
             }
             state.send(link, new LiveFrame.Forget(id, cause));
         }
@@ -485,7 +457,6 @@ final class Endings {
         }
     }
 
-    /** Keeps the archive within its limits. */
     void tick() {
         state.archive.trim(stream -> fetches.cancel(stream).forEach(subscription -> subscription.interrupt(state)));
     }

@@ -7,17 +7,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Requests the missing messages of ended streams from other nodes, on demand. A <em>stream</em> is the sequence of one
- * publisher's messages. After it has ended, nodes keep it for some time in their {@link Archive}.
+ * Requests the missing messages of ended streams from the archives of other nodes.
  *
- * <p>In a <em>search</em>, a node asks one tree neighbour at a time. It first asks the children that have reported the
- * stream or whose subtree contains the publisher, and then its parent. A neighbour that does not have the messages
- * searches among its own other neighbours before it answers.
+ * <p>In a search, a node asks one neighbour at a time: first the children that have reported the stream or whose
+ * subtree contains the publisher, then its parent. A neighbour that lacks the messages searches among its other
+ * neighbours before it answers.
  *
- * <p>If no member has the messages, subscriptions are notified of a <em>gap</em>, a range of missing messages. While a
- * member is cut off from the tree, that notification is postponed, because the member may return with the messages. It
- * is not postponed if the stream's publication times are unknown ({@link Timeline#dated}), as happens with nodes of an
- * older version.
+ * <p>If no member has the messages, subscriptions get a gap. The gap is postponed while a member is cut off, because
+ * that member may return with the messages, unless the publication times are unknown ({@link Timeline#dated}).
  */
 final class Fetches {
     private static final long ROOM_TIMEOUT_NANOS = 10_000_000_000L;
@@ -62,7 +59,7 @@ final class Fetches {
             return;
         }
         Channel channel = new Channel(link, stream);
-        link.named(channel);
+        link.bindPeerAlias(channel);
         channel.peerLow = supply.low();
         channel.peerHave = Math.min(supply.until(), stream.end);
         stream.channels.add(channel);
@@ -122,7 +119,7 @@ final class Fetches {
             advance(stream, stream.search());
         }
         stream.offerToReaders(state);
-        subscribers.endWhoIsDone(stream);
+        subscribers.endFinishedReaders(stream);
         state.archive.account(stream);
         if (stream.search == null && stream.channels.isEmpty()) {
             busy.remove(stream);
@@ -158,8 +155,7 @@ final class Fetches {
         boolean over = exhausted && !silent && (wanted == NOTHING || !state.partial || !stream.timeline.dated);
         for (SubscriptionState subscription : List.copyOf(search.subscriptions)) {
             long first = subscription.firstWanted(stream);
-            // A subscription waits for members that are cut off only if it must be given either this stream's messages
-            // or a gap notification; see SubscriptionState.isPromised.
+            // Only a subscription that was promised this stream waits for members that are cut off.
             boolean starts = over || has(stream, first) || (exhausted && !subscription.isPromised(stream));
             if (starts) {
                 search.subscriptions.remove(subscription);
@@ -193,8 +189,7 @@ final class Fetches {
     }
 
     /**
-     * Whether the link to the child that leads to the publisher is suspected of having failed, because nothing arrives
-     * on it. The publisher may then be cut off, although it has not been reported missing yet.
+     * Whether the link towards the publisher is suspect: the publisher may be cut off, but not yet reported missing.
      */
     private boolean isSilentTowardsPublisher(StreamState stream) {
         NodeId via = roster.via(stream.id.publisher());
@@ -202,9 +197,8 @@ final class Fetches {
     }
 
     /**
-     * Reports the stream as ended, with the cause {@link EndCause#LOST}, to the subscriptions that have read all
-     * available bytes. These subscriptions resume once the remaining messages have been found, or once it is certain
-     * that no member has them.
+     * Reports the stream as lost to the subscriptions that have read all available bytes. They resume once the
+     * remaining messages have been found, or once it is certain that no member has them.
      */
     private void suspendReaders(StreamState stream, Search search) {
         for (Cursor cursor : List.copyOf(stream.subscribers)) {
@@ -228,7 +222,7 @@ final class Fetches {
     }
 
     private static boolean has(StreamState stream, long fromNumber) {
-        return fromNumber > stream.lastOfAll.number() || (stream.isComplete() && stream.low.number() < fromNumber);
+        return fromNumber > stream.finalPosition.number() || (stream.isComplete() && stream.low.number() < fromNumber);
     }
 
     private static long firstLacking(StreamState stream, Search search) {
@@ -300,7 +294,7 @@ final class Fetches {
             }
         }
         Channel channel = new Channel(link, stream);
-        link.name(channel);
+        link.assignOwnAlias(channel);
         stream.channels.add(channel);
         StreamPosition low = stream.boundaryBefore(fromNumber);
         state.send(link, new RecoveryMessage.Supply(stream.id, channel.ownAlias, low, stream.last.offset()));
@@ -354,10 +348,9 @@ final class Fetches {
             stream.search().asked = null;
         }
         if (state.isOpen(channel.link)) {
-            HeldRange nothing = new HeldRange(channel.ownAlias, StreamPosition.START, Channel.NOTHING_SAID);
             state.send(
                     channel.link,
-                    receiving ? new LiveFrame.Revoke(channel.peerAlias) : new LiveFrame.Positions(List.of(nothing)));
+                    receiving ? new LiveFrame.Revoke(channel.peerAlias) : HeldRange.none(channel.ownAlias));
         }
         channel.link.forget(channel);
     }
@@ -374,7 +367,7 @@ final class Fetches {
         busy.remove(stream);
         List<SubscriptionState> waiting = new ArrayList<>();
         for (SubscriptionState subscription : state.subscriptions.values()) {
-            if (subscription.owed.remove(stream) || search.subscriptions.contains(subscription)) {
+            if (subscription.queuedArchived.remove(stream) || search.subscriptions.contains(subscription)) {
                 subscription.fetched(state, stream);
                 waiting.add(subscription);
             }

@@ -2,14 +2,8 @@ package dev.banyan.overlay.engine.live.core;
 
 /** The reason why a subscription misses a range of messages. */
 public enum GapReason {
-    /**
-     * This node or its subscriber was too slow, so the messages were removed from memory before the subscriber received
-     * them.
-     */
+    /** This node or its subscriber was too slow, so the messages were released before the subscriber received them. */
     SLOW,
-    /**
-     * No neighbour has the messages any more: they were removed from memory while this node was cut off, or before it
-     * joined.
-     */
+    /** No neighbour has the messages any more: they were released while this node was cut off, or before it joined. */
     RELEASED
 }

@@ -1,12 +1,17 @@
 package dev.banyan.overlay.engine.live.core;
 
+import java.util.List;
+
 /**
- * The range of a stream's bytes that a node stores. The node (the sender) reports it to a neighbour in a {@link
- * LiveFrame.Positions} frame.
+ * The range of a stream's bytes in the sender's log.
  *
- * @param alias the number under which the sender announced the stream on the link to that neighbour
+ * @param alias the sender's alias for the stream
  * @param low the first message boundary from which the sender can serve the stream
- * @param have the end offset of the range: the sender has all bytes from {@code low} up to it; -1 if the sender does
- *     not store the stream
+ * @param have the end offset of the log; -1 if the sender has none
  */
-public record HeldRange(int alias, StreamPosition low, long have) {}
+public record HeldRange(int alias, StreamPosition low, long have) {
+    /** Returns the update which states that the sender has no log of the stream. */
+    static LiveFrame none(int alias) {
+        return new LiveFrame.Positions(List.of(new HeldRange(alias, StreamPosition.START, Channel.NO_LOG)));
+    }
+}

@@ -9,29 +9,19 @@ import java.util.TreeMap;
 
 /**
  * Tracks which topics are wanted through which link, so that streams cross only links that lead to a subscriber. A
- * <em>pattern</em> is a topic name with wildcards. A neighbour's request for a new topic is <em>refused</em> while this
- * node has reached {@code banyan.live.topic-limit}, and is admitted when there is room again. A child's refused request
- * for a pattern is not retried.
+ * request for a new topic is refused at {@code banyan.live.topic-limit}, and admitted when there is room again. A
+ * refused request for a pattern is not retried.
  */
 final class Interests {
-    private static final int WISHES_PER_FRAME = 64;
+    private static final int INTERESTS_PER_FRAME = 64;
 
-    /**
-     * The maximum number of refused topics that are remembered per link. It equals the largest topic limit that a
-     * neighbour can configure.
-     */
+    /** The maximum number of refused topics per link: the largest topic limit that a neighbour can configure. */
     private static final int REFUSED_TOPICS_MAX = 100_000;
 
-    /**
-     * The topics that this node keeps receiving on behalf of subscribers that are disconnected from the tree and may
-     * return.
-     */
+    /** The topics that are {@link TopicState#kept}. */
     private final LinkedHashSet<TopicState> kept = new LinkedHashSet<>();
 
-    /**
-     * While a child's topic is refused, the subscriptions to it in the child's subtree are notified at this interval
-     * that they may have missed messages.
-     */
+    /** While a child's topic is refused, the subscriptions to it in the child's subtree are interrupted this often. */
     private static final long REMINDER_NANOS = 10_000_000_000L;
 
     private long reminderNanos = Long.MAX_VALUE;
@@ -114,11 +104,6 @@ final class Interests {
         kept.add(topic);
     }
 
-    /**
-     * Runs the pending work. Releases the {@link #kept} topics once this node is connected to the root and the root
-     * expects no disconnected member to return. Admits refused topics if there is room. Every {@link #REMINDER_NANOS},
-     * notifies the children whose topics remain refused.
-     */
     void tick() {
         if (!kept.isEmpty() && !state.partial) {
             for (TopicState topic : kept) {
@@ -232,8 +217,7 @@ final class Interests {
     }
 
     /**
-     * Marks all topics as {@linkplain TopicState#synced synchronized}, meaning that this node knows all of their
-     * streams. A root needs no confirmation of that, because every stream is announced to it.
+     * Marks all topics as {@link TopicState#synced}: a root needs no confirmation, as every stream is announced to it.
      */
     void becameRoot() {
         for (TopicState topic : state.topics.values()) {
@@ -254,11 +238,11 @@ final class Interests {
                 continue;
             }
             for (PeerLink link : state.links.values()) {
-                tellStreams(topic, link);
+                announceStreams(topic, link);
                 // A child is never sent a pattern. It announces all of its streams to this node anyway, so this node
                 // can do the matching and request each matching topic by name.
                 if (link.isChild() && !topic.isPattern()) {
-                    wishFor(topic, link, news);
+                    updateInterest(topic, link, news);
                 }
             }
             if (topic.synced) {
@@ -273,9 +257,9 @@ final class Interests {
         news.forEach(this::send);
     }
 
-    private void wishFor(TopicState topic, PeerLink child, SortedMap<Integer, List<TopicInterest>> news) {
+    private void updateInterest(TopicState topic, PeerLink child, SortedMap<Integer, List<TopicInterest>> news) {
         boolean wanted = topic.isWantedBesides(child.number);
-        boolean changed = wanted ? child.wishesTold.add(topic.name) : child.wishesTold.remove(topic.name);
+        boolean changed = wanted ? child.requestedTopics.add(topic.name) : child.requestedTopics.remove(topic.name);
         if (changed) {
             news.computeIfAbsent(child.number, n -> new ArrayList<>()).add(new TopicInterest(topic.name, wanted));
         }
@@ -283,25 +267,25 @@ final class Interests {
 
     private void send(int link, List<TopicInterest> wishes) {
         PeerLink child = state.links.get(link);
-        for (int from = 0; child != null && from < wishes.size(); from += WISHES_PER_FRAME) {
+        for (int from = 0; child != null && from < wishes.size(); from += INTERESTS_PER_FRAME) {
             state.send(
                     child,
-                    new LiveFrame.Interest(wishes.subList(from, Math.min(wishes.size(), from + WISHES_PER_FRAME))));
+                    new LiveFrame.Interest(wishes.subList(from, Math.min(wishes.size(), from + INTERESTS_PER_FRAME))));
         }
     }
 
-    private void tellStreams(TopicState topic, PeerLink link) {
+    private void announceStreams(TopicState topic, PeerLink link) {
         if (!topic.isWantedThrough(link.number)) {
             return;
         }
         for (TopicState covered : topic.covered()) {
             for (StreamState stream : covered.streams.values()) {
-                announcer.introduce(stream, link);
+                announcer.announce(stream, link);
             }
         }
         if (topic.synced && topic.children.containsKey(link.number) && link.synced.add(topic.name)) {
             for (TopicState covered : topic.covered()) {
-                covered.streams.values().forEach(stream -> announcer.tellHistory(stream, link));
+                covered.streams.values().forEach(stream -> announcer.sendHistory(stream, link));
             }
             TopicFilter pattern = topic.filter;
             state.send(

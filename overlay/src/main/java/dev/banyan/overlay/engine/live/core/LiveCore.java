@@ -6,22 +6,16 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * The state machine for all live streams of one group at one node. A stream is the output of one publisher on one
- * topic, and a node stores its recent bytes in a <em>log</em>. This class is pure and single-threaded, and turns inputs
- * and time into effects. Its caller, the <em>shell</em>, performs all I/O and stores the bytes.
+ * The state machine for all live streams of one group at one node. It is pure and single-threaded.
  *
- * <p>The group's spanning tree determines the neighbours and the root, but only stream offsets determine which bytes
- * flow between neighbours. A temporarily inconsistent tree can therefore cause delays and retransmissions, but never
- * reordered or duplicate delivery.
+ * <p>The tree determines the neighbours and the root, but only stream offsets determine which bytes flow between
+ * neighbours. A temporarily inconsistent tree can therefore cause delays and retransmissions, but never reordered or
+ * duplicate delivery.
  *
- * <p>Every public method with a {@code nowNanos} parameter is an <em>input</em>, and that time must be monotonic. Each
- * input returns the effects that the shell must execute, in order, before the next call. The shell numbers links and
+ * <p>Every public method with a {@code nowNanos} parameter is an input, and that time must be monotonic. Each input
+ * returns the effects that the shell must execute, in order, before the next call. The shell numbers links and
  * subscriptions, and never reuses a number. Inputs that only add bytes are batched: their remaining work is deferred
  * until {@link #settle}. Every other input first completes the deferred work, and is then processed in full.
- *
- * <p>An input <em>touches</em> the streams and topics that it changes, which queues them to be <em>settled</em>: their
- * flow-control credit, deliveries and progress reports are then brought up to date. A stream that has ended moves to
- * the node's <em>archive</em>, from which members that missed it can still request it for a while.
  */
 public final class LiveCore {
     final LiveState state;
@@ -49,14 +43,10 @@ public final class LiveCore {
     private long handOverNanos = Long.MAX_VALUE;
 
     private boolean publishedAsRoot;
-    /** Whether an input has arrived since the last {@link #putInOrder}. */
+    /** Whether an input has arrived since the last {@link #settleAll}. */
     private boolean unsettled;
 
-    /**
-     * Creates a core without neighbours.
-     *
-     * @param self the ID of this node, which changes with every restart
-     */
+    /** Creates a core without neighbours. */
     public LiveCore(NodeId self, LiveSettings settings) {
         this.state = new LiveState(self, settings);
         this.announcer = new Announcer(state);
@@ -90,11 +80,7 @@ public final class LiveCore {
 
     // ---- links
 
-    /**
-     * Handles a newly opened tree link.
-     *
-     * @param role the peer's role relative to this node
-     */
+    /** Handles a newly opened tree link, whose peer has the given role relative to this node. */
     public List<LiveEffect> linkOpened(long nowNanos, int link, NodeId peer, LinkRole role) {
         begin(nowNanos);
         neighbours.opened(link, peer, role);
@@ -121,10 +107,7 @@ public final class LiveCore {
         return finish();
     }
 
-    /**
-     * Marks a link as suspect because it has been silent for longer than a healthy link would be, or clears the mark
-     * when traffic resumes.
-     */
+    /** Marks a link as suspect because it has been silent for too long, or clears the mark. */
     public List<LiveEffect> linkSuspected(long nowNanos, int link, boolean suspected) {
         begin(nowNanos);
         neighbours.suspect(link, suspected);
@@ -142,7 +125,6 @@ public final class LiveCore {
         return finish();
     }
 
-    /** Handles a control frame from a link. */
     public List<LiveEffect> frameReceived(long nowNanos, int link, LiveFrame frame) {
         begin(nowNanos);
         PeerLink from = state.links.get(link);
@@ -153,10 +135,10 @@ public final class LiveCore {
     }
 
     /**
-     * Handles stream bytes from a link. The returned effects include {@link LiveEffect.Append} or {@link
-     * LiveEffect.Drop} for these bytes. Further work is deferred until {@link #settle}.
+     * Handles stream bytes from a link. The returned effects include {@link LiveEffect.Append} or
+     * {@link LiveEffect.Drop} for these bytes. Further work is deferred until {@link #settle}.
      *
-     * @param alias the number under which the peer announced the stream on this link
+     * @param alias the peer's alias for the stream
      * @param offset the stream offset of the first byte
      * @param handle the shell's identifier for the bytes, which that effect repeats
      */
@@ -203,7 +185,6 @@ public final class LiveCore {
         return finish();
     }
 
-    /** Records which node is the root of the tree. */
     public List<LiveEffect> rootKnown(long nowNanos, NodeId root) {
         begin(nowNanos);
         state.treeRoot = root;
@@ -250,7 +231,7 @@ public final class LiveCore {
             stream.restart(StreamPosition.START);
             state.memory.began();
             subscribers.streamBegan(stream);
-            announcer.introduceToNeighbours(stream);
+            announcer.announceToNeighbours(stream);
             state.touch(stream);
         }
         return finish();
@@ -289,13 +270,7 @@ public final class LiveCore {
         return finish();
     }
 
-    /**
-     * Requests an acknowledgement that every subscribing member has the stream up to the offset {@code end}. A later
-     * {@link LiveEffect.ReceiptReady} delivers the acknowledgement. It lists the members that may lack the message
-     * because the root stopped waiting for them.
-     *
-     * @param number the number of the message that ends at {@code end}
-     */
+    /** Requests a {@link LiveEffect.ReceiptReady} for message {@code number}, which ends at the offset {@code end}. */
     public List<LiveEffect> receiptAsked(long nowNanos, StreamId id, long number, long end) {
         begin(nowNanos);
         receipts.asked(id, number, end);
@@ -316,8 +291,7 @@ public final class LiveCore {
 
     /**
      * Subscribes an application that will reject the messages of the streams selected by {@code refuses}. The
-     * acknowledgements of those streams do not count this member as a recipient. They list it among the members that
-     * may have missed the message, with the cause {@link Departed.Cause#DEMOTED}.
+     * acknowledgements of those streams list this member as demoted.
      */
     public List<LiveEffect> subscribed(
             long nowNanos,
@@ -344,17 +318,13 @@ public final class LiveCore {
         return finish();
     }
 
-    /** Cancels a subscription. */
     public List<LiveEffect> unsubscribed(long nowNanos, long subscription) {
         begin(nowNanos);
         subscribers.unsubscribed(subscription);
         return finish();
     }
 
-    /**
-     * Raises a subscription's credit, the total number of bytes that may be delivered to it since its start, to {@code
-     * bytes}. Credit never decreases.
-     */
+    /** Raises a subscription's credit, in bytes since its start. Credit never decreases. */
     public List<LiveEffect> granted(long nowNanos, long subscription, long bytes) {
         begin(nowNanos);
         subscribers.granted(subscription, bytes);
@@ -363,10 +333,7 @@ public final class LiveCore {
 
     // ---- time
 
-    /**
-     * Sets the total time for which this process has been paused ({@link StreamHost#pausedNanos}), for the following
-     * inputs.
-     */
+    /** Sets the total time for which this process has been paused ({@link StreamHost#pausedNanos}). */
     void paused(long nowNanos, long totalNanos) {
         long pauseNanos = totalNanos - state.pausedNanos;
         state.nowNanos = nowNanos;
@@ -375,8 +342,7 @@ public final class LiveCore {
     }
 
     /**
-     * Notifies the subscriptions on this node and its descendants that they may have missed messages. Called when the
-     * monotonic clock has stood still, as it does while the machine is suspended.
+     * Interrupts the subscriptions in this subtree, because the monotonic clock stood still, as in a suspended machine.
      */
     public List<LiveEffect> clockJumped(long nowNanos) {
         begin(nowNanos);
@@ -384,32 +350,27 @@ public final class LiveCore {
         return finish();
     }
 
-    /**
-     * Runs the timers that are due. It is safe to call this earlier than the time that {@link #nextWakeNanos} returns.
-     */
+    /** Runs the timers that are due. It is safe to call this before {@link #nextWakeNanos}. */
     public List<LiveEffect> tick(long nowNanos) {
         begin(nowNanos);
         return finish();
     }
 
-    /**
-     * Completes the deferred work for the bytes received or published so far. The shell calls this when no further
-     * input is waiting.
-     */
+    /** Completes the deferred work. The shell calls this when no further input is waiting. */
     public List<LiveEffect> settle(long nowNanos) {
         state.nowNanos = nowNanos;
-        putInOrder();
+        settleAll();
         return state.takeEffects();
     }
 
     private void begin(long nowNanos) {
         state.nowNanos = nowNanos;
-        putInOrder();
+        settleAll();
     }
 
     private List<LiveEffect> finish() {
         unsettled = true;
-        putInOrder();
+        settleAll();
         return state.takeEffects();
     }
 
@@ -491,7 +452,7 @@ public final class LiveCore {
     }
 
     /** Runs the due timers, and settles every stream and topic that inputs have touched. */
-    private void putInOrder() {
+    private void settleAll() {
         if (!unsettled) {
             return;
         }
@@ -506,9 +467,9 @@ public final class LiveCore {
         interests.tick();
         timers();
         shareMemory();
-        tellOfTopics();
+        settleTopics();
         settleTouched();
-        tellOfTopics();
+        settleTopics();
         rootDuty.tick();
         absences.tick();
         reports.tick();
@@ -516,7 +477,7 @@ public final class LiveCore {
         // Each step can create work for the others: archiving a topic's last stream, for example, may leave the topic
         // unused. Repeat until nothing changes, because there may be no further input that would complete the work.
         do {
-            tellOfTopics();
+            settleTopics();
             settleTouched();
             endings.tick();
             subscribers.pendingCounts.tick();
@@ -525,10 +486,7 @@ public final class LiveCore {
         announcer.flush();
     }
 
-    /**
-     * Settles the touched streams. Sending or delivering bytes touches a stream again, because its log may no longer
-     * need to keep those bytes.
-     */
+    /** Settles the touched streams. Sending or delivering bytes touches a stream again, as its log may release them. */
     private void settleTouched() {
         while (state.isAnythingTouched()) {
             for (StreamState stream = state.pollTouched(); stream != null; stream = state.pollTouched()) {
@@ -539,7 +497,7 @@ public final class LiveCore {
         }
     }
 
-    private void tellOfTopics() {
+    private void settleTopics() {
         if (!state.touchedTopics.isEmpty()) {
             state.touchedTopics.forEach(reports::changed);
             interests.settle();
@@ -563,13 +521,13 @@ public final class LiveCore {
 
     private void shareMemory() {
         if (state.memory.isDue(state.nowNanos)) {
-            state.memory.sharesAnew(state.nowNanos);
+            state.memory.redistributed(state.nowNanos);
             state.streams.values().forEach(retention::share);
         }
     }
 
     private void settle(StreamState stream) {
-        if (stream.retired) {
+        if (stream.archived) {
             fetches.settle(stream);
             return;
         }
@@ -579,11 +537,11 @@ public final class LiveCore {
         retention.update(stream);
         stream.offerToReaders(state);
         announcer.changed(stream);
-        subscribers.endWhoIsDone(stream);
+        subscribers.endFinishedReaders(stream);
         endings.forgetIfStranded(stream);
         if (endings.isOver(stream)) {
             publishedAsRoot |= stream.local && state.root;
-            endings.bury(stream);
+            endings.archive(stream);
             state.timed.remove(stream);
             return;
         }
@@ -598,14 +556,11 @@ public final class LiveCore {
         }
     }
 
-    /**
-     * Discards the log of a stream that neither a local subscription nor a neighbour wants. The log is kept if the
-     * publisher is on this node, or while a parent holds credit that cannot be revoked ({@link StreamState#ahead}).
-     */
+    /** Discards a log that nobody wants, unless a parent holds irrevocable credit ({@link StreamState#ahead}). */
     private void dropIfUnwanted(StreamState stream) {
         if (stream.held && !stream.local && stream.ahead == null && !stream.topic.isWanted()) {
             stream.held = false;
-            stream.moves();
+            stream.resetStallTimer();
             state.memory.ended(stream);
             state.emit(new LiveEffect.Discard(stream.id));
             for (Channel channel : stream.channels) {

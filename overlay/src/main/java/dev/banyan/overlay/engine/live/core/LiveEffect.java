@@ -3,15 +3,9 @@ package dev.banyan.overlay.engine.live.core;
 import dev.banyan.tree.protocol.NodeId;
 import java.util.List;
 
-/**
- * An action that a {@link LiveCore}, the publish/subscribe state machine, requests from its caller. That caller, the
- * <em>shell</em>, performs all I/O and executes the effects in order. A <em>stream</em> is the sequence of messages of
- * one publisher on a topic. Its <em>log</em> is the buffer in which the shell stores the stream's recent bytes.
- */
+/** An action that a {@link LiveCore} requests from its shell, which executes the effects in order. */
 public sealed interface LiveEffect {
-    /**
-     * Calls the visitor's method for this kind of effect. A new kind does not compile until every visitor handles it.
-     */
+    /** Calls the visitor's method for this kind of effect. */
     void accept(Visitor visitor);
 
     /** Sends a frame on a link. */
@@ -22,10 +16,7 @@ public sealed interface LiveEffect {
         }
     }
 
-    /**
-     * Sends bytes of the stream's log on a link. The {@code alias} is the number that identifies the stream on that
-     * link.
-     */
+    /** Sends bytes of the stream's log on a link. */
     record SendData(int link, int alias, StreamId stream, long from, int bytes) implements LiveEffect {
         @Override
         public void accept(Visitor visitor) {
@@ -53,10 +44,7 @@ public sealed interface LiveEffect {
         }
     }
 
-    /**
-     * Restarts the log at a message boundary. Its contents are released, and the next appended byte has the boundary's
-     * offset.
-     */
+    /** Empties the log and restarts it at a message boundary. */
     record Restart(StreamId stream, StreamPosition at) implements LiveEffect {
         @Override
         public void accept(Visitor visitor) {
@@ -97,15 +85,14 @@ public sealed interface LiveEffect {
     }
 
     /**
-     * Acknowledges a message to its local publisher: every subscribing member has the message, except for the members
-     * in {@code departed}.
+     * Acknowledges a message to its local publisher.
      *
      * @param members the number of subscribing members
-     * @param departed the members that the acknowledgement did not wait for, for example because they left or were too
-     *     slow; in the order in which the waiting for them ended
+     * @param departed the members that may lack the message, in the order of their departure
      * @param sameRoot false if the root of the tree may have changed since the message was published, in which case
      *     {@code departed} may omit members that disappeared together with the former root
-     * @param partitioned whether members that were evicted earlier may still return; they are neither counted nor listed
+     * @param partitioned whether members that were evicted earlier may still return; they are neither counted nor
+     *     listed
      */
     record ReceiptReady(
             StreamId stream, long number, int members, List<Departed> departed, boolean sameRoot, boolean partitioned)
@@ -120,9 +107,7 @@ public sealed interface LiveEffect {
         }
     }
 
-    /**
-     * Reports the number of members that subscribe to a local publisher's topic, as counted by the root of the tree.
-     */
+    /** Reports the root's count of the members that subscribe to a local publisher's topic. */
     record AudienceChanged(StreamId stream, int members) implements LiveEffect {
         @Override
         public void accept(Visitor visitor) {
@@ -130,10 +115,7 @@ public sealed interface LiveEffect {
         }
     }
 
-    /**
-     * Fails a subscription, because a limit was reached or an ancestor of this node in the tree has refused the
-     * subscription's wildcard pattern.
-     */
+    /** Fails a subscription, because a limit was reached or an ancestor has refused its pattern. */
     record SubscriptionFailed(long subscription, String reason) implements LiveEffect {
         @Override
         public void accept(Visitor visitor) {
@@ -141,10 +123,7 @@ public sealed interface LiveEffect {
         }
     }
 
-    /**
-     * Reports that all existing streams of the topic are known, so every message published from now on will reach the
-     * subscription.
-     */
+    /** Reports that the subscription is ready. */
     record SubscriptionReady(long subscription) implements LiveEffect {
         @Override
         public void accept(Visitor visitor) {
@@ -206,12 +185,7 @@ public sealed interface LiveEffect {
         }
     }
 
-    /**
-     * Reports that a stream no longer waits for a neighbour, because that neighbour or a member in its subtree was too
-     * slow.
-     *
-     * @param stalledNanos the time for which the stream was stalled
-     */
+    /** Reports that a neighbour is demoted, because it or its subtree stalled the stream for {@code stalledNanos}. */
     record NeighbourDemoted(NodeId neighbour, StreamId stream, long stalledNanos) implements LiveEffect {
         @Override
         public void accept(Visitor visitor) {
@@ -219,10 +193,7 @@ public sealed interface LiveEffect {
         }
     }
 
-    /**
-     * Reports that a stream continues because its publisher has returned. The stream had been ended while the publisher
-     * was missing.
-     */
+    /** Reports that a lost stream continues, because its publisher has returned. */
     record StreamResumed(StreamId stream) implements LiveEffect {
         @Override
         public void accept(Visitor visitor) {
@@ -282,10 +253,7 @@ public sealed interface LiveEffect {
         }
     }
 
-    /**
-     * Reports that the subscription may have missed messages that cannot be identified, so that no {@link GapFound}
-     * will report them. The subscription continues.
-     */
+    /** Interrupts the subscription, which continues. */
     record SubscriptionInterrupted(long subscription) implements LiveEffect {
         @Override
         public void accept(Visitor visitor) {
@@ -293,10 +261,7 @@ public sealed interface LiveEffect {
         }
     }
 
-    /**
-     * Reports that an ended stream has been moved from the active streams to the {@link Archive}, so its log will
-     * rarely be read. The log is kept until {@link Discard}.
-     */
+    /** Reports that a stream was archived, so its log will rarely be read. The log is kept until {@link Discard}. */
     record Retire(StreamId stream) implements LiveEffect {
         @Override
         public void accept(Visitor visitor) {

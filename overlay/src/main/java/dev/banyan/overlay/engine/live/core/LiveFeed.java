@@ -5,13 +5,10 @@ import java.util.List;
 import java.util.function.LongConsumer;
 
 /**
- * Queues the inputs of the <em>core</em> ({@link LiveCore}), the state machine for a group's publish/subscribe streams.
- * An <em>input</em> is a {@link Call} of the core. It returns <em>effects</em>, which are actions such as sending a
- * frame. The <em>host</em> ({@link StreamHost}) executes them.
+ * Queues the inputs of a {@link LiveCore}, and has a {@link StreamHost} execute their effects.
  *
- * <p>Inputs are applied in order, with one exception. An input that reports bytes appended to a stream is applied
- * before the other kinds of queued inputs, because one of those may end the stream. An input that arrives while the
- * host is executing effects is applied after those effects.
+ * <p>Inputs are applied in order, except that those which report appended bytes come first, because another input may
+ * end the stream. An input that arrives while the host is executing effects is applied after those effects.
  */
 public final class LiveFeed {
     /** One call of the core, with the time at which it is made. */
@@ -23,21 +20,17 @@ public final class LiveFeed {
 
     private final LiveCore core;
     private final StreamHost host;
-    private final LongConsumer moved;
+    private final LongConsumer afterRun;
     private final ArrayDeque<Call> inputs = new ArrayDeque<>();
     private final ArrayDeque<Call> appends = new ArrayDeque<>();
     private boolean running;
     private boolean closed;
 
-    /**
-     * Creates a feed.
-     *
-     * @param moved called at the end of each {@link #run}, with the time that was passed to that method
-     */
-    public LiveFeed(LiveCore core, StreamHost host, LongConsumer moved) {
+    /** Creates a feed that calls {@code afterRun} at the end of each {@link #run}, with the time of that run. */
+    public LiveFeed(LiveCore core, StreamHost host, LongConsumer afterRun) {
         this.core = core;
         this.host = host;
-        this.moved = moved;
+        this.afterRun = afterRun;
     }
 
     /** Returns the core, for queries only. */
@@ -58,13 +51,10 @@ public final class LiveFeed {
         }
     }
 
-    /**
-     * Queues an input that reports bytes appended to a stream. It is applied before the inputs queued with {@link #add}
-     * or {@link #tell}.
-     */
-    public void appended(Call what) {
+    /** Queues an input that reports appended bytes, ahead of the other kinds. */
+    public void appended(Call input) {
         if (!closed) {
-            appends.add(what);
+            appends.add(input);
         }
     }
 
@@ -73,10 +63,7 @@ public final class LiveFeed {
         return !inputs.isEmpty() || !appends.isEmpty();
     }
 
-    /**
-     * Applies the queued inputs and has the host execute their effects, until neither inputs nor effects remain. A
-     * reentrant call does nothing.
-     */
+    /** Applies the queued inputs and executes their effects until none remain. A reentrant call does nothing. */
     public void run(long nowNanos) {
         if (running) {
             return;
@@ -96,7 +83,7 @@ public final class LiveFeed {
         } finally {
             running = false;
         }
-        moved.accept(nowNanos);
+        afterRun.accept(nowNanos);
         host.settled();
     }
 

@@ -4,23 +4,11 @@ import dev.banyan.tree.protocol.NodeId;
 import java.util.List;
 
 /**
- * A control frame about live streams, exchanged over the link between a parent and a child in the tree. A
- * <em>stream</em> is the sequence of one publisher's messages on a topic. Frames are reliable and ordered while the
- * link is open. A new link starts with the full state, followed only by changes.
- *
- * <p>Most frames identify a stream by an <em>alias</em>: a number from 1 that a node assigns when it announces the
- * stream on this link ({@link StreamAnnounced}). A <em>pattern</em> is a topic name with wildcards.
- *
- * <p>A stream's <em>low watermark</em> is the byte offset up to which all subscribing members have received the stream.
- * The root computes it, and <em>waits for</em> each of these members: it does not advance the watermark beyond what
- * that member has received. The root stops waiting for a member that has <em>departed</em> ({@link Departed}): one that
- * is gone, has had no path to the root for longer than {@code banyan.live.orphan-grace}, or was <em>demoted</em>
- * because it was too slow or missed messages.
+ * A control frame on the link between a parent and a child. Frames are reliable and ordered while the link is open. A
+ * new link starts with the full state, followed only by changes. Each end assigns its aliases consecutively from 1.
  */
 public sealed interface LiveFrame {
-    /**
-     * Calls the visitor's method for this kind of frame. A new kind does not compile until every visitor handles it.
-     */
+    /** Calls the visitor's method for this kind of frame. */
     void accept(Visitor visitor);
 
     /**
@@ -119,8 +107,7 @@ public sealed interface LiveFrame {
     }
 
     /**
-     * From parent to child: confirms the request for a topic that the child made in a {@link Report}. All streams of
-     * the topic that were opened before the request have been announced to the child.
+     * From parent to child: confirms a request for a topic. All streams opened before the request have been announced.
      */
     record TopicSynced(String topic) implements LiveFrame {
         @Override
@@ -129,10 +116,7 @@ public sealed interface LiveFrame {
         }
     }
 
-    /**
-     * From parent to child: confirms the request for a pattern that the child made in a {@link Report}. All matching
-     * streams that were opened before the request have been announced to the child.
-     */
+    /** Like {@link TopicSynced}, for a pattern. */
     record PatternSynced(TopicFilter pattern) implements LiveFrame {
         @Override
         public void accept(Visitor visitor) {
@@ -141,13 +125,9 @@ public sealed interface LiveFrame {
     }
 
     /**
-     * From parent to child: an ancestor cannot accept the pattern, so the parent has dropped the child's request for
-     * it.
-     *
-     * @param member the ancestor that cannot accept the pattern
+     * From parent to child: the ancestor {@code member} cannot accept the pattern, so the child's request is dropped.
      */
     record PatternRefused(TopicFilter pattern, NodeId member, Cause cause) implements LiveFrame {
-        /** The reason why a member cannot accept a pattern. */
         public enum Cause {
             /** No longer sent; it keeps the code of the next cause in place. */
             OLDER_VERSION,
@@ -208,11 +188,7 @@ public sealed interface LiveFrame {
         }
     }
 
-    /**
-     * From parent to child: the low watermarks that have changed.
-     *
-     * @param term identifies the root that computed the watermarks
-     */
+    /** From parent to child: the low watermarks that have changed, and the term of the root that computed them. */
     record Floors(RootTerm term, List<Floor> floors) implements LiveFrame {
         public Floors {
             floors = List.copyOf(floors);
@@ -238,10 +214,7 @@ public sealed interface LiveFrame {
         }
     }
 
-    /**
-     * From parent to child: the members that the root no longer waits for, in the order in which it stopped waiting for
-     * them.
-     */
+    /** From parent to child: the departed members, in the order of their departure. */
     record Evicted(List<Departed> departed) implements LiveFrame {
         public Evicted {
             departed = List.copyOf(departed);
@@ -249,15 +222,11 @@ public sealed interface LiveFrame {
 
         @Override
         public void accept(Visitor visitor) {
-            visitor.struck(this);
+            visitor.evicted(this);
         }
     }
 
-    /**
-     * Ends the stream at the same message for all members.
-     *
-     * @param last the end of the last message that any member has
-     */
+    /** Ends the stream for all members at {@code last}, the last message that any member has. */
     record Ended(StreamId stream, StreamPosition last, EndCause cause) implements LiveFrame {
         @Override
         public void accept(Visitor visitor) {
@@ -266,9 +235,8 @@ public sealed interface LiveFrame {
     }
 
     /**
-     * From the root down: orders each node to move an ended stream from its active streams to its {@link Archive},
-     * which retains ended streams for a limited time. All subscribing members that have not departed or been demoted
-     * have received all messages of the stream that are still available.
+     * From the root down: orders each node to move an ended stream to its {@link Archive}. All subscribing members that
+     * have not departed have received all messages of the stream that are still available.
      *
      * @param cause the cause of the end as the root knows it. If it is {@link EndCause#LOST}, the publisher's node is
      *     no longer in the group, and may have more messages
@@ -297,10 +265,7 @@ public sealed interface LiveFrame {
         }
     }
 
-    /**
-     * From the root down: a stream that was ended with {@link EndCause#LOST} continues, because its publisher has
-     * returned.
-     */
+    /** From the root down: a lost stream continues, because its publisher has returned. */
     record Resumed(StreamId stream) implements LiveFrame {
         @Override
         public void accept(Visitor visitor) {
@@ -309,9 +274,7 @@ public sealed interface LiveFrame {
     }
 
     /**
-     * Notifies a neighbour that it has been too slow in receiving a stream. The sender no longer waits for that
-     * neighbour, and may free bytes that the neighbour has not received. If {@code on} is false, the neighbour has
-     * caught up and the sender waits for it again.
+     * Demotes the recipient as a reader of the stream or, if {@code on} is false, ends the demotion.
      *
      * @param alias the alias under which the sender of this frame announced the stream
      */
@@ -364,7 +327,7 @@ public sealed interface LiveFrame {
 
         void awaited(Awaited frame);
 
-        void struck(Evicted frame);
+        void evicted(Evicted frame);
 
         void ended(Ended frame);
 

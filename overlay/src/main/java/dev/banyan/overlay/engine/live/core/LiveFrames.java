@@ -1,18 +1,11 @@
 package dev.banyan.overlay.engine.live.core;
 
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Validates the control frames and stream data from this node's parent and children in the tree, and dispatches them to
- * the components of {@link LiveCore}.
- *
- * <p>A <em>stream</em> is the output of one publisher on one topic. A node <em>announces</em> a stream to tell a
- * neighbour that it exists. The neighbour requests the stream's bytes by granting flow-control <em>credit</em>, which
- * is a range of offsets that may be sent to it.
+ * Validates the control frames and stream data from neighbours, and dispatches them to the parts of {@link LiveCore}.
  */
 final class LiveFrames {
-    /** The components that handle frames. */
     record Parts(
             Neighbours neighbours,
             Interests interests,
@@ -46,7 +39,7 @@ final class LiveFrames {
         }
         Channel channel = link.byPeerAlias(alias);
         long end = offset + bytes;
-        if (channel == null && link.hasGiven(alias)) {
+        if (channel == null && link.isPeerAlias(alias)) {
             drop(handle, bytes, DropReason.NOT_WANTED);
         } else if (channel == null) {
             drop(handle, bytes, DropReason.PROTOCOL_ERROR);
@@ -59,11 +52,11 @@ final class LiveFrames {
                             "data for " + channel.stream.id + " from " + offset + " to " + end
                                     + " exceeds the credit, which ends at " + channel.grantedUntil);
         } else {
-            take(channel, offset, bytes, handle);
+            append(channel, offset, bytes, handle);
         }
     }
 
-    private void take(Channel channel, long offset, int bytes, long handle) {
+    private void append(Channel channel, long offset, int bytes, long handle) {
         long end = offset + bytes;
         StreamState stream = channel.stream;
         channel.peerHave = Math.max(channel.peerHave, end);
@@ -84,8 +77,7 @@ final class LiveFrames {
         state.flowBytes += end - stream.have;
         stream.have = end;
         stream.appending = true;
-        // Processing continues after the I/O layer has appended these bytes, and has passed the message boundaries in
-        // them to LiveCore.appended.
+        // Processing continues in LiveCore.appended, once the shell has found the message boundaries.
         state.emit(new LiveEffect.Append(stream.id, handle, skip, bytes - skip));
     }
 
@@ -105,10 +97,7 @@ final class LiveFrames {
             this.link = link;
         }
 
-        /**
-         * Returns whether the peer is a child (if {@code child} is true) or a parent (if it is false). Closes the link
-         * if the peer has the other role.
-         */
+        /** Returns whether the peer has the expected role, and fails the link if it does not. */
         private boolean isFrom(boolean child, String what) {
             if (link.isChild() != child) {
                 parts.neighbours().fail(link, "unexpected " + what + " from a " + (child ? "parent" : "child"));
@@ -126,13 +115,13 @@ final class LiveFrames {
                                 "stream " + frame.stream() + " was announced with the invalid alias " + frame.alias());
                 return;
             }
-            boolean dead = parts.endings().staysDead(frame.stream(), !link.isChild() || frame.publisherBelow());
-            StreamState stream = dead ? null : known(frame);
+            boolean finished = parts.endings().isFinished(frame.stream(), !link.isChild() || frame.publisherBelow());
+            StreamState stream = finished ? null : known(frame);
             if (stream == null) {
                 link.ignoreNextAlias();
                 state.send(link, new LiveFrame.Ignored(frame.alias()));
-                if (dead) {
-                    parts.endings().answerForTheDead(link, frame);
+                if (finished) {
+                    parts.endings().answerFinished(link, frame);
                 } else {
                     parts.absences().refused(link, frame);
                 }
@@ -140,8 +129,8 @@ final class LiveFrames {
             }
             link.refusedStreams.remove(stream.id);
             Channel channel = link.channel(stream);
-            link.named(channel);
-            channel.insisted = false;
+            link.bindPeerAlias(channel);
+            channel.reannounced = false;
             channel.peerLow = frame.low();
             channel.peerLast = frame.last();
             channel.peerHave = frame.have();
@@ -150,7 +139,7 @@ final class LiveFrames {
                 stream.floor = frame.floor();
                 parts.rootDuty().floorMovedByAnother();
             }
-            parts.announcer().introduceToNeighbours(stream);
+            parts.announcer().announceToNeighbours(stream);
             state.touch(stream);
         }
 
@@ -171,7 +160,7 @@ final class LiveFrames {
             }
             if (archived == null) {
                 stream.inherited =
-                        state.root && !state.hasHeardOfStreams && frame.last().number() > 0;
+                        state.root && !state.wasConfirmed && frame.last().number() > 0;
                 if (state.archive.droppedClosed(stream.id)) {
                     stream.closedForSerial = state.subscriptionSerial;
                 }
@@ -189,9 +178,9 @@ final class LiveFrames {
                 if (channel != null) {
                     channel.peerLow = held.low();
                     channel.peerHave = held.have();
-                    parts.upstreams().saysWhatItHas(channel);
+                    parts.upstreams().positionReceived(channel);
                     state.touch(channel.stream);
-                } else if (!link.hasGiven(held.alias())) {
+                } else if (!link.isPeerAlias(held.alias())) {
                     parts.neighbours().fail(link, "position for stream " + held.alias() + ", which was not announced");
                     return;
                 }
@@ -201,7 +190,7 @@ final class LiveFrames {
         @Override
         public void grant(LiveFrame.Grant frame) {
             Channel channel = link.byOwnAlias(frame.alias());
-            if (frame.from() < 0 || frame.until() < frame.from() || !link.hasTold(frame.alias())) {
+            if (frame.from() < 0 || frame.until() < frame.from() || !link.isOwnAlias(frame.alias())) {
                 parts.neighbours()
                         .fail(
                                 link,
@@ -210,10 +199,8 @@ final class LiveFrames {
                 return;
             }
             if (channel == null) {
-                // The peer has granted credit for a stream that this node no longer serves on this link. Answer that no
-                // bytes are available.
-                HeldRange nothing = new HeldRange(frame.alias(), StreamPosition.START, Channel.NOTHING_SAID);
-                state.send(link, new LiveFrame.Positions(List.of(nothing)));
+                // This node no longer serves the stream on this link.
+                state.send(link, HeldRange.none(frame.alias()));
                 return;
             }
             StreamState stream = channel.stream;
@@ -236,7 +223,7 @@ final class LiveFrames {
             Channel channel = link.byPeerAlias(frame.alias());
             if (frame.from() < 0
                     || frame.until() < frame.from()
-                    || (channel == null && !link.hasGiven(frame.alias()))) {
+                    || (channel == null && !link.isPeerAlias(frame.alias()))) {
                 parts.neighbours()
                         .fail(
                                 link,
@@ -266,7 +253,7 @@ final class LiveFrames {
             if (channel != null) {
                 channel.out.close();
                 state.touch(channel.stream);
-                if (channel.stream.retired) {
+                if (channel.stream.archived) {
                     link.forget(channel);
                 }
             }
@@ -282,7 +269,7 @@ final class LiveFrames {
         @Override
         public void topicSynced(LiveFrame.TopicSynced frame) {
             if (isFrom(false, "synchronization marker for topic " + frame.topic())) {
-                parts.reports().answered(link, frame.topic());
+                parts.reports().confirmed(link, frame.topic());
                 parts.absences().synced(link);
             }
         }
@@ -292,7 +279,7 @@ final class LiveFrames {
             if (isFrom(
                     false,
                     "synchronization marker for pattern " + frame.pattern().text())) {
-                parts.reports().answered(link, frame.pattern().key());
+                parts.reports().confirmed(link, frame.pattern().key());
                 parts.absences().synced(link);
             }
         }
@@ -326,7 +313,7 @@ final class LiveFrames {
             for (Floor floor : frame.floors()) {
                 Channel channel = link.byPeerAlias(floor.alias());
                 if (channel != null) {
-                    channel.floorTold = floor;
+                    channel.parentFloor = floor;
                     parts.rootDuty().adoptFloor(channel);
                 }
             }
@@ -343,7 +330,7 @@ final class LiveFrames {
         }
 
         @Override
-        public void struck(LiveFrame.Evicted frame) {
+        public void evicted(LiveFrame.Evicted frame) {
             if (isFrom(false, "list of evicted members")) {
                 parts.rootDuty().departed(frame.departed());
                 parts.absences().evicted(frame.departed());
@@ -358,34 +345,35 @@ final class LiveFrames {
                         .fail(link, "unexpected end of " + stream.id + ", whose publisher is still open on this node");
                 return;
             }
-            parts.endings().told(link, frame);
+            parts.endings().endedReceived(link, frame);
         }
 
         @Override
         public void forget(LiveFrame.Forget frame) {
             if (isFrom(false, "request to forget " + frame.stream())) {
-                parts.endings().forgetTold(frame);
+                parts.endings().forgetReceived(frame);
             }
         }
 
         @Override
         public void ignored(LiveFrame.Ignored frame) {
             Channel channel = link.byOwnAlias(frame.alias());
-            if (channel != null && !channel.stream.retired) {
+            if (channel != null && !channel.stream.archived) {
                 StreamState stream = channel.stream;
-                link.unname(channel);
+                link.removeOwnAlias(channel);
                 // The peer has refused the stream, possibly because it wrongly concluded that the publisher is gone. If
-                // this node considers the stream still active (Channel.goesOn), it therefore announces the stream once
+                // this node considers the stream still active (Channel.isStreamActive), it therefore announces the
+                // stream once
                 // more without delay. A second refusal means that the peer has no room for the stream.
-                channel.ignored = channel.insisted || !channel.goesOn();
+                channel.ignored = channel.reannounced || !channel.isStreamActive();
                 channel.ignoredNanos = state.nowNanos;
-                channel.insisted = true;
-                channel.toldHave = Channel.NOTHING_SAID;
+                channel.reannounced = true;
+                channel.advertisedHave = Channel.NO_LOG;
                 // The peer keeps no state for the stream, so it will never update the progress that it last reported.
                 channel.reported = false;
                 channel.out.close();
-                parts.upstreams().gaveUp(channel);
-                parts.announcer().introduce(stream, link);
+                parts.upstreams().cancelGrantAhead(channel);
+                parts.announcer().announce(stream, link);
                 parts.reports().excludeIfIgnoring(channel);
                 state.touch(stream);
             }
@@ -394,7 +382,7 @@ final class LiveFrames {
         @Override
         public void resumed(LiveFrame.Resumed frame) {
             if (isFrom(false, "request to resume " + frame.stream())) {
-                parts.endings().resumeTold(link, frame.stream());
+                parts.endings().resumedReceived(link, frame.stream());
             }
         }
 

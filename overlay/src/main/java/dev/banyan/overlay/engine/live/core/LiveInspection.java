@@ -4,18 +4,9 @@ import dev.banyan.tree.protocol.NodeId;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A view of a {@link LiveCore} for tests and the simulator's invariants. Production nodes do not use it.
- *
- * <p>The root of the group's tree computes each stream's <em>low watermark</em>: the offset up to which all members
- * have received the stream. The root can stop waiting for a member, for example because it is too slow. The low
- * watermark then ignores that member.
- */
+/** A view of a {@link LiveCore} for tests and the simulator's invariants. Production nodes do not use it. */
 public record LiveInspection(LiveCore core) {
-    /**
-     * Returns the part of {@link #sharedBytes} that streams occupy, or have reserved for bytes that neighbours may
-     * still send.
-     */
+    /** Returns the part of {@link #sharedBytes} that streams occupy or have reserved. */
     public long sharedBytesUsed() {
         return core.state.memory.usedBytes();
     }
@@ -40,18 +31,13 @@ public record LiveInspection(LiveCore core) {
         return member.equals(core.state.self) || core.roster.contains(member);
     }
 
-    /**
-     * Returns the child whose subtree contains the member, according to the children's reports; empty if there is none.
-     */
+    /** Returns the child that reports the member in its subtree; empty if there is none. */
     public Optional<NodeId> childTowards(NodeId member) {
         return Optional.ofNullable(core.roster.via(member))
                 .filter(child -> core.state.links.values().stream().anyMatch(link -> link.peer.equals(child)));
     }
 
-    /**
-     * Whether the child has reported that its subtree contains a subscriber to the topic, or to a wildcard pattern that
-     * matches the topic.
-     */
+    /** Whether the child has requested the topic, or a pattern that matches it. */
     public boolean wants(String topic, NodeId child) {
         return core.state.topics.values().stream()
                 .filter(known -> known.name.equals(topic) || known.matches(topic))
@@ -59,10 +45,7 @@ public record LiveInspection(LiveCore core) {
                         .anyMatch(link -> link.peer.equals(child) && known.children.containsKey(link.number)));
     }
 
-    /**
-     * Returns the stream's status at this node; null if the stream is unknown, or has ended and moved to the {@link
-     * Archive}.
-     */
+    /** Returns the stream's status at this node; null if the stream is not in the stream table. */
     public @Nullable StreamStatus status(StreamId id) {
         StreamState stream = core.state.streams.get(id);
         if (stream == null) {
@@ -72,7 +55,7 @@ public record LiveInspection(LiveCore core) {
                 stream.held, stream.low, stream.stored, stream.have, stream.limit, stream.floor, stream.isEnded());
     }
 
-    /** Whether the stream's low watermark ignores the child's subtree, because that subtree was too slow. */
+    /** Whether the child is excluded from the stream's low watermark. */
     public boolean isExcluded(StreamId id, NodeId child) {
         StreamState stream = core.state.streams.get(id);
         if (stream == null) {
@@ -87,8 +70,7 @@ public record LiveInspection(LiveCore core) {
     }
 
     /**
-     * At the root: whether the stream's low watermark ignores a disconnected member, because it already ignored the
-     * member's subtree as too slow when the member was disconnected.
+     * At the root: whether the low watermark ignores a missing member, because it was excluded when it disconnected.
      */
     public boolean isGivenUp(StreamId id, NodeId member) {
         return core.roster.isGivenUp(member, id);

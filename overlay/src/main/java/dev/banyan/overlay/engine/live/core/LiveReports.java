@@ -13,20 +13,10 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Reports this node's subtree to the parent: its members, their subscriptions and their progress in each
- * <em>stream</em> (the output of one publisher on one topic). Also applies the children's reports. A report contains
- * all changes and is applied atomically, so a subtree's lowest offset always matches the set of members for which it
- * was computed. The lowest offset at the root is the stream's <em>low watermark</em>. The publisher receives
- * acknowledgements for its messages up to that offset.
+ * Reports this node's subtree to the parent, and applies the children's reports. A report contains all changes and is
+ * applied atomically, so a subtree's lowest offset always matches the set of members for which it was computed.
  *
- * <p>A node <em>requests</em> a topic by reporting subscribers for it, and <em>withdraws</em> the request by reporting
- * none. The parent <em>confirms</em> a request after it has announced all streams of the topic. A <em>pattern</em> is a
- * topic name with wildcards, and is requested in the same way.
- *
- * <p>A member is <em>demoted</em> if a stream's low watermark no longer waits for it, and a child is <em>excluded</em>
- * if its whole subtree is demoted. Acknowledgements <em>omit</em> demoted members from their count of recipients, and
- * list them by name instead. A <em>departure</em> ({@link Departed}) is the notice of a demotion. An ended stream is
- * <em>archived</em> when the node moves it out of its table of active streams.
+ * <p>Acknowledgements omit demoted members from their count of recipients, and list them by name instead.
  */
 final class LiveReports {
     private static final int ENTRY_BYTES = 40;
@@ -39,10 +29,7 @@ final class LiveReports {
 
     private static final int FLOWS_PER_WINDOW = 8;
 
-    /**
-     * The minimum interval between reports whose changes are not urgent. The root uses the same interval for updates of
-     * low watermarks that are not urgent.
-     */
+    /** The minimum interval between reports, and between the root's low watermarks, while no change is urgent. */
     static final long CALM_NANOS = 50_000_000;
 
     private static final long SECOND_NANOS = 1_000_000_000L;
@@ -54,25 +41,20 @@ final class LiveReports {
     private final Announcer announcer;
     private final LinkedHashSet<StreamState> streamNews = new LinkedHashSet<>();
     private final TreeSet<String> topicNews = new TreeSet<>();
-    private final TreeMap<String, SubscriberCount> audiencesTold = new TreeMap<>();
-    private final LinkedHashMap<StreamState, Extent> extentsTold = new LinkedHashMap<>();
+    private final TreeMap<String, SubscriberCount> reportedCounts = new TreeMap<>();
+    private final LinkedHashMap<StreamState, Extent> reportedExtents = new LinkedHashMap<>();
     private final List<Departed> departed = new ArrayList<>();
-    /**
-     * The most recent demotions in this subtree. They are reported again to a new parent, because the former parent may
-     * not have forwarded them.
-     */
+    /** The latest demotions in this subtree. A new parent gets them again: the former may not have forwarded them. */
     private final LinkedHashSet<Departed> lastDemoted = new LinkedHashSet<>();
 
     private long links;
-    private boolean toldAtAll;
-    private int toldHeight;
+    private boolean hasReported;
+    private int reportedHeight;
     private long dueNanos;
-    /**
-     * The time of the next report under steady traffic, used instead of {@link #dueNanos} if only offsets have changed.
-     */
+    /** Replaces {@link #dueNanos} under steady traffic, if only offsets have changed. */
     private long flowDueNanos;
 
-    private long flowBytesTold;
+    private long reportedFlowBytes;
     /** The time of the next report while no change is urgent, used instead of {@link #dueNanos}. */
     private long calmDueNanos;
 
@@ -87,20 +69,18 @@ final class LiveReports {
     }
 
     /** Schedules a report of the full state for a new parent link. */
-    void beginAnew() {
+    void reportFullState() {
         links++;
-        state.involved |= toldAtAll;
+        state.involved |= hasReported;
         PeerLink parent = Objects.requireNonNull(state.parent);
         state.earlyDrops.offer(null, parent);
         state.archive.offered().forEach(stream -> announcer.offer(stream, parent));
-        toldAtAll = false;
+        hasReported = false;
         roster.reportAllAnew();
-        audiencesTold.clear();
-        extentsTold.clear();
+        reportedCounts.clear();
+        reportedExtents.clear();
         streamNews.addAll(state.streams.values());
         topicNews.addAll(state.topics.keySet());
-        // Have the patterns checked again, because the new parent may run a version that does not support them.
-        state.patterns.all().forEach(state::touch);
         dueNanos = state.nowNanos;
         urgent = true;
         for (PeerLink link : state.links.values()) {
@@ -111,7 +91,7 @@ final class LiveReports {
     void changed(StreamState stream) {
         if (state.parent != null) {
             streamNews.add(stream);
-            urgent = urgent || stream.isNewsUrgent() || !extentsTold.containsKey(stream);
+            urgent = urgent || stream.isNewsUrgent() || !reportedExtents.containsKey(stream);
         }
     }
 
@@ -123,9 +103,9 @@ final class LiveReports {
     }
 
     /** Handles a parent's confirmation that it has announced all streams of a requested topic or pattern. */
-    void answered(PeerLink parent, String name) {
-        state.hasHeardOfStreams = true;
-        if (audiencesTold.containsKey(name)) {
+    void confirmed(PeerLink parent, String name) {
+        state.wasConfirmed = true;
+        if (reportedCounts.containsKey(name)) {
             parent.synced.add(name);
             changed(name);
         }
@@ -144,7 +124,7 @@ final class LiveReports {
      * @return false if the refusal is obsolete: the request was withdrawn, or this node has another parent
      */
     boolean refused(PeerLink parent, String key) {
-        if (parent != state.parent || !audiencesTold.containsKey(key)) {
+        if (parent != state.parent || !reportedCounts.containsKey(key)) {
             return false;
         }
         parent.synced.add(key);
@@ -152,22 +132,18 @@ final class LiveReports {
         return true;
     }
 
-    /** Removes the report state of a stream that is being archived. */
     void forget(StreamState stream) {
         streamNews.remove(stream);
-        extentsTold.remove(stream);
+        reportedExtents.remove(stream);
         lastDemoted.removeIf(member -> member.stream().equals(Optional.of(stream.id)));
     }
 
-    /** Reports all members of a child's subtree as demoted, because the low watermark no longer waits for them. */
     void excluded(Channel child) {
         roster.coveredBy(child.link.peer).forEach(member -> demoted(member, child.stream));
     }
 
     /**
-     * Excludes a child that wants a stream's topic but has refused the stream ({@link LiveFrame.Ignored}), if the
-     * publisher has closed that stream. The low watermark does not wait for that child, so acknowledgements must not
-     * count the members of its subtree.
+     * Excludes a child that wants the topic but has refused a closed stream, so that acknowledgements omit its subtree.
      */
     void excludeIfIgnoring(Channel channel) {
         StreamState stream = channel.stream;
@@ -183,7 +159,6 @@ final class LiveReports {
         }
     }
 
-    /** Records the member's demotion, which means that it may have missed some of the stream's messages so far. */
     void demoted(NodeId member, StreamState stream) {
         departed(new Departed(member, Optional.of(stream.id), Departed.Cause.DEMOTED));
     }
@@ -291,9 +266,9 @@ final class LiveReports {
                 channel.stream.timeline.reached(extent.most().number(), state.elapsedNanos());
                 channel.demoted = extent.demoted();
                 channel.stream.publisherSaidBelow(channel, extent.published());
-                channel.excluded &= !isAbreast(channel);
+                channel.excluded &= !hasCaughtUp(channel);
                 state.touch(channel.stream);
-            } else if (child.hasGiven(extent.stream())) {
+            } else if (child.isPeerAlias(extent.stream())) {
                 // This node has archived or refused the stream, but it is active at the child. This node may have
                 // wrongly concluded that the publisher is gone, so send Ignored, which makes the child announce the
                 // stream again.
@@ -310,10 +285,10 @@ final class LiveReports {
             roster.coveredBy(child.peer)
                     .forEach(member -> departed(new Departed(member, Optional.empty(), Departed.Cause.DEMOTED)));
         }
-        nameNewcomersThatDoNotCount(child, report.memberRecords());
+        demoteNewMembersIfExcluded(child, report.memberRecords());
     }
 
-    private void nameNewcomersThatDoNotCount(PeerLink child, List<LiveMembershipRecord> memberRecords) {
+    private void demoteNewMembersIfExcluded(PeerLink child, List<LiveMembershipRecord> memberRecords) {
         if (memberRecords.isEmpty()) {
             return;
         }
@@ -326,11 +301,8 @@ final class LiveReports {
         }
     }
 
-    /**
-     * Whether an excluded child has nearly caught up with this node, so that the low watermark should wait for that
-     * child again.
-     */
-    private boolean isAbreast(Channel child) {
+    /** Whether an excluded child has nearly caught up, so that the low watermark should wait for it again. */
+    private boolean hasCaughtUp(Channel child) {
         return child.least != Extent.NOBODY && child.least + state.settings.slowProgressBytes() >= child.stream.have;
     }
 
@@ -363,20 +335,17 @@ final class LiveReports {
             }
         }
         boolean unsettled =
-                roster.staleCounts.holdsBack(stream) || awaitsWithdrawal(stream.topic) || whoHasNotSpoken(stream);
+                roster.staleCounts.holdsBack(stream) || awaitsWithdrawal(stream.topic) || awaitsChildOffset(stream);
         return new Extent(alias, unsettled ? 0 : least, most, stream.isPublishedBelow(), demoted);
     }
 
-    /**
-     * Whether the parent still counts subscribers in this subtree that have unsubscribed. This node cannot withdraw its
-     * request for the topic yet, because the parent has not confirmed that request.
-     */
+    /** Whether this subtree has unsubscribed, but cannot withdraw its request until the parent has confirmed it. */
     private boolean awaitsWithdrawal(TopicState topic) {
         PeerLink parent = state.parent;
         return parent != null
                 && !state.root
                 && !parent.synced.contains(topic.name)
-                && audiencesTold.containsKey(topic.name)
+                && reportedCounts.containsKey(topic.name)
                 && topic.audience().members() == 0;
     }
 
@@ -399,17 +368,17 @@ final class LiveReports {
      * offset in the stream. A child that has refused an ended stream is not considered, because it will never report an
      * offset.
      */
-    private boolean whoHasNotSpoken(StreamState stream) {
+    private boolean awaitsChildOffset(StreamState stream) {
         List<TopicState> patterns = stream.topic.patterns;
         for (int i = 0; i < patterns.size(); i++) {
-            if (whoHasNotSpoken(stream, patterns.get(i))) {
+            if (awaitsChildOffset(stream, patterns.get(i))) {
                 return true;
             }
         }
-        return whoHasNotSpoken(stream, stream.topic);
+        return awaitsChildOffset(stream, stream.topic);
     }
 
-    private boolean whoHasNotSpoken(StreamState stream, TopicState wanted) {
+    private boolean awaitsChildOffset(StreamState stream, TopicState wanted) {
         for (int link : wanted.children.keySet()) {
             PeerLink child = state.links.get(link);
             Channel channel = child == null ? null : child.channels.get(stream.id);
@@ -427,7 +396,7 @@ final class LiveReports {
             return;
         }
         List<LiveMembershipRecord> memberRecords = new ArrayList<>();
-        if (!toldAtAll) {
+        if (!hasReported) {
             memberRecords.add(new LiveMembershipRecord(state.self, links, Optional.of(parent.peer), false));
         }
         memberRecords.addAll(roster.takeNews(Integer.MAX_VALUE));
@@ -436,10 +405,10 @@ final class LiveReports {
         List<Departed> latest = takeDeparted();
         // The first report to a parent repeats all recent demotions. The parent may not know them: for example,
         // demotions that happened while this node was the root were sent only to its children.
-        List<Departed> gone = toldAtAll ? latest : List.copyOf(lastDemoted);
-        toldAtAll = true;
-        toldHeight = height();
-        refusals.sendWith(new LiveFrame.Report(toldHeight, memberRecords, topics, extents, gone), parent);
+        List<Departed> gone = hasReported ? latest : List.copyOf(lastDemoted);
+        hasReported = true;
+        reportedHeight = height();
+        refusals.sendWith(new LiveFrame.Report(reportedHeight, memberRecords, topics, extents, gone), parent);
         pace((long) ENTRY_BYTES * (1 + memberRecords.size() + topics.size() + extents.size()));
     }
 
@@ -462,13 +431,13 @@ final class LiveReports {
         dueNanos = state.nowNanos + Math.max(state.settings.reportInterval().toNanos(), Math.min(byRate, most));
         flowDueNanos = Math.max(
                 dueNanos, state.nowNanos + state.settings.reportIntervalFlow().toNanos());
-        flowBytesTold = state.flowBytes;
+        reportedFlowBytes = state.flowBytes;
         calmDueNanos = Math.max(dueNanos, state.nowNanos + CALM_NANOS);
         urgent = false;
     }
 
     private long nextDueNanos() {
-        if (!toldAtAll || !topicNews.isEmpty() || roster.hasNews() || !departed.isEmpty()) {
+        if (!hasReported || !topicNews.isEmpty() || roster.hasNews() || !departed.isEmpty()) {
             return dueNanos;
         }
         return !urgent ? calmDueNanos : isFlow() ? flowDueNanos : dueNanos;
@@ -479,7 +448,7 @@ final class LiveReports {
      * less than an eighth of a stream's flow-control window. More traffic could fill the window before the next report.
      */
     private boolean isFlow() {
-        long bytes = state.flowBytes - flowBytesTold;
+        long bytes = state.flowBytes - reportedFlowBytes;
         return bytes >= FLOW_BYTES_MIN && bytes < state.settings.windowBytes() / FLOWS_PER_WINDOW;
     }
 
@@ -494,24 +463,24 @@ final class LiveReports {
                 // need a new confirmation, and the parent confirms only new requests, so withdraw the old request
                 // first.
                 topics.add(none);
-                audiencesTold.remove(name);
+                reportedCounts.remove(name);
             }
-            SubscriberCount told = audiencesTold.getOrDefault(name, none);
+            SubscriberCount reported = reportedCounts.getOrDefault(name, none);
             // Withdraw a request only after the parent has confirmed it. A late confirmation could otherwise be
             // mistaken for that of the next request.
             boolean waitsForAnswer = now.members() == 0 && !parent.synced.contains(name);
-            if (!now.equals(told) && !waitsForAnswer) {
+            if (!now.equals(reported) && !waitsForAnswer) {
                 topics.add(now);
                 if (now.members() == 0) {
                     parent.synced.remove(name);
-                    audiencesTold.remove(name);
+                    reportedCounts.remove(name);
                     if (topic != null && !state.root) {
                         // After the withdrawal, the parent stops announcing the topic's new streams. A later
                         // subscription must therefore wait for a new confirmation.
                         topic.synced = false;
                     }
                 } else {
-                    audiencesTold.put(name, now);
+                    reportedCounts.put(name, now);
                 }
             }
         }
@@ -522,9 +491,9 @@ final class LiveReports {
     private List<Extent> takeExtents(PeerLink parent) {
         List<Extent> extents = new ArrayList<>();
         for (StreamState stream : streamNews) {
-            announcer.introduce(stream, parent);
+            announcer.announce(stream, parent);
             Extent now = extent(stream, parent.channel(stream).ownAlias);
-            if (now.stream() != 0 && !now.equals(extentsTold.put(stream, now))) {
+            if (now.stream() != 0 && !now.equals(reportedExtents.put(stream, now))) {
                 extents.add(now);
             }
         }
@@ -540,12 +509,9 @@ final class LiveReports {
         return Math.min(height, LiveFrame.Report.HEIGHT_MAX);
     }
 
-    /**
-     * Whether this node or its subtree has been involved in any stream or subscription. Until that is the case, this
-     * node sends no reports, so the root does not wait for it.
-     */
-    private boolean isConcerned() {
-        return toldAtAll
+    /** Whether this subtree has ever used a topic. Until then it sends no reports, so the root does not wait for it. */
+    private boolean usesTopics() {
+        return hasReported
                 || state.involved
                 || !state.streams.isEmpty()
                 || !state.subscriptions.isEmpty()
@@ -554,17 +520,17 @@ final class LiveReports {
     }
 
     private boolean hasNews() {
-        return isConcerned() && isAnythingNew();
+        return usesTopics() && isAnythingNew();
     }
 
     private boolean isAnythingNew() {
-        return !toldAtAll
+        return !hasReported
                 || !streamNews.isEmpty()
                 || !topicNews.isEmpty()
                 || roster.hasNews()
                 || !departed.isEmpty()
                 || refusals.hasNews()
-                || height() != toldHeight;
+                || height() != reportedHeight;
     }
 
     long nextWakeNanos() {

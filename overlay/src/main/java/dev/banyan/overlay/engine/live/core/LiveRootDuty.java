@@ -7,16 +7,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 
 /**
- * Performs the tasks of the tree's root for publish/subscribe streams. The root advances low watermarks, evicts members
- * that have been unreachable for too long, and ends the streams whose publishers are gone. It also tells the members
- * when to remove an ended stream from their tables of active streams. On other nodes, this class forwards the root's
- * decisions to the children.
- *
- * <p>A stream's <em>low watermark</em> ("floor" in identifiers) is the offset up to which all subscribing members,
- * except those that have departed, have received the stream. The messages below it are acknowledged to the publisher. A
- * <em>departure</em> ({@link Departed}) states that watermarks no longer wait for a member: it has left, was evicted as
- * unreachable, or was <em>demoted</em> because it was too slow or missed messages for another reason. An
- * acknowledgement lists the departed members that may have missed its message.
+ * Performs the root's tasks: it advances low watermarks, evicts unreachable members, ends the streams whose publishers
+ * are gone, and orders ended streams to be archived. On other nodes, it forwards the root's decisions to the children.
  */
 final class LiveRootDuty {
     private final LiveState state;
@@ -26,17 +18,14 @@ final class LiveRootDuty {
     private final Endings endings;
     private final Receipts receipts;
     private final Absences absences;
-    private final LinkedHashSet<StreamState> moved = new LinkedHashSet<>();
+    private final LinkedHashSet<StreamState> changedStreams = new LinkedHashSet<>();
     /** The most recent departures, kept for children that attach later. */
     private final Deque<Departed> departed = new ArrayDeque<>();
 
     private long rootSinceNanos;
     private long calmSinceNanos;
     private long floorsDueNanos;
-    /**
-     * The earliest time of the next watermark update while no change is urgent (see {@link #changed}). Urgent changes
-     * use {@link #floorsDueNanos} instead.
-     */
+    /** Replaces {@link #floorsDueNanos} while no change is urgent. */
     private long calmFloorsDueNanos;
 
     private boolean urgent;
@@ -64,11 +53,11 @@ final class LiveRootDuty {
         calmSinceNanos = state.nowNanos;
         frozen = true;
         newTerm();
-        allMoved();
+        allChanged();
     }
 
-    private void allMoved() {
-        moved.addAll(state.streams.values());
+    private void allChanged() {
+        changedStreams.addAll(state.streams.values());
         urgent = true;
     }
 
@@ -90,7 +79,7 @@ final class LiveRootDuty {
 
     void changed(StreamState stream) {
         if (state.root) {
-            moved.add(stream);
+            changedStreams.add(stream);
             // A changed subscriber count is urgent too, because a publisher may be waiting for subscribers.
             urgent = urgent
                     || stream.isNewsUrgent()
@@ -115,7 +104,7 @@ final class LiveRootDuty {
                 departed.removeFirst();
             }
         }
-        tell(news, repeated);
+        sendDepartures(news, repeated);
     }
 
     /**
@@ -126,7 +115,7 @@ final class LiveRootDuty {
      *     Channel#leadsToReceipts} indicates that the stream's publisher, which needs them for its acknowledgements, is
      *     in that child's subtree
      */
-    private void tell(List<Departed> news, List<Departed> repeated) {
+    private void sendDepartures(List<Departed> news, List<Departed> repeated) {
         receipts.departed(news);
         receipts.departed(repeated);
         for (PeerLink link : state.links.values()) {
@@ -147,7 +136,7 @@ final class LiveRootDuty {
     }
 
     /** Sends a new child the recent departures, which it may have missed. */
-    void greet(PeerLink child) {
+    void sendRecentDepartures(PeerLink child) {
         if (!departed.isEmpty()) {
             state.send(child, new LiveFrame.Evicted(List.copyOf(departed)));
         }
@@ -158,15 +147,15 @@ final class LiveRootDuty {
      * never decrease. Its subscriber count is used only with a new offset, whose acknowledgements must report that count.
      */
     void adoptFloor(Channel channel) {
-        Floor told = channel.floorTold;
+        Floor told = channel.parentFloor;
         if (told == null) {
             return;
         }
         StreamState stream = channel.stream;
-        if (channel.link == state.parent || told.offset() > stream.toldFloor) {
+        if (channel.link == state.parent || told.offset() > stream.rootFloor) {
             stream.members = told.members();
         }
-        stream.toldFloor = Math.max(stream.toldFloor, told.offset());
+        stream.rootFloor = Math.max(stream.rootFloor, told.offset());
         stream.floor = Math.max(stream.floor, told.offset());
         if (channel.link == state.parent) {
             stream.frozen = told.frozen();
@@ -191,29 +180,29 @@ final class LiveRootDuty {
             departed(gone);
             if (frozen) {
                 // Some low watermarks may have been waiting only for these members.
-                allMoved();
+                allChanged();
             }
         }
-        thaw();
-        if (state.nowNanos >= nextFloorsNanos() && !moved.isEmpty()) {
+        updateFrozen();
+        if (state.nowNanos >= nextFloorsNanos() && !changedStreams.isEmpty()) {
             floorsDueNanos = state.nowNanos + state.settings.reportInterval().toNanos();
             calmFloorsDueNanos = Math.max(floorsDueNanos, state.nowNanos + LiveReports.CALM_NANOS);
             urgent = false;
             moveFloors();
         }
         if (state.nowNanos >= endings.nextWakeNanos(calmSinceNanos)) {
-            endings.endTheMissed(calmSinceNanos);
+            endings.endMissing(calmSinceNanos);
         }
     }
 
-    private void thaw() {
+    private void updateFrozen() {
         boolean now = roster.isAnybodyMissing() || isNew();
         if (now) {
             calmSinceNanos = state.nowNanos;
         }
         if (now != frozen) {
             frozen = now;
-            allMoved();
+            allChanged();
         }
     }
 
@@ -227,8 +216,8 @@ final class LiveRootDuty {
     }
 
     private void moveFloors() {
-        List<StreamState> all = List.copyOf(moved);
-        moved.clear();
+        List<StreamState> all = List.copyOf(changedStreams);
+        changedStreams.clear();
         for (StreamState stream : all) {
             if (state.streams.get(stream.id) != stream) {
                 continue;
@@ -245,16 +234,16 @@ final class LiveRootDuty {
                 // as the number of members that have the bytes below the watermark.
                 members = Math.min(members, stream.members);
             }
-            boolean moves = !waits && floor != stream.toldFloor;
+            boolean moves = !waits && floor != stream.rootFloor;
             List<Departed> omitted = moves ? reports.omitted(stream) : List.of();
             if (!omitted.isEmpty()) {
                 // Before the new watermark, send the list of the members that the root did not wait for. The watermark
                 // triggers acknowledgements to the publisher, and each of them must include the list.
-                tell(List.of(), omitted);
+                sendDepartures(List.of(), omitted);
             }
             if (moves || members != stream.members || waits != stream.frozen) {
                 stream.floor = floor;
-                stream.toldFloor = floor;
+                stream.rootFloor = floor;
                 stream.members = members;
                 stream.frozen = waits;
                 announcer.floorChanged(stream);
@@ -278,6 +267,6 @@ final class LiveRootDuty {
         if (frozen && isNew()) {
             next = Math.min(next, settledNanos());
         }
-        return moved.isEmpty() ? next : Math.min(next, nextFloorsNanos());
+        return changedStreams.isEmpty() ? next : Math.min(next, nextFloorsNanos());
     }
 }

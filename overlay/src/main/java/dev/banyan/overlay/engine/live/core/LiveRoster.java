@@ -10,22 +10,14 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The members of this node's subtree. This node reports to its parent how far these members have received each
- * <em>stream</em> (the sequence of one publisher's messages); see {@link Extent}. A member is <em>missing</em> if its
- * path to this node has broken and it may still return.
- *
- * <p>The root computes each stream's <em>low watermark</em>, the offset up to which all members have received the
- * stream. A member that is too slow can be <em>excluded</em> from that computation. The low watermark waits for a
- * missing member, unless the member was already excluded when it was disconnected.
+ * The members of this node's subtree. A member is missing if its path to this node has broken and it may still return.
+ * A low watermark waits for a missing member, unless the member was already excluded when it was disconnected.
  */
 final class LiveRoster extends SubtreeRoster<LiveMembershipRecord> {
     final StaleCounts staleCounts;
 
     private final LiveState state;
-    /**
-     * At the root: for each missing member, the streams whose low watermarks had already excluded the member when it
-     * was disconnected.
-     */
+    /** At the root: for each missing member, the streams from which it was excluded when it was disconnected. */
     private final TreeMap<NodeId, SortedSet<StreamId>> givenUp = new TreeMap<>();
 
     private final List<Departed> departed = new ArrayList<>();
@@ -46,10 +38,6 @@ final class LiveRoster extends SubtreeRoster<LiveMembershipRecord> {
         return false;
     }
 
-    /**
-     * At the root: whether the stream's low watermark does not wait for a missing member, because the member was
-     * already excluded when it was disconnected.
-     */
     boolean isGivenUp(NodeId member, StreamId stream) {
         SortedSet<StreamId> streams = givenUp.get(member);
         return streams != null && streams.contains(stream);
@@ -94,15 +82,11 @@ final class LiveRoster extends SubtreeRoster<LiveMembershipRecord> {
         below.stream().filter(this::isMissing).forEach(node -> givenUp.put(node, tooSlowFor));
     }
 
-    /**
-     * Whether any member has left or was evicted since the last {@link #takeDeparted}. The root evicts a member that
-     * has been missing for longer than {@code banyan.live.orphan-grace}.
-     */
+    /** Whether any member has left or was evicted since the last {@link #takeDeparted}. */
     boolean hasDeparted() {
         return !departed.isEmpty();
     }
 
-    /** Removes and returns the members that have left or were evicted since the last call. */
     List<Departed> takeDeparted() {
         List<Departed> taken = List.copyOf(departed);
         departed.clear();

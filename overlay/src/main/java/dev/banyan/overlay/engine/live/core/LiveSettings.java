@@ -5,29 +5,23 @@ import dev.banyan.tree.config.Section;
 import java.time.Duration;
 
 /**
- * The settings of live (publish/subscribe) streams at one node, from {@code banyan.live}. A <em>report</em> is a node's
- * message to its parent about the members of its subtree and their progress. A <em>reader</em> of a stream is a
- * neighbour in the tree or a local subscription.
+ * The settings of live (publish/subscribe) streams at one node, from {@code banyan.live}.
  *
- * @param windowBytes the flow-control window: the maximum bytes of one stream that a node keeps because a member may
- *     still need them; 64 KiB..1 GiB
- * @param frozenWindowBytes the window that applies while the root waits for disconnected members, or is so new that
- *     some members may not have attached to it yet; at least {@code windowBytes}, at most 1 GiB
+ * @param windowBytes the maximum window of a stream; 64 KiB..1 GiB
+ * @param frozenWindowBytes the window that applies while the low watermark is frozen; at least {@code windowBytes}, at
+ *     most 1 GiB
  * @param minimumWindowBytes the bytes that every stream may keep even if memory is short; 4 KiB..1 MiB
  * @param replayBytes the additional bytes of a stream that are kept for late members and subscribers; 0..1 GiB
  * @param memoryBytes the maximum bytes of all streams; at least twice the sum of their minimum windows
  * @param streamLimit the maximum number of streams; 1..100000
  * @param topicLimit the maximum number of topics; 1..100000
  * @param subscriptionLimit the maximum number of local subscriptions; 1..100000
- * @param receiptLimit the maximum number of delivery acknowledgements that one publisher may wait for at a time;
- *     1..1000000
+ * @param receiptLimit the maximum number of acknowledgements that one publisher may await; 1..1000000
  * @param rosterLimit the maximum number of members that a node tracks in its subtree; positive
- * @param departedLimit the maximum number of members that are remembered as having left, been evicted or been too slow;
- *     1..10000
+ * @param departedLimit the maximum number of departed members that are remembered; 1..10000
  * @param tombstoneLimit the maximum number of ended streams that are remembered; 1..1000000
  * @param tombstoneKeep how long an ended stream is remembered
- * @param retain how long the messages of an ended stream remain available to subscribers that have not received them;
- *     positive
+ * @param retain how long an archived stream is offered; positive
  * @param slowGrace how long a slow reader may hold up a stream. A child gets this time once more for each level of the
  *     tree below it; positive
  * @param slowProgressBytes a reader that is behind and reads fewer bytes than this within {@code slowGrace} counts as
@@ -38,12 +32,10 @@ import java.time.Duration;
  * @param reportInterval the minimum time between two reports; positive
  * @param reportIntervalFlow the minimum time between two reports under steady traffic; at least {@code reportInterval}
  * @param reportBytesPerSecond the maximum rate of reports on a link; positive
- * @param reportIntervalMax the maximum delay of a report due to {@code reportBytesPerSecond}; at least {@code
- *     reportInterval}
- * @param positionInterval how long a node batches the updates that notify a neighbour of the byte ranges that the node
- *     stores
- * @param upstreamIdle how long the neighbour from which a stream is received may be idle before a neighbour with more
- *     data replaces it
+ * @param reportIntervalMax the maximum delay of a report due to {@code reportBytesPerSecond}; at least
+ *     {@code reportInterval}
+ * @param positionInterval how long a node batches its {@link LiveFrame.Positions} updates
+ * @param upstreamIdle how long an upstream may be idle before a neighbour with more data replaces it
  * @param dataFrameBytes the maximum stream bytes in one frame
  * @param quantumBytes the bytes that one stream may send on a link before the next stream's turn
  * @param unsentLimitBytes the number of unsent bytes at which a link is given no more data; positive

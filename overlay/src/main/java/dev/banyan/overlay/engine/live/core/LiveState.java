@@ -12,17 +12,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The state that the components of one {@link LiveCore}, the state machine for publish/subscribe streams, share: links,
- * topics, streams, and pending <em>effects</em>. Effects are the actions, such as sending a frame, that the current
- * call of {@code LiveCore} returns to its caller. A component <em>touches</em> a stream or topic that it changes, which
- * queues it for {@link LiveCore} to <em>settle</em> (bring up to date).
- *
- * <p>A <em>stream</em> is the output of one publisher on one topic. Streams are in the <em>stream table</em> until they
- * move to the {@link Archive}, some time after they have ended. A stream's <em>low watermark</em> is the offset up to
- * which all subscribing members, except those that have departed or were demoted as too slow, have received it. A
- * <em>pattern</em> is a topic name with wildcards.
- */
+/** The state that the components of one {@link LiveCore} share, with the effects of the current input. */
 final class LiveState {
     /** A time before all others. */
     static final long NEVER = Long.MIN_VALUE;
@@ -33,7 +23,6 @@ final class LiveState {
      */
     private static final int RESERVE = 4;
 
-    /** Running totals behind {@link LiveStats}. */
     static final class Counters {
         long duplicateBytes;
         long strayBytes;
@@ -55,10 +44,7 @@ final class LiveState {
     final TreeMap<String, TopicState> topics = new TreeMap<>();
 
     final Patterns patterns = new Patterns(this);
-    /**
-     * The stream table: all known streams that are not archived. Like the other maps of streams on the data path, it
-     * keeps insertion order instead of sorted order, because comparing stream IDs is slow.
-     */
+    /** The stream table. Maps of streams on the data path are not sorted, because comparing stream IDs is slow. */
     final LinkedHashMap<StreamId, StreamState> streams = new LinkedHashMap<>();
     /** The streams with a pending timer, such as the timer that detects a slow subscriber. */
     final LinkedHashSet<StreamState> timed = new LinkedHashSet<>();
@@ -68,13 +54,11 @@ final class LiveState {
     long timedNanos = Long.MAX_VALUE;
 
     final TreeMap<Long, SubscriptionState> subscriptions = new TreeMap<>();
-    /** The streams that have changed since they were last settled. */
     private final ArrayDeque<StreamState> touched = new ArrayDeque<>();
-    /** The topics whose subscribers or streams have changed since they were last settled. */
     final TreeSet<String> touchedTopics = new TreeSet<>();
 
     final Counters counters = new Counters();
-    /** The link to the current parent, to which this node reports its subtree's progress; null if there is none. */
+    /** The link to the current parent; null if there is none. */
     @Nullable
     PeerLink parent;
 
@@ -90,15 +74,11 @@ final class LiveState {
     boolean wasComplete;
 
     /**
-     * Whether this node is not the root, and either has no parent or is still waiting for the first {@link
-     * RecoveryMessage.Coverage} message from a new parent.
+     * Whether this node is not the root, and has no parent or no {@link RecoveryMessage.Coverage} from a new parent.
      */
     boolean detached;
 
-    /**
-     * Until this time, members that have reconnected after a partition may still be catching up, so streams keep
-     * additional old bytes in memory.
-     */
+    /** Until this time, logs keep more old bytes for members that catch up after a partition. */
     long catchUpUntilNanos = NEVER;
 
     /**
@@ -114,28 +94,15 @@ final class LiveState {
     final Archive archive = new Archive(this);
     final EarlyDrops earlyDrops = new EarlyDrops(this);
 
-    /**
-     * The subscriptions that must be checked for streams that they can now start reading. These are archived streams,
-     * and streams that were postponed because the subscription was not yet ready or its application had fallen behind.
-     */
+    /** The subscriptions to check for archived or deferred streams that they can now start reading. */
     final LinkedHashSet<SubscriptionState> catchingUp = new LinkedHashSet<>();
 
-    /**
-     * Whether a parent has ever confirmed that it has announced all streams of a topic or pattern that this node
-     * requested. If this node is the root and this is false, it does not know which streams its group had before this
-     * node started.
-     */
-    boolean hasHeardOfStreams;
-    /**
-     * Identifies the root that computed the current low watermarks, and its <em>term</em> (a period in which it is the
-     * root); null before the first watermark.
-     */
+    /** Whether a parent has ever confirmed a request. A root without that does not know which streams predate it. */
+    boolean wasConfirmed;
+    /** The term of the current low watermarks; null before the first. */
     @Nullable
     RootTerm term;
-    /**
-     * The root of the tree, as the protocol that maintains the tree reports it; null before this node has been in a
-     * tree.
-     */
+    /** The root according to the tree protocol; null before this node has been in a tree. */
     @Nullable
     NodeId treeRoot;
 
@@ -176,10 +143,7 @@ final class LiveState {
         send(link, new LiveFrame.Recovery(message));
     }
 
-    /**
-     * Returns the link to the parent, and the links to those children that want one of these topics or patterns. Omits
-     * the link {@code except}.
-     */
+    /** Returns the links to the parent and to the children that want one of these topics or patterns. */
     List<PeerLink> linksFor(Collection<TopicState> wanted, @Nullable PeerLink except) {
         return links.values().stream()
                 .filter(link -> link != except
@@ -188,10 +152,7 @@ final class LiveState {
                 .toList();
     }
 
-    /**
-     * Returns the known topic of that name and the patterns that match it. If {@code topic} is empty, returns all
-     * topics and patterns.
-     */
+    /** Returns the topic of that name and the patterns that match it; without a name, all topics and patterns. */
     Collection<TopicState> covering(Optional<String> topic) {
         return topic.isPresent() ? patterns.covering(topic.get()) : topics.values();
     }
@@ -235,7 +196,6 @@ final class LiveState {
         }
     }
 
-    /** Starts a new term with this node as the root. */
     RootTerm newTerm() {
         term = new RootTerm(self, ++ownTerms);
         return term;
@@ -251,7 +211,7 @@ final class LiveState {
         while (!touched.isEmpty()) {
             StreamState stream = touched.poll();
             stream.touched = false;
-            if (stream.retired || streams.get(stream.id) == stream) {
+            if (stream.archived || streams.get(stream.id) == stream) {
                 return stream;
             }
         }
@@ -309,8 +269,8 @@ final class LiveState {
     }
 
     /**
-     * Returns the topic with that name or the pattern with that key, creating it if necessary; null if there is no room
-     * for it.
+     * Returns the topic with that name or the pattern with that key, creating it if necessary; null if there is no
+     * room.
      */
     @Nullable
     TopicState topic(String name) {

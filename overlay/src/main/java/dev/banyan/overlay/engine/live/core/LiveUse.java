@@ -1,12 +1,10 @@
 package dev.banyan.overlay.engine.live.core;
 
 /**
- * The current resource usage and the counters of a {@link LiveCore}, the publish/subscribe state machine of one node. A
- * <em>stream</em> is the sequence of one publisher's messages on a topic.
+ * The current resource usage and the counters of a {@link LiveCore}.
  *
  * @param topics the number of known topics, including wildcard patterns
- * @param streams the number of known streams, including those that are only relayed. Streams that have ended and have
- *     been moved to the {@link Archive} are not counted
+ * @param streams the number of streams in the stream table, including those that are only relayed
  * @param publishers the number of those streams that are published by this node
  * @param subscriptions the number of local subscriptions
  * @param sharedBytes the memory that streams occupy or have reserved for incoming bytes, beyond the minimum that each

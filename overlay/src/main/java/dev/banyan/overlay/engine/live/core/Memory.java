@@ -1,10 +1,9 @@
 package dev.banyan.overlay.engine.live.core;
 
 /**
- * Divides a node's memory among its streams. A <em>stream</em> is the output of one publisher on one topic, and the
- * node buffers its bytes in a <em>log</em>. Every open stream is guaranteed {@code banyan.live.minimum-window} bytes
- * (the <em>minimum window</em>), so streams keep moving even between two nodes whose memory is full. The rest, the
- * <em>shared memory</em>, is allocated on demand, up to an equal share per stream.
+ * Divides a node's memory among its streams. Every open stream is guaranteed {@code banyan.live.minimum-window} bytes,
+ * so streams keep moving even between two nodes whose memory is full. The rest, the shared memory, is allocated on
+ * demand, up to an equal share per stream.
  */
 final class Memory {
     private final LiveSettings settings;
@@ -12,16 +11,12 @@ final class Memory {
     private long usedBytes;
     private int streams;
 
-    /**
-     * The memory of the logs of ended streams that cannot be evicted, because a local subscriber is reading them or
-     * they are being transferred to or from a neighbour. The logs of other ended streams are evicted when open streams
-     * need their memory.
-     */
+    /** The memory of the pinned logs in the {@link Archive}. Its other logs are evicted when open streams need room. */
     long pinnedBytes;
     /** Whether a stream wants more memory than is available. */
     boolean isShort;
 
-    private long sharedAnewNanos;
+    private long redistributedNanos;
 
     Memory(LiveSettings settings) {
         this.settings = settings;
@@ -38,18 +33,14 @@ final class Memory {
         stream.sharedBytes = 0;
     }
 
-    /**
-     * Whether it is time to redistribute the shared memory among the streams, which happens periodically while memory
-     * is short.
-     */
+    /** Whether it is time to redistribute the shared memory, which happens periodically while memory is short. */
     boolean isDue(long nowNanos) {
         return isShort && nowNanos >= dueNanos();
     }
 
-    /** Records that the shared memory is being redistributed now. */
-    void sharesAnew(long nowNanos) {
+    void redistributed(long nowNanos) {
         isShort = false;
-        sharedAnewNanos = nowNanos;
+        redistributedNanos = nowNanos;
     }
 
     /** Returns the time of the next redistribution, or {@link Long#MAX_VALUE} if memory is not short. */
@@ -58,7 +49,7 @@ final class Memory {
     }
 
     private long dueNanos() {
-        return sharedAnewNanos + settings.upstreamIdle().toNanos();
+        return redistributedNanos + settings.upstreamIdle().toNanos();
     }
 
     /** Returns the maximum memory of one stream: the minimum window plus an equal share of the rest. */
@@ -76,11 +67,8 @@ final class Memory {
     }
 
     /**
-     * Frees the memory that is reserved for bytes that have not arrived yet. Called for a stream that is no longer
-     * being received. Bytes still in flight are dropped on arrival, unless memory has been reserved for them again by
-     * then. Does nothing for a locally published stream. Also does nothing if this node has granted a parent
-     * flow-control credit for a stream that the parent has not announced yet, because such credit cannot be revoked
-     * ({@link StreamState#ahead}).
+     * Frees the memory that is reserved for a stream that is no longer being received, unless a parent holds
+     * irrevocable credit. Bytes still in flight are dropped on arrival, unless memory has been reserved again.
      */
     void giveBack(StreamState stream) {
         if (!stream.local && stream.ahead == null) {
@@ -98,10 +86,7 @@ final class Memory {
         stream.sharedBytes = now;
     }
 
-    /**
-     * Returns the shared memory that is allocated to open streams, which never exceeds {@link #sharedBytes()}. It does
-     * not include {@link #pinnedBytes}.
-     */
+    /** Returns the part of {@link #sharedBytes()} that is allocated to open streams; excludes {@link #pinnedBytes}. */
     long usedBytes() {
         return usedBytes;
     }

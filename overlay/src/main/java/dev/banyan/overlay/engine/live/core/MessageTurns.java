@@ -8,9 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the number of partially delivered messages of a subscription, so that all of them fit into the subscriber's
- * reassembly buffer. The subscription has one cursor (read position) per stream, that is, per publisher and topic. A
- * cursor may deliver part of a message only while it holds one of a limited number of <em>turns</em>. Only {@link
- * #next} and {@link #admitLowest} can exceed the limit. No turns are needed while the subscription reads no more
+ * reassembly buffer. A cursor may deliver part of a message only while it holds one of a limited number of turns. Only
+ * {@link #next} and {@link #admitLowest} can exceed the limit. No turns are needed while the subscription reads no more
  * streams than there are turns, and no cursor holds one.
  */
 final class MessageTurns {
@@ -21,10 +20,7 @@ final class MessageTurns {
 
     private final int limit;
 
-    /**
-     * The cursors that hold a turn. Each maps to the offset of the message boundary at which its turn ends, or to
-     * {@link StreamPosition#UNKNOWN}.
-     */
+    /** The cursors that hold a turn, each with the offset at which it ends or {@link StreamPosition#UNKNOWN}. */
     private final LinkedHashMap<Cursor, Long> begun = new LinkedHashMap<>();
 
     private final LinkedHashSet<Cursor> waiting = new LinkedHashSet<>();

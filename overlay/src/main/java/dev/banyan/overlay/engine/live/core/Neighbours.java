@@ -34,10 +34,10 @@ final class Neighbours {
         state.links.put(link.number, link);
         interests.linkOpened(link);
         if (link.isChild()) {
-            rootDuty.greet(link);
+            rootDuty.sendRecentDepartures(link);
         } else {
             state.parent = link;
-            reports.beginAnew();
+            reports.reportFullState();
         }
     }
 
@@ -48,7 +48,6 @@ final class Neighbours {
         }
     }
 
-    /** Marks a link as suspect because nothing has arrived on it for too long, or clears the mark. */
     void suspect(int number, boolean suspected) {
         PeerLink link = state.links.get(number);
         if (link != null) {
@@ -57,7 +56,6 @@ final class Neighbours {
         }
     }
 
-    /** Closes a link whose peer has violated the protocol. */
     void fail(PeerLink link, String detail) {
         state.counters.protocolErrors++;
         state.emit(new LiveEffect.FailLink(link.number, detail));
@@ -74,13 +72,13 @@ final class Neighbours {
             if (channel.excluded) {
                 tooSlowFor.add(stream.id);
             }
-            stream.lose(channel);
+            stream.removeChannel(channel);
             channel.out.close();
             if (stream.upstream == channel) {
                 stream.upstream = null;
                 state.memory.giveBack(stream);
             }
-            upstreams.gaveUp(channel);
+            upstreams.cancelGrantAhead(channel);
             state.touch(stream);
         }
         if (link.isChild()) {
@@ -90,7 +88,7 @@ final class Neighbours {
         if (state.parent == link) {
             state.parent = latestParent();
             if (state.parent != null) {
-                reports.beginAnew();
+                reports.reportFullState();
                 for (Channel channel : state.parent.channels.values()) {
                     rootDuty.adoptFloor(channel);
                 }

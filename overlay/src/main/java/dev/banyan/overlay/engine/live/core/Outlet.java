@@ -4,14 +4,12 @@ import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A destination of stream bytes: a link to a neighbour, or a local subscription. It has one {@link Cursor} (read
- * position) per stream. The streams take turns, and a turn covers at most one <em>quantum</em> ({@link
- * LiveSettings#quantumBytes}). This is deficit round robin in which the deficit is always zero, because a stream can be
- * split at any byte. If only one stream has bytes available, its turn covers up to the maximum size of a data frame
- * instead.
+ * A reader of logs: a link to a neighbour, or a local subscription. Its cursors take turns of at most
+ * {@link LiveSettings#quantumBytes}. This is deficit round robin in which the deficit is always zero, because a stream
+ * can be split at any byte. If only one stream has bytes available, its turn covers up to a whole data frame.
  */
 abstract class Outlet {
-    private final ArrayDeque<Cursor> line = new ArrayDeque<>();
+    private final ArrayDeque<Cursor> queue = new ArrayDeque<>();
     /** Whether this outlet is queued in {@link LiveState#offered} for {@link #pump}. */
     private boolean offered;
 
@@ -21,17 +19,14 @@ abstract class Outlet {
     /** Sends or delivers bytes from the cursor's offset. The caller advances the cursor afterwards. */
     abstract void take(LiveState state, Cursor cursor, int bytes);
 
-    /**
-     * Whether this outlet, as long as it has any room, may be given a whole quantum even if that exceeds {@link
-     * #roomBytes}.
-     */
+    /** Whether this outlet, while it has any room, may be given a whole quantum that exceeds {@link #roomBytes}. */
     abstract boolean mayOverrun();
 
     /** Queues the cursor if it has bytes available. */
     final void offer(LiveState state, Cursor cursor) {
         if (!cursor.queued && cursor.available() > 0) {
             cursor.queued = true;
-            line.add(cursor);
+            queue.add(cursor);
             if (!offered) {
                 offered = true;
                 state.offered.add(this);
@@ -39,17 +34,14 @@ abstract class Outlet {
         }
     }
 
-    /**
-     * Sends or delivers as many bytes as there is room for. The caller must call this method again when there is more
-     * room.
-     */
+    /** Sends or delivers as many bytes as there is room for. Must be called again when there is more room. */
     final void pump(LiveState state) {
         offered = false;
         LiveSettings settings = state.settings;
         while (roomBytes() > 0 && hasNext()) {
-            Cursor next = line.remove();
+            Cursor next = queue.remove();
             next.queued = false;
-            long turn = line.isEmpty() ? settings.dataFrameBytes() : settings.quantumBytes();
+            long turn = queue.isEmpty() ? settings.dataFrameBytes() : settings.quantumBytes();
             long room = mayOverrun() ? Math.max(roomBytes(), settings.quantumBytes()) : roomBytes();
             int bytes = (int) Math.min(next.available(), Math.min(turn, room));
             bytes = bytes > 0 ? allow(next, bytes) : 0;
@@ -63,10 +55,10 @@ abstract class Outlet {
     }
 
     private boolean hasNext() {
-        for (Cursor cursor = admitNext(line.isEmpty()); cursor != null; cursor = admitNext(line.isEmpty())) {
+        for (Cursor cursor = admitNext(queue.isEmpty()); cursor != null; cursor = admitNext(queue.isEmpty())) {
             putBack(cursor);
         }
-        return !line.isEmpty();
+        return !queue.isEmpty();
     }
 
     /** Returns how many of these bytes the cursor may take now. If 0, the cursor waits for {@link #admitNext}. */
@@ -88,14 +80,14 @@ abstract class Outlet {
     final void dequeue(Cursor cursor) {
         if (cursor.queued) {
             cursor.queued = false;
-            line.remove(cursor);
+            queue.remove(cursor);
         }
     }
 
     private void putBack(Cursor cursor) {
         if (!cursor.queued && cursor.available() > 0) {
             cursor.queued = true;
-            line.add(cursor);
+            queue.add(cursor);
         }
     }
 }

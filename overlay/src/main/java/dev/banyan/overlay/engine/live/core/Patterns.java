@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Links the patterns (topic names with wildcards) that this node knows to the topics that they match.
+ * Links the patterns that this node knows to the topics that they match.
  *
  * <p>A topic is linked only while it has streams at this node. During that time, the local subscriptions to the
  * matching patterns are also registered as subscriptions to the topic. The node therefore counts as one subscriber of
@@ -22,15 +22,7 @@ final class Patterns {
         this.state = state;
     }
 
-    /** Returns a copy of the known patterns. */
-    List<TopicState> all() {
-        return List.copyOf(known);
-    }
-
-    /**
-     * Returns the topic of that name, if it is known, and the patterns that match the name. The topic need not have
-     * streams.
-     */
+    /** Returns the topic of that name, if it is known, and the matching patterns. The topic need not have streams. */
     List<TopicState> covering(String name) {
         return Stream.concat(Stream.ofNullable(state.topics.get(name)), known.stream())
                 .filter(topic -> topic.covers(name))
@@ -46,7 +38,6 @@ final class Patterns {
         }
     }
 
-    /** Removes a pattern that no longer has subscribers, and unlinks it from the topics that it matches. */
     void removed(TopicState pattern) {
         known.remove(pattern);
         pattern.matches.forEach(topic -> topic.patterns.remove(pattern));

@@ -8,43 +8,27 @@ import java.util.Objects;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A tree link to a neighbour, the peer, with the state of each stream on it ({@link Channel}). Each end announces a
- * stream under an <em>alias</em>, a number that identifies the stream in later frames on this link.
- */
+/** A tree link to a neighbour, the peer, with the state of each stream on it. */
 final class PeerLink extends Outlet {
     final int number;
     final NodeId peer;
     final LinkRole role;
 
     final LinkedHashMap<StreamId, Channel> channels = new LinkedHashMap<>();
-    /**
-     * The topics whose streams this node has asked this child to send up, because this node or another of its
-     * neighbours wants them.
-     */
-    final TreeSet<String> wishesTold = new TreeSet<>();
-    /**
-     * The topics and patterns whose request by the child end of this link has been confirmed by the parent end, with
-     * {@code TopicSynced} or {@code PatternSynced}. The confirmation states that all matching streams that were opened
-     * before the request have been announced to the child.
-     */
+    /** The topics that this node has asked this child to send up, for itself or for another neighbour. */
+    final TreeSet<String> requestedTopics = new TreeSet<>();
+    /** The topics and patterns whose request on this link has been confirmed. */
     final TreeSet<String> synced = new TreeSet<>();
     /**
-     * The streams for which the peer must be told immediately which range of bytes this node stores. The streams in
-     * {@link #stale} need the same update, but their update can wait for {@code LiveSettings.positionInterval}.
+     * The channels that need a position update at once. Those in {@link #stale} wait for {@link #positionsDueNanos}.
      */
     final LinkedHashSet<Channel> urgent = new LinkedHashSet<>();
 
     final LinkedHashSet<Channel> stale = new LinkedHashSet<>();
-    /**
-     * The streams whose low watermark (the offset up to which all members have the stream) must be sent to the child.
-     */
+    /** The channels whose low watermark must be sent to the child. */
     final LinkedHashSet<Channel> floorNews = new LinkedHashSet<>();
 
-    /**
-     * The streams for which the peer must be notified, with {@code Awaited}, that the publisher is waiting for an
-     * acknowledgement.
-     */
+    /** The channels on which {@code Awaited} must be sent. */
     final LinkedHashSet<Channel> awaitedNews = new LinkedHashSet<>();
 
     private final LinkedHashMap<Integer, Channel> byPeerAlias = new LinkedHashMap<>();
@@ -58,49 +42,30 @@ final class PeerLink extends Outlet {
     /** Whether the child is leaving the group permanently. */
     boolean leaving;
 
-    /**
-     * Whether the peer has sent a {@link RecoveryMessage} (a message that helps subscriptions catch up after an
-     * outage), which shows that the peer's version supports these messages.
-     */
+    /** Whether the peer has sent a {@link RecoveryMessage}, which shows that its version supports them. */
     boolean recovers;
 
-    /**
-     * The peer's last {@code Acknowledged} message (the final acknowledged offset of a closed stream) for a stream that
-     * this node does not know. It is kept for the {@code Retained} message that follows it and offers that stream.
-     */
+    /** The peer's last {@code Acknowledged} for an unknown stream, kept for the {@code Retained} that follows it. */
     RecoveryMessage.@Nullable Acknowledged acknowledged;
 
     /**
-     * Whether the child has sent a progress report on this link. Only such children are sent {@link
-     * RecoveryMessage.Coverage}, which states whether the tree contains all members of the group.
+     * Whether the child has sent a report on this link. Only such children are sent {@link RecoveryMessage.Coverage}.
      */
     boolean covered;
 
     /** Whether the child has confirmed that it knows that this node, the root, is leaving. */
     boolean knowsRootEnded;
 
-    /**
-     * The peer's last {@code History} message (the publication times of a stream's messages) for a stream that this
-     * node does not know. It is kept for the announcement of that stream, which follows it.
-     */
+    /** The peer's last {@code History} for an unknown stream, kept for the announcement that follows it. */
     RecoveryMessage.@Nullable History history;
 
-    /**
-     * The topics that the peer has requested and for which this node has no room yet ({@code banyan.live.topic-limit}).
-     */
+    /** The topics that the peer has requested and for which this node has no room yet. */
     final LinkedHashMap<String, SubscriberCount> refusedTopics = new LinkedHashMap<>();
 
-    /**
-     * The subscriptions that an ancestor of the subscriber has refused because it had reached {@code
-     * banyan.live.topic-limit}. If the peer is a child, it has reported them to this node. If the peer is a parent,
-     * this node has reported them to it. {@link Refusals} bounds their number.
-     */
+    /** The refusals that the child end of this link has reported; {@link Refusals} bounds their number. */
     final LinkedHashSet<Refusals.Refusal> refusals = new LinkedHashSet<>();
 
-    /**
-     * The streams that the child has announced and for which this node had no room; at most {@code
-     * banyan.live.stream-limit}.
-     */
+    /** The child's streams for which this node had no room; at most {@code banyan.live.stream-limit}. */
     final LinkedHashSet<StreamId> refusedStreams = new LinkedHashSet<>();
 
     /** The arrival time of the last control frame, in {@link LiveState#elapsedNanos}. */
@@ -130,15 +95,14 @@ final class PeerLink extends Outlet {
         return known;
     }
 
-    /** Assigns this node's next alias to the channel's stream. */
-    void name(Channel channel) {
+    void assignOwnAlias(Channel channel) {
         aliases++;
         byOwnAlias.put(aliases, channel);
         channel.ownAlias = aliases;
     }
 
     /** Removes this node's alias for a stream that the peer no longer knows. */
-    void unname(Channel channel) {
+    void removeOwnAlias(Channel channel) {
         byOwnAlias.remove(channel.ownAlias);
         channel.ownAlias = 0;
     }
@@ -148,11 +112,11 @@ final class PeerLink extends Outlet {
         return alias == peerAliases + 1;
     }
 
-    boolean hasGiven(int alias) {
+    boolean isPeerAlias(int alias) {
         return alias > 0 && alias <= peerAliases;
     }
 
-    boolean hasTold(int alias) {
+    boolean isOwnAlias(int alias) {
         return alias > 0 && alias <= aliases;
     }
 
@@ -161,8 +125,7 @@ final class PeerLink extends Outlet {
         peerAliases++;
     }
 
-    /** Binds the peer's next alias to the stream. */
-    void named(Channel channel) {
+    void bindPeerAlias(Channel channel) {
         peerAliases++;
         byPeerAlias.remove(channel.peerAlias);
         byPeerAlias.put(peerAliases, channel);
@@ -182,7 +145,7 @@ final class PeerLink extends Outlet {
 
     void forget(Channel gone) {
         channels.remove(gone.stream.id, gone);
-        gone.stream.lose(gone);
+        gone.stream.removeChannel(gone);
         urgent.remove(gone);
         stale.remove(gone);
         floorNews.remove(gone);
@@ -207,6 +170,6 @@ final class PeerLink extends Outlet {
         Channel channel = Objects.requireNonNull(cursor.channel);
         unsentBytes += bytes;
         state.emit(new LiveEffect.SendData(number, channel.ownAlias, cursor.stream.id, cursor.offset, bytes));
-        channel.toldHave = Math.max(channel.toldHave, cursor.offset + bytes);
+        channel.advertisedHave = Math.max(channel.advertisedHave, cursor.offset + bytes);
     }
 }

@@ -28,7 +28,7 @@ final class PendingCounts {
                 if (stream.have > offsets.getOrDefault(stream.id, 0L)) {
                     return false;
                 }
-                isAwaited |= Math.min(stream.have, stream.awaited) > stream.toldFloor;
+                isAwaited |= Math.min(stream.have, stream.awaited) > stream.rootFloor;
             }
             return isAwaited && nowNanos < untilNanos;
         }

@@ -9,22 +9,13 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Completes the receipts (acknowledgements) that local publishers have requested. A receipt is complete when the
- * stream's <em>low watermark</em> has passed the message. The root of the tree computes that watermark: it is the
- * offset up to which all subscribing members have the stream. The receipt lists the members that the root has stopped
- * waiting for in the meantime ({@link Departed}). These members have left, were <em>evicted</em> because they were
- * disconnected for too long, or were <em>demoted</em>, usually because they were too slow.
- */
+/** Completes the acknowledgements that local publishers have requested. */
 final class Receipts {
     private static final class Waiting {
         final long number;
         final long end;
         final LinkedHashSet<Departed> departed = new LinkedHashSet<>(0);
-        /**
-         * Whether the same root has computed all low watermarks since the receipt was requested. Each watermark carries
-         * a <em>term</em> ({@link RootTerm}), which identifies the root that computed it.
-         */
+        /** Whether the same root has computed all low watermarks since the receipt was requested. */
         boolean sameRoot;
 
         /**
@@ -46,7 +37,7 @@ final class Receipts {
             this.sameRoot = rootKnown;
         }
 
-        /** Departures do not say who subscribed. A member that has gone without lowering the count did not. */
+        /** Drops members that are {@code GONE} if the subscriber count shows that they were not subscribers. */
         List<Departed> departedSubscribers() {
             return departed.stream()
                     .filter(gone -> gone.cause() != Departed.Cause.GONE || mayLackSubscriber || !sameRoot)
@@ -65,21 +56,17 @@ final class Receipts {
      */
     private record FirstTerm(NodeId root, long untilNanos) {}
 
-    /**
-     * The members that were reported as demoted for a stream while the bytes published on it ended at the offset {@code
-     * end}.
-     */
-    private record Named(long end, LinkedHashSet<Departed> members) {}
+    /** The members that were reported as demoted while the stream's log ended at the offset {@code end}. */
+    private record Demotions(long end, LinkedHashSet<Departed> members) {}
 
     private final LiveState state;
     /**
-     * The members last reported as demoted for each stream, kept for a receipt that is requested after the low
-     * watermark has passed its message.
+     * The latest demotions of each stream, for a receipt that is requested after the watermark has passed its message.
      */
-    private final TreeMap<StreamId, Named> lastNamed = new TreeMap<>();
+    private final TreeMap<StreamId, Demotions> lastDemotions = new TreeMap<>();
 
     private final TreeMap<StreamId, Deque<Waiting>> waiting = new TreeMap<>();
-    private final TreeMap<StreamId, Integer> audiencesTold = new TreeMap<>();
+    private final TreeMap<StreamId, Integer> reportedCounts = new TreeMap<>();
 
     Receipts(LiveState state) {
         this.state = state;
@@ -91,22 +78,22 @@ final class Receipts {
             state.emit(new LiveEffect.PublisherFailed(id, "the publisher is not open on this node"));
             return;
         }
-        Deque<Waiting> line = waiting.computeIfAbsent(id, s -> new ArrayDeque<>());
-        if (line.size() >= state.settings.receiptLimit()) {
+        Deque<Waiting> queue = waiting.computeIfAbsent(id, s -> new ArrayDeque<>());
+        if (queue.size() >= state.settings.receiptLimit()) {
             state.refuse("acknowledgement of message " + number + " of " + id, "receipt-limit");
         } else {
             Waiting receipt = new Waiting(number, end, state.term != null);
-            if (stream.toldFloor == 0 && state.treeRoot != null) {
+            if (stream.rootFloor == 0 && state.treeRoot != null) {
                 receipt.firstTerm = new FirstTerm(
                         state.treeRoot,
                         state.nowNanos + state.settings.orphanGrace().toNanos());
             }
-            Named named = lastNamed.get(id);
-            if (named != null && end <= named.end()) {
-                receipt.departed.addAll(named.members());
+            Demotions demotions = lastDemotions.get(id);
+            if (demotions != null && end <= demotions.end()) {
+                receipt.departed.addAll(demotions.members());
             }
             receipt.mayLackSubscriber = stream.frozen;
-            line.add(receipt);
+            queue.add(receipt);
             floorChanged(stream);
         }
     }
@@ -114,9 +101,9 @@ final class Receipts {
     void departed(List<Departed> members) {
         for (Departed member : members) {
             if (member.stream().isEmpty()) {
-                waiting.values().forEach(line -> name(member, line));
+                waiting.values().forEach(queue -> name(member, queue));
                 waiting.keySet().stream()
-                        .filter(id -> audiencesTold.getOrDefault(id, 0) == 0)
+                        .filter(id -> reportedCounts.getOrDefault(id, 0) == 0)
                         .forEach(this::mayLackSubscriber);
                 continue;
             }
@@ -128,27 +115,27 @@ final class Receipts {
     }
 
     private void mayLackSubscriber(StreamId id) {
-        Deque<Waiting> line = waiting.get(id);
-        if (line != null) {
-            line.forEach(receipt -> receipt.mayLackSubscriber = true);
+        Deque<Waiting> queue = waiting.get(id);
+        if (queue != null) {
+            queue.forEach(receipt -> receipt.mayLackSubscriber = true);
         }
     }
 
     private void demoted(Departed member, StreamState stream) {
-        Named named = lastNamed.get(stream.id);
-        if (named == null || named.end() != stream.have) {
-            named = new Named(stream.have, new LinkedHashSet<>());
-            lastNamed.put(stream.id, named);
+        Demotions demotions = lastDemotions.get(stream.id);
+        if (demotions == null || demotions.end() != stream.have) {
+            demotions = new Demotions(stream.have, new LinkedHashSet<>());
+            lastDemotions.put(stream.id, demotions);
         }
-        add(member, named.members());
-        Deque<Waiting> line = waiting.get(stream.id);
-        if (line != null) {
-            name(member, line);
+        add(member, demotions.members());
+        Deque<Waiting> queue = waiting.get(stream.id);
+        if (queue != null) {
+            name(member, queue);
         }
     }
 
-    private void name(Departed member, Deque<Waiting> line) {
-        line.forEach(receipt -> add(member, receipt.departed));
+    private void name(Departed member, Deque<Waiting> queue) {
+        queue.forEach(receipt -> add(member, receipt.departed));
     }
 
     private void add(Departed member, Set<Departed> members) {
@@ -162,8 +149,8 @@ final class Receipts {
      * exempt if the new term meets the conditions of its {@link FirstTerm} and the tree still has the same root.
      */
     void termChanged(RootTerm term) {
-        for (Deque<Waiting> line : waiting.values()) {
-            for (Waiting receipt : line) {
+        for (Deque<Waiting> queue : waiting.values()) {
+            for (Waiting receipt : queue) {
                 FirstTerm first = receipt.firstTerm;
                 receipt.firstTerm = null;
                 receipt.sameRoot = first != null
@@ -178,12 +165,12 @@ final class Receipts {
         if (!stream.local) {
             return;
         }
-        if (stream.members < audiencesTold.getOrDefault(stream.id, 0)) {
+        if (stream.members < reportedCounts.getOrDefault(stream.id, 0)) {
             mayLackSubscriber(stream.id);
         }
-        Deque<Waiting> line = waiting.get(stream.id);
-        while (line != null && !line.isEmpty() && line.peek().end <= stream.toldFloor) {
-            Waiting done = line.remove();
+        Deque<Waiting> queue = waiting.get(stream.id);
+        while (queue != null && !queue.isEmpty() && queue.peek().end <= stream.rootFloor) {
+            Waiting done = queue.remove();
             state.emit(new LiveEffect.ReceiptReady(
                     stream.id,
                     done.number,
@@ -192,33 +179,30 @@ final class Receipts {
                     done.sameRoot,
                     state.isPartitioned()));
         }
-        if (audiencesTold.getOrDefault(stream.id, 0) != stream.members) {
-            audiencesTold.put(stream.id, stream.members);
+        if (reportedCounts.getOrDefault(stream.id, 0) != stream.members) {
+            reportedCounts.put(stream.id, stream.members);
             state.emit(new LiveEffect.AudienceChanged(stream.id, stream.members));
         }
     }
 
-    /**
-     * Completes the receipts of an ended stream that this node is removing from its active streams, if the stream's
-     * final low watermark has passed their messages. If any other receipt remains, the publisher fails.
-     */
+    /** Completes the receipts below the final low watermark of a stream being archived. Any other receipt fails. */
     void forget(StreamState stream) {
-        Deque<Waiting> line = waiting.remove(stream.id);
+        Deque<Waiting> queue = waiting.remove(stream.id);
         RecoveryMessage.Acknowledged last = stream.acknowledged;
-        while (line != null && last != null && !line.isEmpty() && line.peek().end <= last.offset()) {
-            Waiting done = line.remove();
+        while (queue != null && last != null && !queue.isEmpty() && queue.peek().end <= last.offset()) {
+            Waiting done = queue.remove();
             // Pass sameRoot = false. The watermark may come from another root, whose list of evicted members this node
             // has not received.
             state.emit(new LiveEffect.ReceiptReady(
                     stream.id, done.number, last.members(), List.copyOf(done.departed), false, state.isPartitioned()));
         }
-        if (line != null && !line.isEmpty()) {
+        if (queue != null && !queue.isEmpty()) {
             state.emit(new LiveEffect.PublisherFailed(
                     stream.id,
-                    "the acknowledgement of message " + line.peek().number
+                    "the acknowledgement of message " + queue.peek().number
                             + " was lost, as can happen while the tree changes; the message may have been delivered"));
         }
-        audiencesTold.remove(stream.id);
-        lastNamed.remove(stream.id);
+        reportedCounts.remove(stream.id);
+        lastDemotions.remove(stream.id);
     }
 }

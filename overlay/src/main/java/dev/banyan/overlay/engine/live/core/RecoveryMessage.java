@@ -4,14 +4,7 @@ import dev.banyan.tree.protocol.NodeId;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * A message that neighbours in the group's tree exchange so that subscriptions catch up after an outage. Times are sent
- * as ages, so clocks need not agree.
- *
- * <p>A <em>stream</em> is a numbered sequence of messages from one publisher on one topic. A node keeps ended streams
- * in its <em>archive</em> for the duration of the setting {@code banyan.live.retain}, and neighbours can request them
- * from there. To <em>interrupt</em> a subscription is to notify it that it may have missed messages.
- */
+/** A message with which subscriptions catch up after an outage. Times are sent as ages, so clocks need not agree. */
 public sealed interface RecoveryMessage {
     /** The largest age, which stands for "never". */
     long AGE_NANOS_MAX = 1L << 60;
@@ -45,8 +38,7 @@ public sealed interface RecoveryMessage {
     }
 
     /**
-     * Notifies a neighbour that an ended stream has been archived and can be requested with {@link Fetch}. Sent to the
-     * parent, and to children that want the topic.
+     * Offers an archived stream, which can then be requested with {@link Fetch}.
      *
      * @param ageNanos the time since the stream was archived
      */
@@ -73,8 +65,7 @@ public sealed interface RecoveryMessage {
     }
 
     /**
-     * Requests the messages of an archived stream, starting at {@code fromNumber}. Answered by {@link Supply} or {@link
-     * Unavailable}.
+     * Requests an archived stream from message {@code fromNumber}. Answered by {@link Supply} or {@link Unavailable}.
      */
     record Fetch(StreamId stream, long fromNumber) implements RecoveryMessage {
         @Override
@@ -87,8 +78,7 @@ public sealed interface RecoveryMessage {
      * Answers {@link Fetch} with the range of the stream that the sender can serve. The receiver may start the transfer
      * with {@link LiveFrame.Grant}. Whether it does so or not, it must send {@link LiveFrame.Revoke} when it is done.
      *
-     * @param alias the number that identifies the stream in later frames on this link; the sender assigns these numbers
-     *     in sequence
+     * @param alias the sender's next alias on this link
      * @param low the message boundary at which the range starts
      * @param until the byte offset at which the range ends
      */

@@ -1,9 +1,6 @@
 package dev.banyan.overlay.engine.live.core;
 
-/**
- * Dispatches a neighbour's {@link RecoveryMessage}s to the components of {@link LiveCore}, the state machine for
- * publish/subscribe streams.
- */
+/** Dispatches a neighbour's {@link RecoveryMessage}s to the components of {@link LiveCore}. */
 record RecoveryReader(LiveState state, LiveFrames.Parts parts, PeerLink link) implements RecoveryMessage.Visitor {
     @Override
     public void history(RecoveryMessage.History message) {
@@ -19,7 +16,7 @@ record RecoveryReader(LiveState state, LiveFrames.Parts parts, PeerLink link) im
     public void retained(RecoveryMessage.Retained message) {
         StreamId id = message.history().stream();
         link.refusedStreams.remove(id);
-        parts.endings().retainedTold(link, message);
+        parts.endings().retainedReceived(link, message);
     }
 
     @Override
@@ -56,13 +53,13 @@ record RecoveryReader(LiveState state, LiveFrames.Parts parts, PeerLink link) im
 
     @Override
     public void coverage(RecoveryMessage.Coverage message) {
-        parts.absences().told(link, message);
+        parts.absences().coverageReceived(link, message);
     }
 
     @Override
     public void absent(RecoveryMessage.Absent message) {
         if (link.isChild()) {
-            parts.absences().told(message);
+            parts.absences().absentReceived(message);
         }
     }
 
@@ -75,19 +72,19 @@ record RecoveryReader(LiveState state, LiveFrames.Parts parts, PeerLink link) im
 
     @Override
     public void dropped(RecoveryMessage.Dropped message) {
-        state.earlyDrops.told(link, message);
-        parts.absences().told(link, message);
+        state.earlyDrops.received(link, message);
+        parts.absences().droppedReceived(link, message);
     }
 
     @Override
     public void lost(RecoveryMessage.Lost message) {
-        parts.absences().told(link, message);
+        parts.absences().lostReceived(link, message);
     }
 
     @Override
     public void refused(RecoveryMessage.Refused message) {
         if (link.isChild()) {
-            parts.reports().refusals.told(link, message);
+            parts.reports().refusals.received(link, message);
         }
     }
 }

@@ -8,14 +8,12 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Tracks the refusals in this node's subtree. A <em>refusal</em> is a pair of a topic and a member. It states that the
- * member may be subscribed to the topic, but that one of its ancestors has refused the topic because that ancestor had
- * reached {@code banyan.live.topic-limit}.
+ * Tracks the refusals in this node's subtree. A refusal states that a member may be subscribed to a topic that one of
+ * its ancestors has refused at {@code banyan.live.topic-limit}.
  *
- * <p>The root never learns of such a subscription, so each node reports the refusals to its parent instead. The
- * acknowledgements that the topic's publishers receive for their messages then list the member as one that may have
- * missed messages. If there are more than {@link #REFUSALS_MAX} refusals, at most that many members are reported, and
- * they are listed in the acknowledgements of all topics.
+ * <p>The root never learns of such a subscription, so each node reports the refusals instead, and the topic's
+ * acknowledgements list the member as demoted. If there are more than {@link #REFUSALS_MAX} refusals, at most that many
+ * members are reported, for all topics.
  */
 final class Refusals {
     private static final int REFUSALS_MAX = 1024;
@@ -43,13 +41,12 @@ final class Refusals {
         stale = true;
     }
 
-    void told(PeerLink child, RecoveryMessage.Refused message) {
+    void received(PeerLink child, RecoveryMessage.Refused message) {
         Refusal refusal = new Refusal(message.topic(), message.member());
         if (!message.on()) {
             child.refusals.remove(refusal);
         } else if (child.refusals.size() < 2 * REFUSALS_MAX) {
-            // Allow twice the limit. A child sends additions before withdrawals, so its set can briefly exceed the
-            // limit.
+            // Twice the limit, because a child sends additions before withdrawals.
             child.refusals.add(refusal);
         }
         invalidate();
@@ -73,9 +70,8 @@ final class Refusals {
     }
 
     /**
-     * Sends the parent a report, which includes the subscriber counts of this node's subtree. New refusals are sent
-     * before the report, and withdrawals of refusals after it. This order ensures that the root always either knows of
-     * a member's refusal or counts the member as a subscriber.
+     * Sends the parent new refusals, the report, and then withdrawals. This order ensures that the root always either
+     * knows of a member's refusal or counts the member as a subscriber.
      */
     void sendWith(LiveFrame.Report report, PeerLink parent) {
         refresh();

@@ -1,43 +1,28 @@
 package dev.banyan.overlay.engine.live.core;
 
 /**
- * Decides which bytes a stream's log (its buffer at this node) keeps, and how much flow-control credit the stream's
- * source gets. The source is the local publisher or the <em>upstream</em>, the neighbour from which the stream is
- * received. The log's <em>readers</em> are the local subscribers and the neighbours to which this node sends the
- * stream.
+ * Decides which bytes a log keeps, and how much credit the stream's source, the local publisher or the upstream, gets.
  *
- * <p>Bytes are <em>needed</em> until all readers and all subscribing members of the group have them. A reader or member
- * that is too slow is <em>demoted</em>, which means that the log no longer waits for it. Bytes that are not needed may
- * be <em>released</em> (freed), but up to {@code banyan.live.replay} of them are kept for late subscribers while memory
- * allows.
- *
- * <p>The <em>window</em> is the number of bytes that a log may hold beyond the lowest needed offset. The window's
- * <em>usage</em> ({@link StreamState#use}) is the number of bytes still needed or the number recently added, whichever
- * is greater. All streams of a node use one memory budget. Each stream is guaranteed a <em>minimum window</em>. Its
- * <em>memory share</em> is that minimum plus an equal part of the remaining budget.
+ * <p>Bytes are needed until all readers and subscribing members that are not demoted have them. Up to
+ * {@code banyan.live.replay} older bytes are kept for late subscribers while memory allows. The window grows with its
+ * usage ({@link StreamState#use}), up to the stream's share of the {@link Memory}.
  */
 final class Retention {
     private static final int STEPS = 16;
     private static final int MARKS = 128;
 
-    /**
-     * The maximum number of releasable bytes that accumulate before they are released. Small steps are cheap, because
-     * releasing bytes, unlike granting credit, sends no frame.
-     */
+    /** The most releasable bytes that accumulate. Small steps are cheap, because a release sends no frame. */
     private static final long RELEASE_STEP_BYTES_MAX = 262_144;
 
     /** A stream's initial window, as a multiple of the minimum window. */
     private static final int FIRST_WINDOW = 4;
-    /**
-     * The window grows to this multiple of its measured usage, so that the source receives more credit before it has
-     * exhausted its current credit.
-     */
+    /** The window grows to this multiple of its usage, so that the source gets more credit before it runs out. */
     private static final int WINDOW_TO_USE = 4;
     /**
      * The interval over which the recently added bytes are counted as usage. The resulting window is large enough not
      * to limit throughput if the round-trip time is at most {@link #WINDOW_TO_USE} times this interval.
      */
-    private static final long MOMENT_NANOS = 100_000_000;
+    private static final long USAGE_INTERVAL_NANOS = 100_000_000;
 
     private final LiveState state;
     private final SlowWatch slowWatch;
@@ -47,30 +32,24 @@ final class Retention {
         this.slowWatch = slowWatch;
     }
 
-    /**
-     * Returns the minimum distance, in bytes, between the message boundaries that a log remembers. This bounds their
-     * number.
-     */
+    /** Returns the minimum distance between the message boundaries that a log remembers, which bounds their number. */
     long markStepBytes() {
         return Math.max(1, Math.min(state.settings.windowBytes(), state.memory.shareBytes()) / MARKS);
     }
 
-    /**
-     * Releases the bytes that are no longer needed, then extends the credit. Does nothing if this node has no log of
-     * the stream.
-     */
+    /** Releases the bytes that are no longer needed, then extends the credit. */
     void update(StreamState stream) {
         if (!stream.held) {
             return;
         }
-        forgive(stream);
+        endDemotions(stream);
         release(stream);
         extend(stream);
-        watch(stream);
+        detectStall(stream);
     }
 
     /** Ends the demotion of neighbours that have caught up. */
-    private void forgive(StreamState stream) {
+    private void endDemotions(StreamState stream) {
         for (int i = 0; i < stream.channels.size(); i++) {
             Channel channel = stream.channels.get(i);
             if (channel.out.demoted && channel.out.offset >= stream.have) {
@@ -87,18 +66,18 @@ final class Retention {
         // If memory is short, release all bytes that are not needed, even in the middle of a large message. The minimum
         // window is counted from the first byte in the log, so old bytes would use it up.
         long must = tight ? needed : Math.min(needed, top - state.memory.shareBytes());
-        long wish = tight ? needed : Math.max(needed - state.settings.replayBytes(), must);
+        long preferred = tight ? needed : Math.max(needed - state.settings.replayBytes(), must);
         if (!tight && (state.partial || state.nowNanos < state.catchUpUntilNanos)) {
             // Keep more old bytes for members that are disconnected from the root or are catching up after their
             // return. Leave a quarter of the stream's memory share free. If the share were full, memory would count as
             // short, and all old bytes would be released at once.
-            wish = Math.min(wish, top - state.memory.shareBytes() * 3 / 4);
+            preferred = Math.min(preferred, top - state.memory.shareBytes() * 3 / 4);
         }
         long step = tight ? 1 : Math.min(RELEASE_STEP_BYTES_MAX, stepBytes(stream));
-        if (Math.max(wish, must) - stream.stored < step && needed < stream.have) {
+        if (Math.max(preferred, must) - stream.stored < step && needed < stream.have) {
             return;
         }
-        if (stream.release(wish, must)) {
+        if (stream.release(preferred, must)) {
             state.memory.update(stream);
             state.emit(new LiveEffect.Release(stream.id, stream.stored));
             leaveBehind(stream, GapReason.SLOW);
@@ -123,10 +102,7 @@ final class Retention {
         }
     }
 
-    /**
-     * Handles a log that was emptied so that the stream can be received again. Local subscribers that are beyond the
-     * log's end move back to its start, and are notified of a gap.
-     */
+    /** Moves the local subscribers that are beyond the end of an emptied log back to its start, with a gap. */
     void rewindSubscribers(StreamState stream) {
         for (Cursor subscriber : stream.subscribers) {
             if (subscriber.open && subscriber.offset > stream.have) {
@@ -144,7 +120,7 @@ final class Retention {
     private void extend(StreamState stream) {
         boolean moreMayCome = stream.local ? !stream.isEnded() : stream.upstream != null;
         if (moreMayCome && widen(stream)) {
-            tell(stream);
+            sendCredit(stream);
         }
     }
 
@@ -155,12 +131,13 @@ final class Retention {
      */
     private boolean widen(StreamState stream) {
         long needed = stream.needed();
-        stream.windowBytes = Math.max(stream.windowBytes, windowFor(stream.use(needed, state.nowNanos, MOMENT_NANOS)));
+        stream.windowBytes =
+                Math.max(stream.windowBytes, windowFor(stream.use(needed, state.nowNanos, USAGE_INTERVAL_NANOS)));
         long reach = state.memory.reach(stream);
-        long wish = needed + Math.min(stream.windowBytes, mostBytes(stream));
-        state.memory.isShort |= reach < wish;
+        long preferred = needed + Math.min(stream.windowBytes, windowBytesMax(stream));
+        state.memory.isShort |= reach < preferred;
         long minimum = stream.stored + state.settings.minimumWindowBytes();
-        long want = Math.max(minimum, Math.min(wish, reach));
+        long want = Math.max(minimum, Math.min(preferred, reach));
         boolean worthIt = want - stream.limit >= stepBytes(stream) || stream.limit <= stream.have;
         if (want <= stream.limit || !worthIt) {
             return false;
@@ -170,10 +147,7 @@ final class Retention {
         return true;
     }
 
-    /**
-     * Returns the window for a stream with the given usage. The window grows only with usage, which leaves memory for
-     * other streams.
-     */
+    /** Returns the window for the given usage. It grows only with usage, which leaves memory for other streams. */
     private long windowFor(long use) {
         long window = FIRST_WINDOW * state.settings.minimumWindowBytes();
         while (window < WINDOW_TO_USE * use && window < state.settings.frozenWindowBytes()) {
@@ -191,10 +165,10 @@ final class Retention {
      * credit from {@link #grantAhead}.
      */
     void share(StreamState stream) {
-        stream.windowBytes = Math.min(stream.windowBytes, windowFor(stream.usedMost));
-        stream.usedMost = 0;
+        stream.windowBytes = Math.min(stream.windowBytes, windowFor(stream.peakUse));
+        stream.peakUse = 0;
         Channel upstream = stream.upstream;
-        long enough = Math.max(stream.have, stream.needed() + Math.min(stream.windowBytes, mostBytes(stream)));
+        long enough = Math.max(stream.have, stream.needed() + Math.min(stream.windowBytes, windowBytesMax(stream)));
         if (upstream != null
                 && stream.ahead == null
                 && !stream.isEnded()
@@ -208,7 +182,7 @@ final class Retention {
         state.touch(stream);
     }
 
-    private void tell(StreamState stream) {
+    private void sendCredit(StreamState stream) {
         if (stream.local) {
             state.emit(new LiveEffect.PublisherMay(stream.id, stream.limit));
         } else if (stream.upstream != null) {
@@ -216,17 +190,13 @@ final class Retention {
         }
     }
 
-    /** Grants the upstream credit up to {@link StreamState#limit}. */
     void grant(Channel upstream) {
         StreamState stream = upstream.stream;
         upstream.grantedUntil = Math.max(upstream.grantedUntil, stream.limit);
         state.send(upstream.link, new LiveFrame.Grant(upstream.peerAlias, stream.have, stream.limit));
     }
 
-    /**
-     * Grants credit to this node's parent in the tree before the parent has announced the stream to this node. The
-     * credit cannot be revoked until the parent announces or refuses the stream.
-     */
+    /** Grants the parent credit that cannot be revoked until the parent announces or refuses the stream. */
     void grantAhead(Channel parent) {
         StreamState stream = parent.stream;
         widen(stream);
@@ -234,23 +204,22 @@ final class Retention {
         state.send(parent.link, new LiveFrame.GrantAhead(parent.ownAlias, stream.have, stream.limit));
     }
 
-    private void watch(StreamState stream) {
-        boolean standing =
+    private void detectStall(StreamState stream) {
+        boolean stalled =
                 stream.have >= stream.limit && (!stream.isEnded() || (stream.upstream != null && !stream.isComplete()));
-        if (standing && !stream.isStill()) {
+        if (stalled && !stream.isStalled()) {
             slowWatch.begin(stream);
-        } else if (!standing && stream.limit - stream.have >= stepBytes(stream)) {
-            stream.getsOn();
+        } else if (!stalled && stream.limit - stream.have >= stepBytes(stream)) {
+            stream.endStall();
         }
     }
 
-    /** Returns the stream's maximum window. */
-    private long mostBytes(StreamState stream) {
+    private long windowBytesMax(StreamState stream) {
         long window = stream.frozen ? state.settings.frozenWindowBytes() : state.settings.windowBytes();
         return Math.min(window, state.memory.shareBytes());
     }
 
     private long stepBytes(StreamState stream) {
-        return Math.max(1, Math.min(stream.windowBytes, mostBytes(stream)) / STEPS);
+        return Math.max(1, Math.min(stream.windowBytes, windowBytesMax(stream)) / STEPS);
     }
 }

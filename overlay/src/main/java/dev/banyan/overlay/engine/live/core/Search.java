@@ -4,18 +4,12 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The state of a search for the missing messages of one ended stream, in which this node asks one neighbour at a time;
- * see {@link Fetches}.
- */
+/** The state of a search for the missing messages of one ended stream; see {@link Fetches}. */
 final class Search {
     /** The local subscriptions that start reading when the search ends. */
     final LinkedHashSet<SubscriptionState> subscriptions = new LinkedHashSet<>();
 
-    /**
-     * The neighbours that have requested the stream and await this node's answer. Each is mapped to the number of the
-     * first message that the neighbour wants.
-     */
+    /** The neighbours that await this node's answer, each with the number of the first message that it wants. */
     final LinkedHashMap<PeerLink, Long> requests = new LinkedHashMap<>();
 
     final LinkedHashSet<PeerLink> tried = new LinkedHashSet<>();
@@ -27,9 +21,6 @@ final class Search {
     /** The number of the first message that this node is searching for. */
     long fromNumber = Long.MAX_VALUE;
 
-    /**
-     * The time until which this node waits for free memory before it gives up on the messages that a neighbour is ready
-     * to send.
-     */
+    /** The time until which this node waits for memory for the messages that a neighbour is ready to send. */
     long roomDeadlineNanos;
 }

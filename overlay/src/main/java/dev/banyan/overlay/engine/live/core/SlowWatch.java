@@ -5,10 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Finds the slow readers (neighbours and local subscriptions) of a stalled stream, and <em>demotes</em> them: the
- * stream no longer waits for them. A stream is <em>stalled</em> while its flow-control window is full, so that this
- * node can accept no more of its bytes. A reader is <em>slow</em> if it has unread bytes, and reads fewer than {@code
- * banyan.live.slow-progress} bytes within the timeout {@code banyan.live.slow-grace}.
+ * Demotes the slow readers of a stalled stream. A reader is slow if it has unread bytes, and reads fewer than
+ * {@code banyan.live.slow-progress} bytes within the timeout {@code banyan.live.slow-grace}.
  *
  * <p>The timeout for a child grows with the height of its subtree, so the slow member's parent acts before any higher
  * ancestor does. A subscription with the policy {@link SlowPolicy#BLOCK} is never demoted, nor is a child whose subtree
@@ -25,8 +23,8 @@ final class SlowWatch {
 
     /** Starts observing a stalled stream, by recording the offsets against which each reader's progress is measured. */
     void begin(StreamState stream) {
-        stream.stillSinceNanos = state.nowNanos;
-        stream.judgeNanos = state.nowNanos + graceNanos(0);
+        stream.stalledSinceNanos = state.nowNanos;
+        stream.checkNanos = state.nowNanos + graceNanos(0);
         for (Channel channel : stream.channels) {
             channel.out.watchedOffset = channel.out.offset;
             channel.watchedLeast = channel.reported ? channel.least : 0;
@@ -38,107 +36,102 @@ final class SlowWatch {
 
     void tick(StreamState stream) {
         if (state.nowNanos >= nextWakeNanos(stream)) {
-            stream.judgeNanos += graceNanos(0);
-            judge(stream);
+            stream.checkNanos += graceNanos(0);
+            checkReaders(stream);
         }
     }
 
     long nextWakeNanos(StreamState stream) {
-        return stream.isStill() ? stream.judgeNanos : Long.MAX_VALUE;
+        return stream.isStalled() ? stream.checkNanos : Long.MAX_VALUE;
     }
 
     private long graceNanos(int height) {
         return state.settings.slowGrace().toNanos() * (1 + height);
     }
 
-    private void judge(StreamState stream) {
-        long still = state.nowNanos - stream.stillSinceNanos;
+    private void checkReaders(StreamState stream) {
+        long stalledNanos = state.nowNanos - stream.stalledSinceNanos;
         boolean acted = false;
         boolean waiting = false;
         for (Cursor subscriber : List.copyOf(stream.subscribers)) {
-            if (subscriber.gates() && stands(subscriber.offset, subscriber.watchedOffset, stream)) {
-                acted |= slowSubscriber(subscriber, still);
+            if (subscriber.isWaitedFor() && isSlow(subscriber.offset, subscriber.watchedOffset, stream)) {
+                acted |= slowSubscriber(subscriber, stalledNanos);
             }
         }
         for (Channel channel : new ArrayList<>(stream.channels)) {
             if (channel == stream.upstream || !holdsUp(channel)) {
                 continue;
             }
-            if (still < graceNanos(channel.link.height)) {
+            if (stalledNanos < graceNanos(channel.link.height)) {
                 waiting = true;
             } else if (stream.topic.isBlockedThrough(channel.link.number)) {
-                allWaitFor(channel.link.peer, channel.out, still);
+                reportBlocking(channel.link.peer, channel.out, stalledNanos);
             } else {
-                demote(channel, still);
+                demote(channel, stalledNanos);
                 acted = true;
             }
         }
         if (acted) {
-            stream.moves();
+            stream.resetStallTimer();
             state.touch(stream);
         } else if (!waiting) {
             begin(stream);
         }
     }
 
-    private boolean stands(long now, long watched, StreamState stream) {
+    private boolean isSlow(long now, long watched, StreamState stream) {
         return now < stream.have && now - watched < state.settings.slowProgressBytes();
     }
 
     private boolean holdsUp(Channel channel) {
-        boolean cursorStands =
-                channel.out.gates() && stands(channel.out.offset, channel.out.watchedOffset, channel.stream);
+        boolean cursorIsSlow =
+                channel.out.isWaitedFor() && isSlow(channel.out.offset, channel.out.watchedOffset, channel.stream);
         boolean wanted = channel.link.isChild() && channel.stream.topic.isWantedThrough(channel.link.number);
         long least = channel.reported ? channel.least : 0;
-        boolean extentStands = wanted
+        boolean subtreeIsSlow = wanted
                 && !channel.excluded
                 && least != Extent.NOBODY
-                && stands(least, channel.watchedLeast, channel.stream);
-        return cursorStands || extentStands;
+                && isSlow(least, channel.watchedLeast, channel.stream);
+        return cursorIsSlow || subtreeIsSlow;
     }
 
-    private void demote(Channel channel, long stillNanos) {
+    private void demote(Channel channel, long stalledNanos) {
         channel.out.demoted = channel.out.open;
         if (channel.ownAlias != 0) {
             state.send(channel.link, new LiveFrame.Demoted(channel.ownAlias, true));
         }
         if (channel.excluded) {
-            // This child was already demoted, has restarted reading, and is still too slow. Do not count or report the
-            // demotion again.
+            // The child is already excluded, so do not count or report the demotion again.
             return;
         }
         state.counters.demotions++;
-        state.emit(new LiveEffect.NeighbourDemoted(channel.link.peer, channel.stream.id, stillNanos));
+        state.emit(new LiveEffect.NeighbourDemoted(channel.link.peer, channel.stream.id, stalledNanos));
         if (channel.link.isChild()) {
             channel.excluded = true;
             reports.excluded(channel);
         }
     }
 
-    /**
-     * Reports a slow reader that {@link SlowPolicy#BLOCK} protects from demotion, so that operators can find out why
-     * the stream does not advance. Each child is reported once per stall. Of the local subscriptions, only the first
-     * slow one is reported.
-     */
-    private void allWaitFor(NodeId receiver, Cursor reader, long stillNanos) {
-        if (reader.blockTold != reader.stream.standstill) {
-            reader.blockTold = reader.stream.standstill;
-            state.emit(new LiveEffect.ReceiverBlocks(receiver, reader.stream.id, stillNanos));
+    /** Reports a slow reader that {@link SlowPolicy#BLOCK} protects, once per stall, so that operators can find it. */
+    private void reportBlocking(NodeId receiver, Cursor reader, long stalledNanos) {
+        if (reader.reportedStall != reader.stream.stallNumber) {
+            reader.reportedStall = reader.stream.stallNumber;
+            state.emit(new LiveEffect.ReceiverBlocks(receiver, reader.stream.id, stalledNanos));
         }
     }
 
-    private boolean slowSubscriber(Cursor cursor, long stillNanos) {
+    private boolean slowSubscriber(Cursor cursor, long stalledNanos) {
         SubscriptionState subscription = (SubscriptionState) cursor.outlet;
         if (subscription.excuse(state, cursor)) {
             return false;
         }
         if (subscription.policy == SlowPolicy.BLOCK) {
-            if (cursor.stream.subscribers.stream().noneMatch(o -> o.blockTold == cursor.stream.standstill)) {
-                allWaitFor(state.self, cursor, stillNanos);
+            if (cursor.stream.subscribers.stream().noneMatch(o -> o.reportedStall == cursor.stream.stallNumber)) {
+                reportBlocking(state.self, cursor, stalledNanos);
             }
             return false;
         }
-        subscription.tellTooSlow(state, cursor.stream, stillNanos);
+        subscription.reportTooSlow(state, cursor.stream, stalledNanos);
         cursor.demoted = true;
         reports.demoted(state.self, cursor.stream);
         return true;

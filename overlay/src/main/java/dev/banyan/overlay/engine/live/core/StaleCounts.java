@@ -13,27 +13,19 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the members that a child's subscriber counts still include although they have moved or restarted. The
- * acknowledgement that a publisher receives states how many members have its message, and would count such members
- * twice.
+ * Finds the members that a child's subscriber counts still include although they have moved or restarted, and that
+ * acknowledgements would count twice.
  *
- * <p>Counts are sums, so they cannot be deduplicated. Instead, this class tracks separately which members each child
- * reports. A <em>claim</em> is a child's statement that a member is in its subtree. The <em>roster</em> ({@link
- * LiveRoster}) is this node's merged view of all children's reports. A claim is <em>current</em> if the roster
- * attributes the member to that child, or if the roster is full and does not know the member. At most one claim per
- * node name is current, and none for this node's own name. All other claims are <em>stale</em>, until they become
- * current, the child withdraws them, or its link closes.
- *
- * <p>The <em>low watermark</em> of a stream (one publisher's output on one topic) is the offset up to which its
- * messages are acknowledged to the publisher. For at most {@link #HOLD_NANOS_MAX}, a stale claim keeps the low
- * watermark from advancing in the streams that the child's subtree subscribes to. A stream is not affected if its
- * watermark already ignores that subtree ({@link Channel#excluded}).
+ * <p>Counts are sums, so they cannot be deduplicated. Instead, this class tracks each child's claims: the members that
+ * it reports in its subtree. A claim is current if the {@link LiveRoster} attributes the member to that child, or if
+ * the roster is full and does not know the member. At most one claim per node name is current, and none for this node's
+ * own name. All other claims are stale, until they become current, the child withdraws them, or its link closes. A
+ * stale claim holds back the low watermarks of the streams that the child's subtree subscribes to, unless the child is
+ * excluded.
  */
 final class StaleCounts {
     /**
-     * The maximum time for which a stale claim holds low watermarks back. Afterwards the claim is <em>overdue</em>, and
-     * the watermarks advance again. Acknowledgements then subtract the member from their subscriber count, and list it
-     * as a member that may have missed messages.
+     * After this time a stale claim is overdue: watermarks advance, and acknowledgements list the member as demoted.
      */
     private static final long HOLD_NANOS_MAX = 30_000_000_000L;
 
@@ -76,7 +68,6 @@ final class StaleCounts {
         }
     }
 
-    /** Notes that the roster has added, moved or removed the member. */
     void rosterChanged(NodeId member) {
         changedNames.add(member.name());
     }

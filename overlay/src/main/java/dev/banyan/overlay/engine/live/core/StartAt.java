@@ -1,8 +1,8 @@
 package dev.banyan.overlay.engine.live.core;
 
 /**
- * The position at which a subscription starts in the existing streams of its topic. Each publisher has its own stream,
- * and numbers its messages from 1. Streams that are opened later are read from their beginning.
+ * The position at which a subscription starts in the existing streams of its topic. Streams that are opened later are
+ * read from their beginning.
  *
  * <p>A specific message number applies to each existing stream that has reached message {@code number - 1}. A shorter
  * stream is read from its beginning, because the number is assumed to be meant for another stream. The number does

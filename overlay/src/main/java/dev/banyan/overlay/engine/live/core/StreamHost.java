@@ -1,10 +1,6 @@
 package dev.banyan.overlay.engine.live.core;
 
-/**
- * Executes the effects of a {@link LiveCore}, the state machine of a group's publish/subscribe streams. An
- * <em>input</em> is a call of that state machine, and an <em>effect</em> is an action that the call requests, such as
- * sending a frame. While it executes an effect, the host may queue further inputs in the {@link LiveFeed}.
- */
+/** Executes the effects of a {@link LiveCore}. While doing so, it may queue further inputs in the {@link LiveFeed}. */
 public interface StreamHost extends LiveEffect.Visitor {
     /** Called when all queued inputs and their effects have been processed. */
     void settled();

@@ -3,8 +3,7 @@ package dev.banyan.overlay.engine.live.core;
 import dev.banyan.tree.protocol.NodeId;
 
 /**
- * Identifies a stream: the output of one publisher on one topic. A restarted node has a new {@link NodeId}, and
- * therefore new streams.
+ * Identifies a stream. A restarted node has a new {@link NodeId}, and therefore new streams.
  *
  * @param topic 1 to {@value #TOPIC_CHARS_MAX} characters, not blank, without control characters or unpaired surrogates
  * @param publisher the publisher's node

@@ -8,21 +8,9 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The state of one <em>stream</em>, the messages of one publisher on one topic, at this node. It includes the range of
- * offsets in the stream's <em>log</em> (the bytes that this node stores), its <em>readers</em> (the neighbours and
- * local subscriptions that read from the log), and its <em>upstream</em> (the neighbour from which it is received). A
- * {@link Channel} holds the stream's state on the link to one neighbour. A node <em>announces</em> a stream to tell a
- * neighbour that the stream exists and which range the node has.
- *
- * <p>The <em>low watermark</em> ({@link #floor}) is the offset up to which all subscribing members, except those that
- * have departed or were demoted as too slow, have received the stream. A publisher receives the
- * <em>acknowledgement</em> of a message when the low watermark has passed that message. A reader or member is
- * <em>demoted</em> if it is no longer waited for, typically because it was too slow. An ended stream eventually moves
- * to the {@link Archive}, where it is <em>offered</em> for a while: neighbours are notified that they can request it.
- */
+/** The state of one stream at this node. */
 final class StreamState {
-    private static final long NOT_STILL = -1;
+    private static final long NOT_STALLED = -1;
 
     final StreamId id;
     TopicState topic;
@@ -45,8 +33,7 @@ final class StreamState {
     /** Whether this node has a log of the stream. Without a log, it only forwards the stream's control frames. */
     boolean held;
     /**
-     * The first message boundary from which the log can be read. It is beyond the end of the log ({@link #have}) if the
-     * log holds only the middle of a large message.
+     * The first message boundary in the log; beyond {@link #have} if the log holds only the middle of a large message.
      */
     StreamPosition low = StreamPosition.START;
     /** The offset of the first byte in the log. {@link #have} is the offset at which the log ends. */
@@ -54,17 +41,11 @@ final class StreamState {
 
     long have;
     StreamPosition last = StreamPosition.START;
-    /**
-     * The last message known from sources other than the current channels, such as former neighbours; see {@link
-     * #lastKnown}.
-     */
+    /** The last message known from sources other than the current channels, such as former neighbours. */
     private StreamPosition lastElsewhere = StreamPosition.START;
 
     long nextEnd = StreamPosition.UNKNOWN;
-    /**
-     * Whether bytes have been received whose message boundaries the I/O layer has not yet reported with {@link
-     * LiveCore#appended}.
-     */
+    /** Whether bytes were received whose message boundaries {@link LiveCore#appended} has not reported yet. */
     boolean appending;
 
     /** The offset up to which bytes may be received, or written by the local publisher. */
@@ -76,32 +57,25 @@ final class StreamState {
      * list the members that the root did not wait for, and the root sends that list before each watermark. {@link
      * #floor} may be higher, because neighbours' announcements also raise it, and they come without the list.
      */
-    long toldFloor;
+    long rootFloor;
 
     /** The highest offset whose acknowledgement a publisher awaits. */
     long awaited;
 
-    /**
-     * The members in this node's subtree that were demoted for this stream, oldest first. If this node is the root, it
-     * removes members from this set once they are no longer demoted. Other nodes keep such members in the set.
-     */
+    /** The demoted members of this subtree, oldest first. Only the root removes those that are no longer demoted. */
     final LinkedHashSet<NodeId> omitted = new LinkedHashSet<>(0);
 
     boolean frozen;
     int members;
 
-    /**
-     * The final low watermark, which a node records when it archives the stream. This is the highest one that this node
-     * has recorded or a neighbour has reported; null if there is none.
-     */
+    /** The highest final low watermark that this node has recorded on archiving or a neighbour has reported. */
     RecoveryMessage.@Nullable Acknowledged acknowledged;
 
     @Nullable
     Channel upstream;
     /**
-     * The channel to a parent to which this node granted flow-control credit before the parent announced the stream;
-     * null once the parent has announced or refused the stream, or its link has closed. The credit cannot be revoked
-     * until then, so the log and {@link #limit} must be kept.
+     * The parent that was sent {@link LiveFrame.GrantAhead}; null once it has announced or refused the stream, or its
+     * link has closed. The credit cannot be revoked until then, so the log and {@link #limit} must be kept.
      */
     @Nullable
     Channel ahead;
@@ -114,86 +88,63 @@ final class StreamState {
 
     long end = StreamPosition.UNKNOWN;
     /** The stream's last message, once it has ended. */
-    StreamPosition lastOfAll = StreamPosition.START;
+    StreamPosition finalPosition = StreamPosition.START;
 
     EndCause endCause = EndCause.CLOSED;
     boolean forgetting;
 
-    /**
-     * Whether a local subscription has postponed reading this stream, because the subscription already has too many
-     * unread notifications of new streams ({@link SubscriptionState#isFlooded}).
-     */
+    /** Whether a local subscription has deferred this stream because it {@link SubscriptionState#isFlooded}. */
     boolean skippedHere;
 
     /**
-     * Whether the application behind a local subscription rejects this stream's messages, so that acknowledgements must
-     * not count this node as a recipient. The flag is kept here and not in the subscription's {@link Cursor} (its
-     * position in the log), because the cursor closes before the last acknowledgement is sent.
+     * Whether a local application rejects this stream's messages, so that acknowledgements must not count this node.
+     * The flag is not in the {@link Cursor}, because the cursor closes before the last acknowledgement is sent.
      */
     boolean refusedHere;
 
-    /** The time since which the stream has been stalled by a full flow-control window, or {@link #NOT_STILL}. */
-    long stillSinceNanos = NOT_STILL;
+    /** The start of the current stall, or {@link #NOT_STALLED}. */
+    long stalledSinceNanos = NOT_STALLED;
 
-    /**
-     * The sequence number of the current stall, which is used to report a reader that causes a stall only once per
-     * stall. It increases whenever the flow-control window has room again.
-     */
-    long standstill = 1;
+    /** The sequence number of the current stall, with which a blocking reader is reported only once per stall. */
+    long stallNumber = 1;
 
     /** The time at which {@link SlowWatch} next checks the readers, if the stream is still stalled. */
-    long judgeNanos;
+    long checkNanos;
 
-    /** Whether the stream has changed, and is queued for {@link LiveCore} to process. */
+    /** Whether the stream is queued to be settled. */
     boolean touched;
 
-    /** The memory that the stream uses beyond its guaranteed minimum. It comes from a budget that all streams share. */
+    /** The shared {@link Memory} that the stream uses. */
     long sharedBytes;
 
-    /**
-     * The current flow-control window: the bytes that the log may hold beyond {@link #needed}. It grows with the result
-     * of {@link #use}, and can shrink when the node redistributes its memory among the streams.
-     */
+    /** The current window. It grows with {@link #use}, and can shrink when the node redistributes its memory. */
     long windowBytes;
     /** The highest result of {@link #use} since the node last redistributed its memory among the streams. */
-    long usedMost;
+    long peakUse;
 
     private long sliceSinceNanos;
     private long sliceFrom;
 
-    /**
-     * Whether the stream is in the {@link Archive}. If so, {@link #topic} may have been removed from {@link
-     * LiveState#topics}.
-     */
-    boolean retired;
+    /** Whether the stream is archived. If so, {@link #topic} may have been removed from {@link LiveState#topics}. */
+    boolean archived;
 
-    /**
-     * The time at which the stream was archived by the node that first offered it. {@link #archivedNanos} is the time
-     * at which it entered this node's archive.
-     */
-    long retiredNanos;
+    /** The time at which the first node to offer the stream archived it; {@link #archivedNanos} is this node's. */
+    long firstArchivedNanos;
 
     long archivedNanos;
 
-    /**
-     * The time until which the stream is offered. This time, {@link #retiredNanos} and {@link #archivedNanos} use the
-     * clock of {@link LiveState#elapsedNanos}.
-     */
+    /** The end of the offer. Like the two times above, it is in {@link LiveState#elapsedNanos}. */
     long offeredUntilNanos;
 
     long archivedBytes;
     boolean pinned;
 
     /**
-     * Subscriptions whose {@link SubscriptionState#serial} (their number in order of creation) is at most this value
-     * have already handled the stream as closed, and must not read it again.
+     * Subscriptions up to this {@link SubscriptionState#serial} have seen the stream closed and must not read it again.
      */
     long closedForSerial;
 
-    /**
-     * Subscriptions whose {@link SubscriptionState#serial} is at most this value may already have read the stream. This
-     * node cannot tell, because it may have archived the stream earlier and dropped that entry.
-     */
+    /** Subscriptions up to this serial may have read the stream: this node may have dropped its tombstone. */
     long doubtfulForSerial;
 
     /** The link numbers of the children from which the archived stream can be requested. */
@@ -211,10 +162,7 @@ final class StreamState {
         timeline.dated = local;
     }
 
-    /**
-     * Returns the current search among neighbours for missing messages of the archived stream, creating it if
-     * necessary.
-     */
+    /** Returns the current search, creating it if necessary. */
     Search search() {
         if (search == null) {
             search = new Search();
@@ -224,7 +172,7 @@ final class StreamState {
 
     void endAt(StreamPosition position, EndCause cause) {
         end = position.offset();
-        lastOfAll = position;
+        finalPosition = position;
         endCause = cause;
     }
 
@@ -242,15 +190,15 @@ final class StreamState {
         demotedHere = false;
         frozen = false;
         floor = 0;
-        toldFloor = 0;
+        rootFloor = 0;
         awaited = 0;
         members = 0;
-        moves();
+        resetStallTimer();
     }
 
     /** Returns the number of the last message that is known to have been published. */
     long lastNumber() {
-        return Math.max(Math.max(lastKnown().number(), lastOfAll.number()), timeline.lastNumber());
+        return Math.max(Math.max(lastKnown().number(), finalPosition.number()), timeline.lastNumber());
     }
 
     RecoveryMessage.History history(long nowNanos) {
@@ -267,9 +215,7 @@ final class StreamState {
         }
     }
 
-    /**
-     * Returns the offset of the first known message boundary beyond {@code offset}, or {@link StreamPosition#UNKNOWN}.
-     */
+    /** Returns the offset of the first known message boundary beyond {@code offset}, or {@code UNKNOWN}. */
     long boundaryAfter(long offset) {
         return last.offset() > offset ? firstBoundaryFrom(offset + 1).offset() : nextEnd;
     }
@@ -300,15 +246,12 @@ final class StreamState {
     }
 
     /** Removes a neighbour's channel, but remembers the last message that the neighbour reported. */
-    void lose(Channel channel) {
+    void removeChannel(Channel channel) {
         lastElsewhere = lastKnown();
         channels.remove(channel);
     }
 
-    /**
-     * Whether a local subscription misses part of the stream, because it was demoted, has postponed the stream ({@link
-     * #skippedHere}), or rejects the publisher's messages.
-     */
+    /** Whether a local subscription is demoted, has deferred the stream, or rejects its messages. */
     boolean isMissedHere() {
         for (int i = 0; i < subscribers.size(); i++) {
             if (subscribers.get(i).demoted) {
@@ -318,34 +261,27 @@ final class StreamState {
         return skippedHere || (refusedHere && topic.isWantedHere());
     }
 
-    /** Records a child's statement of whether the publisher is in its subtree. */
     void publisherSaidBelow(Channel child, boolean below) {
         if (below && !isPublishedBelow()) {
-            goesOn();
+            allowReannouncement();
         }
         child.publisherBelow = below;
     }
 
-    /**
-     * Records that the stream is still active. A neighbour that has refused an announcement of the stream may have
-     * wrongly concluded that the publisher is gone. The stream may therefore be announced to that neighbour once more,
-     * without the delay that normally follows repeated refusals.
-     */
-    void goesOn() {
-        channels.forEach(channel -> channel.insisted = false);
+    /** Allows one more immediate announcement to neighbours that may have refused the stream as lost by mistake. */
+    void allowReannouncement() {
+        channels.forEach(channel -> channel.reannounced = false);
     }
 
-    /** Calls {@code then} for each child to which the stream was announced. */
-    void forEachChildTold(Consumer<PeerLink> then) {
+    void forEachAnnouncedChild(Consumer<PeerLink> then) {
         for (int i = 0; i < channels.size(); i++) {
             Channel channel = channels.get(i);
-            if (channel.isToldBelow()) {
+            if (channel.isAnnouncedToChild()) {
                 then.accept(channel.link);
             }
         }
     }
 
-    /** Whether a neighbour has more of the stream than this node. */
     boolean isAnybodyAhead() {
         for (int i = 0; i < channels.size(); i++) {
             if (channels.get(i).peerHave > have) {
@@ -355,21 +291,18 @@ final class StreamState {
         return false;
     }
 
-    boolean isStill() {
-        return stillSinceNanos != NOT_STILL;
+    boolean isStalled() {
+        return stalledSinceNanos != NOT_STALLED;
     }
 
-    void moves() {
-        stillSinceNanos = NOT_STILL;
+    void resetStallTimer() {
+        stalledSinceNanos = NOT_STALLED;
     }
 
-    /**
-     * Ends the stall because the flow-control window has room again, and increments {@link #standstill}. In contrast,
-     * {@link #moves} only resets the stall's timer.
-     */
-    void getsOn() {
-        moves();
-        standstill++;
+    /** Ends the stall because the window has room again. */
+    void endStall() {
+        resetStallTimer();
+        stallNumber++;
     }
 
     boolean isEnded() {
@@ -377,12 +310,11 @@ final class StreamState {
     }
 
     /**
-     * Whether progress reports to the parent are urgent: an acknowledgement is awaited, the stream has ended, or at
-     * least half of the window is in use. A node without a log cannot tell how full the window is, and treats all
-     * reports as urgent.
+     * Whether reports are urgent: an acknowledgement is awaited, the stream has ended, or at least half of the window
+     * is in use. A node without a log cannot tell how full the window is, and treats all reports as urgent.
      */
     boolean isNewsUrgent() {
-        return !held || awaited > toldFloor || isEnded() || limit - have <= have - toldFloor;
+        return !held || awaited > rootFloor || isEnded() || limit - have <= have - rootFloor;
     }
 
     /** Whether the stream has ended and this node's log reaches its end. */
@@ -391,17 +323,15 @@ final class StreamState {
     }
 
     /**
-     * Returns how much of the flow-control window is in use, and updates {@link #usedMost}. The result is the greater
-     * of two amounts: the bytes in the log beyond the offset {@code needed}, and the bytes added in the current
-     * measurement interval, which lasts {@code momentNanos}.
+     * Returns the window's usage: the bytes beyond {@code needed} or those added in this interval, whichever is more.
      */
-    long use(long needed, long nowNanos, long momentNanos) {
-        if (nowNanos - sliceSinceNanos >= momentNanos || sliceFrom > have) {
+    long use(long needed, long nowNanos, long intervalNanos) {
+        if (nowNanos - sliceSinceNanos >= intervalNanos || sliceFrom > have) {
             sliceSinceNanos = nowNanos;
             sliceFrom = have;
         }
         long use = Math.max(have - needed, have - sliceFrom);
-        usedMost = Math.max(usedMost, use);
+        peakUse = Math.max(peakUse, use);
         return use;
     }
 
@@ -435,17 +365,16 @@ final class StreamState {
 
     /** Returns the lowest offset that is still needed by a member or reader that is waited for. */
     long needed() {
-        // 'forgetting' means that the root has ordered the stream to be archived. The low watermark then no longer
-        // advances, so only this node's readers determine what is needed.
+        // Once the stream is to be archived, the low watermark no longer advances, so only the readers count.
         long needed = forgetting ? have : Math.min(have, floor);
         for (int i = 0; i < channels.size(); i++) {
             Channel channel = channels.get(i);
-            if (channel != upstream && channel.out.gates()) {
+            if (channel != upstream && channel.out.isWaitedFor()) {
                 needed = Math.min(needed, channel.out.offset);
             }
         }
         for (int i = 0; i < subscribers.size(); i++) {
-            if (subscribers.get(i).gates()) {
+            if (subscribers.get(i).isWaitedFor()) {
                 needed = Math.min(needed, subscribers.get(i).offset);
             }
         }
@@ -495,16 +424,16 @@ final class StreamState {
      * Releases bytes from the start of the log, preferably up to a message boundary. A large message is cut only if
      * {@code must} requires it and the end of the message is known.
      *
-     * @param wish the offset below which whole messages may be released
+     * @param preferred the offset below which whole messages may be released
      * @param must the offset below which bytes must be released; at most {@link #needed}, and 0 if there is no such
      *     requirement
      * @return whether any bytes were released
      */
-    boolean release(long wish, long must) {
-        StreamPosition boundary = boundaryAtOrBelow(wish);
+    boolean release(long preferred, long must) {
+        StreamPosition boundary = boundaryAtOrBelow(preferred);
         // The boundary is beyond 'wish' if the log starts in the middle of a large message. No whole message can be
         // released then.
-        long target = boundary.offset() <= wish ? Math.max(stored, boundary.offset()) : stored;
+        long target = boundary.offset() <= preferred ? Math.max(stored, boundary.offset()) : stored;
         if (must > target) {
             target = nextEnd == StreamPosition.UNKNOWN ? Math.min(must, Math.max(target, last.offset())) : must;
         }

@@ -3,15 +3,12 @@ package dev.banyan.overlay.engine.live.core;
 /**
  * A snapshot of a stream at one node. Offsets are byte offsets in the stream.
  *
- * @param held whether the node has a log, that is, stores bytes of the stream
+ * @param held whether the node has a log
  * @param low the first message boundary from which the log can be read
  * @param stored the offset of the log's first byte, which may be in the middle of a message
  * @param have the end offset of the log
- * @param limit the flow-control limit: the offset up to which the node may receive bytes, or its local publisher may
- *     write them
- * @param floor the low watermark as far as the node knows: all subscribing members, except those that have departed or
- *     were demoted as too slow, have the bytes below this offset
- * @param ended whether the stream has ended
+ * @param limit the offset up to which the node may receive bytes, or its local publisher may write them
+ * @param floor the low watermark as far as the node knows
  */
 public record StreamStatus(
         boolean held, StreamPosition low, long stored, long have, long limit, long floor, boolean ended) {}

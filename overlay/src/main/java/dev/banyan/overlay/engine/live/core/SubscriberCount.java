@@ -5,8 +5,7 @@ package dev.banyan.overlay.engine.live.core;
  *
  * @param topic the topic's name, or the {@link TopicFilter#key} of a wildcard pattern
  * @param members 0 if no subscriber remains
- * @param blocking whether any of the subscriptions has the policy {@link SlowPolicy#BLOCK}, under which publishers keep
- *     waiting for a slow subscriber
+ * @param blocking whether any of the subscriptions has the policy {@link SlowPolicy#BLOCK}
  */
 public record SubscriberCount(String topic, int members, boolean blocking) {
     /** The maximum count. Larger sums are capped at this value. */

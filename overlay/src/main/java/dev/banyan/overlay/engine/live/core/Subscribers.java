@@ -4,15 +4,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.function.Predicate;
 
-/**
- * Manages the local subscriptions, and starts and ends their reading of each <em>stream</em> (the messages of one
- * publisher on one topic). A subscription reads from the stream's <em>log</em>, the bytes that this node stores. Ended
- * streams move to the {@link Archive}; messages that are missing there are requested from neighbours in a
- * <em>search</em> ({@link Fetches}).
- *
- * <p>A subscription is <em>ready</em> once all existing streams of its topic are known. It then receives every message
- * that is published later.
- */
+/** Manages the local subscriptions, and starts and ends their reading of each stream. */
 final class Subscribers {
     /** The maximum number of searches that run for one subscription at a time. */
     private static final int FETCHES_MAX = 32;
@@ -56,7 +48,7 @@ final class Subscribers {
         if (!start.isLatest()) {
             for (StreamState stream : state.archive.offered()) {
                 if (topic.covers(stream.id.topic())) {
-                    owe(subscription, stream);
+                    queueArchived(subscription, stream);
                 }
             }
         }
@@ -73,7 +65,6 @@ final class Subscribers {
         }
     }
 
-    /** Fails the local subscriptions to a wildcard pattern. */
     void failAll(TopicState pattern, String reason) {
         for (long number : List.copyOf(pattern.subscriptions.keySet())) {
             unsubscribed(number);
@@ -115,10 +106,7 @@ final class Subscribers {
         }
     }
 
-    /**
-     * Makes the topic's subscriptions start reading a stream. Called when this node has created a log for the stream,
-     * or when an ended stream continues, for example because its publisher's node has returned to the group.
-     */
+    /** Starts the topic's subscriptions on a stream that has a new log, or continues after it had ended. */
     void streamBegan(StreamState stream) {
         if (stream.held) {
             stream.topic.subscriptions.values().forEach(subscription -> begin(subscription, stream));
@@ -149,18 +137,16 @@ final class Subscribers {
     }
 
     /**
-     * Queues an archived stream for the subscriptions that want some of its messages and are not reading it; {@link
-     * #catchUp} later starts the search for those messages. If this node cannot tell whether a ready subscription has
-     * already read the stream ({@link StreamState#doubtfulForSerial}), the stream is not queued for that subscription.
-     * The subscription is instead notified that it may have missed messages.
+     * Queues an archived stream for the subscriptions that lack some of its messages, for {@link #catchUp}. A ready
+     * subscription that may already have read it ({@link StreamState#doubtfulForSerial}) is interrupted instead.
      */
-    void owe(StreamState stream) {
+    void queueArchived(StreamState stream) {
         for (TopicState topic : state.patterns.covering(stream.id.topic())) {
-            topic.subscriptions.values().forEach(subscription -> owe(subscription, stream));
+            topic.subscriptions.values().forEach(subscription -> queueArchived(subscription, stream));
         }
     }
 
-    private void owe(SubscriptionState subscription, StreamState stream) {
+    private void queueArchived(SubscriptionState subscription, StreamState stream) {
         if (!subscription.lacks(stream)
                 || (stream.search != null && stream.search.subscriptions.contains(subscription))) {
             return;
@@ -168,16 +154,13 @@ final class Subscribers {
         if (subscription.serial <= stream.doubtfulForSerial && subscription.ready) {
             subscription.interrupt(state);
         } else {
-            subscription.owed.add(stream);
+            subscription.queuedArchived.add(stream);
             state.catchingUp.add(subscription);
         }
     }
 
     /**
-     * Starts the streams that {@link #begin} postponed, for each subscription that is now ready. They stay postponed if
-     * the subscription has reached its limit on streams started without flow-control credit ({@link
-     * SubscriptionState#isFlooded}). For each subscription that has credit, also starts searches for its queued
-     * archived streams.
+     * Starts the deferred streams that can now start, and searches for the queued archived streams as credit allows.
      */
     void catchUp() {
         while (!state.catchingUp.isEmpty()) {
@@ -187,10 +170,12 @@ final class Subscribers {
             if (subscription.ready && !subscription.isFlooded()) {
                 beginDeferred(subscription);
             }
-            Iterator<StreamState> owed = subscription.owed.iterator();
-            while (owed.hasNext() && subscription.roomBytes() > 0 && subscription.fetching.size() < FETCHES_MAX) {
-                StreamState stream = owed.next();
-                owed.remove();
+            Iterator<StreamState> queuedArchived = subscription.queuedArchived.iterator();
+            while (queuedArchived.hasNext()
+                    && subscription.roomBytes() > 0
+                    && subscription.fetching.size() < FETCHES_MAX) {
+                StreamState stream = queuedArchived.next();
+                queuedArchived.remove();
                 subscription.fetching.add(stream);
                 stream.search().subscriptions.add(subscription);
                 state.touch(stream);
@@ -209,12 +194,7 @@ final class Subscribers {
         }
     }
 
-    /**
-     * Starts a subscription on an archived stream whose search has ended. If this node has no log of the stream,
-     * starting it only notifies the subscription of the missing messages. That is done only if the subscription was
-     * {@linkplain SubscriptionState#isPromised guaranteed} these messages, or asked to start at a specific message
-     * number.
-     */
+    /** Starts a subscription on an archived stream whose search has ended. Without a log, this only reports a gap. */
     void beginArchived(SubscriptionState subscription, StreamState stream) {
         boolean wantsGap = subscription.isPromised(stream) || subscription.start.isNumber();
         if (subscription.lacks(stream) && (stream.held || wantsGap)) {
@@ -223,9 +203,8 @@ final class Subscribers {
     }
 
     /**
-     * Prepares the subscriptions that are reading an ended stream to continue from the {@link Archive}. Returns false
-     * if a subscription still needs the log and the archive has no room to protect the log from eviction. The stream
-     * must then not be archived yet.
+     * Lets the readers of an ended stream continue from the archive. Returns false if a subscription still needs the
+     * log and the archive has no room to pin it; the stream must then not be archived yet.
      */
     boolean releaseToArchive(StreamState stream) {
         if (!stream.subscribers.isEmpty() && !state.archive.canPin(stream) && !releaseReaders(stream)) {
@@ -236,36 +215,30 @@ final class Subscribers {
         }
         for (SubscriptionState subscription : stream.topic.subscriptions.values()) {
             if (subscription.deferred.remove(stream)) {
-                owe(subscription, stream);
+                queueArchived(subscription, stream);
             }
         }
         return true;
     }
 
-    /**
-     * Returns true if no subscription needs the stream's log any more. Each subscription that still needs the log is
-     * marked as having too many unread ended streams, so that its {@link SlowPolicy} (what happens to a subscriber that
-     * reads too slowly) applies.
-     */
+    /** Returns whether no subscription needs the log. The backlog of each one that does becomes full. */
     private boolean releaseReaders(StreamState stream) {
         boolean free = true;
         for (Cursor cursor : stream.subscribers) {
             SubscriptionState subscription = (SubscriptionState) cursor.outlet;
             if (cursor.available() <= 0) {
-                // This reader has read all bytes that this node has, so it must not prevent the stream from being
-                // archived.
+                // This reader has read all available bytes, so it must not delay archiving.
                 cursor.demoted = true;
-            } else if (cursor.gates()) {
+            } else if (cursor.isWaitedFor()) {
                 subscription.addToBacklog(state, cursor);
-                subscription.congest(state);
+                subscription.markBacklogFull(state);
                 free = false;
             }
         }
         return free;
     }
 
-    /** Ends the stream for each subscription that has read up to its end. */
-    void endWhoIsDone(StreamState stream) {
+    void endFinishedReaders(StreamState stream) {
         if (!stream.isEnded()) {
             return;
         }
@@ -277,15 +250,11 @@ final class Subscribers {
         }
     }
 
-    /**
-     * Marks the topic's subscriptions as ready and notifies them, because all existing streams of the topic are now
-     * known.
-     */
+    /** Makes the topic's subscriptions ready, because all existing streams of the topic are now known. */
     void synced(TopicState topic) {
         topic.synced = true;
         for (SubscriptionState subscription : topic.subscriptions.values()) {
-            // A subscription to a wildcard pattern becomes ready only when this method is called for the pattern, not
-            // when it is called for a topic that the pattern matches.
+            // A subscription to a pattern becomes ready with the pattern, not with a topic that it matches.
             if (!subscription.ready && subscription.topic == topic) {
                 subscription.becomeReady(state);
                 state.emit(new LiveEffect.SubscriptionReady(subscription.number));

@@ -6,15 +6,11 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A local subscription to a topic or a wildcard pattern. It has one {@link Cursor} (read position) per <em>stream</em>,
- * the sequence of one publisher's messages. It is given bytes as far as the application has granted flow-control
- * credit.
+ * A local subscription to a topic or a pattern. It is given bytes as far as the application has granted credit.
  *
- * <p>The subscription is <em>ready</em> once all existing streams of its topic are known. A <em>gap</em> is a
- * notification of a range of missing messages. A stream is <em>archived</em> once it has ended and has moved from the
- * table of active streams to the {@link Archive}. The <em>backlog</em> consists of the ended streams that stay in
- * memory because this subscription has yet to read them. It becomes <em>full</em> when it reaches its limit on streams
- * or exceeds its limit on bytes, or when the archive has no room for one of its streams.
+ * <p>Its backlog consists of the ended streams that stay in memory because it has yet to read them. The backlog becomes
+ * full when it reaches its limit on streams or exceeds its limit on bytes, or when the archive has no room for one of
+ * its streams.
  */
 final class SubscriptionState extends Outlet {
     /** The backlog may occupy {@code 1 / BACKLOG_SHARE} of the memory that all streams share. */
@@ -25,42 +21,25 @@ final class SubscriptionState extends Outlet {
     final StartAt start;
     final SlowPolicy policy;
     final LinkedHashMap<StreamId, Cursor> cursors = new LinkedHashMap<>();
-    /**
-     * Whether the subscription is ready. The application has then been notified that it will miss no message published
-     * from now on.
-     */
     boolean ready;
 
-    /**
-     * Selects the streams whose messages the application will reject. These streams are still delivered, but the
-     * acknowledgements that their publishers receive do not count this member as a recipient.
-     */
+    /** Selects the streams that the application rejects. They are delivered, but acknowledgements omit this member. */
     Predicate<StreamId> refuses = stream -> false;
 
     /** For each stream, the latest gap that has not been reported yet. */
     private final LinkedHashMap<StreamId, LiveEffect.GapFound> gaps = new LinkedHashMap<>();
 
-    /**
-     * For each stream that was not yet being read when the subscription became ready, the last message known at that
-     * time.
-     */
-    private final LinkedHashMap<StreamId, Long> lastThen = new LinkedHashMap<>();
+    /** The last known message, at the time of becoming ready, of each stream that was not yet being read. */
+    private final LinkedHashMap<StreamId, Long> lastWhenReady = new LinkedHashMap<>();
 
-    /**
-     * For each stream that was reported as ended because its publisher's node was no longer in the group ({@link
-     * EndCause#LOST}), the position of that end. Reading resumes there if the stream continues. The size of the map is
-     * bounded by {@code banyan.live.tombstone-limit}.
-     */
+    /** The positions at which to resume the streams that were reported as lost; at most {@code tombstone-limit}. */
     private final LinkedHashMap<StreamId, StreamPosition> lostAt = new LinkedHashMap<>();
 
     /** The unarchived streams to start once the subscription is ready and not {@linkplain #isFlooded flooded}. */
     final LinkedHashSet<StreamState> deferred = new LinkedHashSet<>();
 
-    /**
-     * The archived streams that are still to be read. They move to {@link #fetching} when this node starts to look for
-     * their messages, in its own archive or those of its neighbours.
-     */
-    final LinkedHashSet<StreamState> owed = new LinkedHashSet<>();
+    /** The archived streams that are still to be read. They move to {@link #fetching} when their search starts. */
+    final LinkedHashSet<StreamState> queuedArchived = new LinkedHashSet<>();
 
     final LinkedHashSet<StreamState> fetching = new LinkedHashSet<>();
 
@@ -70,12 +49,7 @@ final class SubscriptionState extends Outlet {
     /** The time at which the subscription became ready, in {@link LiveState#elapsedNanos}. */
     long readyNanos;
 
-    /**
-     * Whether the subscription became ready while this node was the root. A parent normally sends the topic's {@link
-     * EarlyDrops} (notices of streams that were dropped from an archive early) before a subscription becomes ready. The
-     * root has no parent, so it may learn of such a drop only later. The subscription is then {@linkplain #interrupt
-     * notified} that it may have missed messages, and this flag is cleared.
-     */
+    /** Whether the subscription became ready at the root, and must thus be checked against later {@link EarlyDrops}. */
     boolean readyAtRoot;
 
     private final LiveSettings settings;
@@ -84,12 +58,11 @@ final class SubscriptionState extends Outlet {
     private long deliveredBytes;
     private long deliveredNanos;
 
-    /** The number of streams in the backlog. */
     private int backlogCount;
 
     private long backlogBytes;
-    private long congestedNanos = LiveState.NEVER;
-    private boolean demotionTold;
+    private long backlogFullNanos = LiveState.NEVER;
+    private boolean demotionReported;
     private int startsWithoutCredit;
     private long interruptedNanos = LiveState.NEVER;
     private boolean interruptionPending;
@@ -113,7 +86,7 @@ final class SubscriptionState extends Outlet {
         for (TopicState covered : topic.covered()) {
             for (StreamState stream : covered.streams.values()) {
                 if (!cursors.containsKey(stream.id)) {
-                    lastThen.put(stream.id, stream.lastNumber());
+                    lastWhenReady.put(stream.id, stream.lastNumber());
                 }
             }
         }
@@ -137,7 +110,7 @@ final class SubscriptionState extends Outlet {
 
     /** Whether the subscription has not started to read this ended stream, but wants some of its messages. */
     boolean lacks(StreamState stream) {
-        return !hasStarted(stream) && firstWanted(stream) <= stream.lastOfAll.number();
+        return !hasStarted(stream) && firstWanted(stream) <= stream.finalPosition.number();
     }
 
     /**
@@ -146,23 +119,21 @@ final class SubscriptionState extends Outlet {
      * stream when it ended with {@link EndCause#LOST}.
      */
     boolean isPromised(StreamState stream) {
-        return lostAt.containsKey(stream.id) || lastBeforeReady(stream) < stream.lastOfAll.number();
+        return lostAt.containsKey(stream.id) || lastBeforeReady(stream) < stream.finalPosition.number();
     }
 
     private long lastBeforeReady(StreamState stream) {
         return ready
-                ? Math.max(lastThen.getOrDefault(stream.id, 0L), stream.timeline.numberBefore(readyNanos))
+                ? Math.max(lastWhenReady.getOrDefault(stream.id, 0L), stream.timeline.numberBefore(readyNanos))
                 : stream.lastNumber();
     }
 
     /**
-     * Whether this node cannot tell which of the stream's messages predate the subscription. This happens if the stream
-     * existed before the subscription became ready, and its publication times are unknown. The last message number that
-     * a neighbour has announced for the stream does not help, because a node of an older version announces none for a
-     * stream that it does not store.
+     * Whether the stream predates the subscription's readiness and its publication times are unknown. The last
+     * announced message number does not help, because a node of an older version announces none without a log.
      */
     private boolean isOfUnknownAge(StreamState stream) {
-        return !stream.timeline.dated && (!ready || lastThen.containsKey(stream.id));
+        return !stream.timeline.dated && (!ready || lastWhenReady.containsKey(stream.id));
     }
 
     /** Returns the number of the first message that the subscription wants. */
@@ -183,17 +154,14 @@ final class SubscriptionState extends Outlet {
         // publisher's progress at that time is unknown, or if the stream is archived and has no message that was
         // published after that time.
         boolean applies =
-                start.number() <= before + 1 || isOfUnknownAge(stream) || (stream.retired && !isPromised(stream));
+                start.number() <= before + 1 || isOfUnknownAge(stream) || (stream.archived && !isPromised(stream));
         return applies ? start.number() : 1;
     }
 
-    /**
-     * Starts reading a stream. If the stream has ended and this node stores none of its bytes, all wanted messages
-     * become a gap.
-     */
+    /** Starts reading a stream. If it has ended and this node has no log, all wanted messages become a gap. */
     Cursor open(LiveState state, StreamState stream) {
         long from = firstWanted(stream);
-        StreamPosition at = stream.held ? stream.boundaryBefore(from) : stream.lastOfAll;
+        StreamPosition at = stream.held ? stream.boundaryBefore(from) : stream.finalPosition;
         StreamPosition lost = lostAt.remove(stream.id);
         if (lost != null) {
             at = lost.compareTo(at) > 0 ? lost : at;
@@ -202,7 +170,7 @@ final class SubscriptionState extends Outlet {
             long skipped = isOfUnknownAge(stream) ? at.number() : Math.min(at.number(), lastBeforeReady(stream));
             from = Math.max(from, skipped + 1);
         }
-        lastThen.remove(stream.id);
+        lastWhenReady.remove(stream.id);
         Cursor cursor = new Cursor(stream, this, null);
         cursor.openAt(at.offset(), Long.MAX_VALUE);
         cursors.put(stream.id, cursor);
@@ -221,12 +189,12 @@ final class SubscriptionState extends Outlet {
     // ---- slow readers
 
     void addToBacklog(LiveState state, Cursor cursor) {
-        if (cursor.backlogBytes == 0 && cursor.gates() && cursor.available() > 0) {
+        if (cursor.backlogBytes == 0 && cursor.isWaitedFor() && cursor.available() > 0) {
             cursor.backlogBytes = Archive.cost(cursor.stream, cursor.stream.have - cursor.stream.stored);
             backlogBytes += cursor.backlogBytes;
             backlogCount++;
             if (exceedsQuota()) {
-                congest(state);
+                markBacklogFull(state);
             }
         }
     }
@@ -235,19 +203,15 @@ final class SubscriptionState extends Outlet {
         return backlogCount >= settings.streamLimit() || backlogBytes > settings.sharedBytes() / BACKLOG_SHARE;
     }
 
-    void congest(LiveState state) {
-        if (congestedNanos == LiveState.NEVER) {
-            congestedNanos = state.nowNanos;
+    void markBacklogFull(LiveState state) {
+        if (backlogFullNanos == LiveState.NEVER) {
+            backlogFullNanos = state.nowNanos;
         }
     }
 
-    /**
-     * Whether the policy is {@link SlowPolicy#BLOCK} and the backlog is full. In its progress reports towards the root,
-     * this node then counts only the bytes that the subscription has read, instead of all the bytes that the node has
-     * received. This delays the acknowledgements to the publishers.
-     */
+    /** Whether reports count only the bytes that this subscription has read, which delays the acknowledgements. */
     boolean holdsBack() {
-        return policy == SlowPolicy.BLOCK && congestedNanos != LiveState.NEVER;
+        return policy == SlowPolicy.BLOCK && backlogFullNanos != LiveState.NEVER;
     }
 
     /**
@@ -255,8 +219,8 @@ final class SubscriptionState extends Outlet {
      * delivery, whichever was earlier.
      */
     boolean isOverdue(long nowNanos) {
-        return congestedNanos != LiveState.NEVER
-                && nowNanos - Math.min(congestedNanos, deliveredNanos)
+        return backlogFullNanos != LiveState.NEVER
+                && nowNanos - Math.min(backlogFullNanos, deliveredNanos)
                         >= settings.slowGrace().toNanos();
     }
 
@@ -268,19 +232,16 @@ final class SubscriptionState extends Outlet {
         return policy != SlowPolicy.BLOCK && roomBytes() <= 0 && startsWithoutCredit >= settings.tombstoneLimit();
     }
 
-    /**
-     * Applies the {@link SlowPolicy} to a stream that starts while the subscription {@linkplain #isOverdue is overdue}:
-     * the stream does not wait for this subscription.
-     */
+    /** Applies the {@link SlowPolicy} to a stream that starts while the subscription {@link #isOverdue}. */
     void demote(LiveState state, Cursor cursor) {
         cursor.demoted = true;
-        if (!demotionTold) {
-            demotionTold = true;
-            tellTooSlow(state, cursor.stream, state.nowNanos - Math.min(congestedNanos, deliveredNanos));
+        if (!demotionReported) {
+            demotionReported = true;
+            reportTooSlow(state, cursor.stream, state.nowNanos - Math.min(backlogFullNanos, deliveredNanos));
         }
     }
 
-    void tellTooSlow(LiveState state, StreamState stream, long stalledNanos) {
+    void reportTooSlow(LiveState state, StreamState stream, long stalledNanos) {
         state.counters.demotions++;
         state.emit(
                 policy == SlowPolicy.DISCONNECT
@@ -289,9 +250,8 @@ final class SubscriptionState extends Outlet {
     }
 
     /**
-     * Returns whether a cursor that stalls its stream is <em>excused</em>, which means that it must not be treated as
-     * slow. A cursor can be excused only while it waits for permission from {@link MessageTurns}, which limits the
-     * number of partially delivered messages.
+     * Returns whether a cursor that stalls its stream must not be treated as slow, because it waits for one of the
+     * {@link MessageTurns}.
      *
      * <p>If the subscription has been given nothing for half of {@code banyan.live.slow-grace}, the cursor is excused
      * only if the subscription has credit. This method then also lets one waiting cursor proceed, which resolves the
@@ -313,28 +273,23 @@ final class SubscriptionState extends Outlet {
 
     // ---- notifications
 
-    /**
-     * Notifies the application that it may have missed messages, unless the subscription is not ready yet. These
-     * notifications are coalesced while the subscription has no credit.
-     */
+    /** Interrupts the subscription if it is ready. Interruptions are coalesced while it has no credit. */
     void interrupt(LiveState state) {
         if (ready && interruptedNanos != state.nowNanos) {
             interruptedNanos = state.nowNanos;
             interruptionPending = true;
-            tellGaps(state);
+            reportGaps(state);
         }
     }
 
     void granted(LiveState state, long bytes) {
         grantedBytes = Math.max(grantedBytes, bytes);
-        if (!owed.isEmpty() || !deferred.isEmpty()) {
+        if (!queuedArchived.isEmpty() || !deferred.isEmpty()) {
             state.catchingUp.add(this);
         }
-        tellGaps(state);
+        reportGaps(state);
         for (Cursor cursor : cursors.values()) {
-            // A cursor is demoted if it was so slow that its stream no longer waits for it. A delivery normally ends
-            // the demotion. If a gap has moved the cursor to the end of the available bytes, there is nothing to
-            // deliver, so end the demotion here.
+            // A delivery normally ends a demotion, but after a gap there may be nothing left to deliver.
             if (cursor.demoted && roomBytes() > 0 && cursor.offset >= cursor.stream.have) {
                 cursor.demoted = false;
                 state.touch(cursor.stream);
@@ -343,15 +298,14 @@ final class SubscriptionState extends Outlet {
     }
 
     /**
-     * Reports a gap. A stream's gaps are coalesced while the subscription has no credit, so that they do not accumulate
-     * for a stuck reader.
+     * Reports a gap. A stream's gaps are coalesced without credit, so that they do not accumulate for a stuck reader.
      */
     void missed(LiveState state, LiveEffect.GapFound gap) {
         gaps.put(gap.stream(), gap);
-        tellGaps(state);
+        reportGaps(state);
     }
 
-    private void tellGaps(LiveState state) {
+    private void reportGaps(LiveState state) {
         if (roomBytes() > 0) {
             gaps.values().forEach(state::emit);
             gaps.clear();
@@ -366,14 +320,14 @@ final class SubscriptionState extends Outlet {
     void abandon(LiveState state, Cursor cursor, GapReason reason) {
         StreamState stream = cursor.stream;
         if (cursor.offset < stream.end) {
-            missed(state, new LiveEffect.GapFound(number, stream.id, stream.lastOfAll, reason));
+            missed(state, new LiveEffect.GapFound(number, stream.id, stream.finalPosition, reason));
         }
         ended(state, cursor);
     }
 
     /** Ends a stream that the subscription has read or skipped to its end. */
     void ended(LiveState state, Cursor cursor) {
-        ended(state, cursor, cursor.stream.lastOfAll, cursor.stream.endCause);
+        ended(state, cursor, cursor.stream.finalPosition, cursor.stream.endCause);
     }
 
     void ended(LiveState state, Cursor cursor, StreamPosition last, EndCause cause) {
@@ -387,8 +341,8 @@ final class SubscriptionState extends Outlet {
             backlogBytes -= cursor.backlogBytes;
             backlogCount--;
             if (!exceedsQuota()) {
-                congestedNanos = LiveState.NEVER;
-                demotionTold = false;
+                backlogFullNanos = LiveState.NEVER;
+                demotionReported = false;
             }
         }
         if (cause == EndCause.LOST) {
@@ -431,7 +385,7 @@ final class SubscriptionState extends Outlet {
         deliveredBytes += bytes;
         deliveredNanos = state.nowNanos;
         if (cursor.demoted) {
-            cursor.forgive(bytes, state.nowNanos, state.settings);
+            cursor.recordProgress(bytes, state.nowNanos, state.settings);
         }
         state.emit(new LiveEffect.Deliver(number, cursor.stream.id, cursor.offset, bytes));
     }

@@ -6,7 +6,7 @@ import java.util.List;
 
 /**
  * Records upper bounds of the publication times of a stream's messages, on the clock {@link LiveState#elapsedNanos}.
- * Each <em>point</em> of the timeline pairs a message number with a time by which that message had been published. A
+ * Each point of the timeline pairs a message number with a time by which that message had been published. A
  * subscription uses the points to skip the messages that were published before the subscription began. Any inaccuracy
  * makes a message look newer than it is, so a message that was published after the subscription began is never skipped.
  * The number of points is bounded, and older points are kept at a coarser resolution.
@@ -57,9 +57,7 @@ final class Timeline {
         }
     }
 
-    /**
-     * Returns the number of the last message that was certainly published before the given time; 0 if there is none.
-     */
+    /** Returns the number of the last message that was certainly published before the time; 0 if there is none. */
     long numberBefore(long nanos) {
         for (int i = points.size() - 1; i >= 0; i--) {
             if (points.get(i).nanos < nanos) {

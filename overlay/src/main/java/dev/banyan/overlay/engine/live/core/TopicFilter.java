@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
  * A validated pattern of topic names, with the wildcards of NATS. Names and patterns are split into tokens at dots.
  * {@code *} matches one token, and a final {@code >} matches one or more. Immutable.
  *
- * <p>Subscriptions are tracked and reported under a <em>key</em>, which is either a topic name or the {@link #key} of a
- * pattern. A key <em>selects</em> the topic of that name, or the topics that the pattern matches.
+ * <p>Subscriptions are tracked and reported under a key, which is either a topic name or the {@link #key} of a pattern.
+ * A key selects the topic of that name, or the topics that the pattern matches.
  *
  * @param text the pattern as the application wrote it
  */

@@ -10,10 +10,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of one topic at this node: its streams (one sequence of messages per publisher), and the subscriptions and
- * neighbours that want it. A pattern (a topic name with wildcards) is tracked by the same class, under its {@link
- * TopicFilter#key}. For a pattern, {@link #streams} and {@link #parents} are always empty. A neighbour is identified by
- * its <em>link number</em>, the {@link PeerLink#number} of the connection to it.
+ * The state of one topic at this node: its streams, and the subscriptions and neighbours (by link number) that want it.
+ * A pattern is tracked under its {@link TopicFilter#key}; its {@link #streams} and {@link #parents} stay empty.
  */
 final class TopicState {
     final String name;
@@ -39,15 +37,11 @@ final class TopicState {
      */
     final TreeSet<Integer> parents = new TreeSet<>();
     /**
-     * Whether this node knows all streams of the topic that existed when the node began to want the topic. Only then
-     * does it notify subscriptions that they will receive every message published from now on.
+     * Whether this node knows all streams that existed when it began to want the topic, so subscriptions can be ready.
      */
     boolean synced;
 
-    /**
-     * Whether this node keeps receiving the topic on behalf of subscribers that are cut off from the tree and may
-     * return.
-     */
+    /** Whether this node keeps receiving the topic for subscribers that are cut off from the tree and may return. */
     boolean kept;
 
     /** Whether this node still counts as a subscriber after a cancellation; see {@link PendingCounts}. */
@@ -130,8 +124,7 @@ final class TopicState {
     }
 
     /**
-     * Whether the subtree of the child on the given link contains a subscription with the policy {@link
-     * SlowPolicy#BLOCK}, for which publishers wait however slow it is.
+     * Whether the subtree of the child on the given link has a subscription with the policy {@link SlowPolicy#BLOCK}.
      */
     boolean isBlockedThrough(int link) {
         SubscriberCount audience = children.get(link);

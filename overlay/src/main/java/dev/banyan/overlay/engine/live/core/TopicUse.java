@@ -1,15 +1,13 @@
 package dev.banyan.overlay.engine.live.core;
 
 /**
- * The statistics of a publish/subscribe topic at one node. Only the root's statistics cover all members. A
- * <em>stream</em> is the sequence of messages of one publisher on the topic.
+ * The statistics of a publish/subscribe topic at one node. Only the root's statistics cover all members.
  *
  * @param publishers the number of known streams that have not ended
  * @param subscribers the number of subscribing members in the node's subtree, including the node itself
  * @param messages the number of messages published so far in the known streams; decreases when an ended stream moves to
  *     the {@link Archive}
- * @param behindBytes the published bytes that are not yet known to have reached all subscribers. A subscriber does not
- *     count if the stream has stopped waiting for it, for example because it was too slow
+ * @param behindBytes the published bytes that are not yet known to have reached all subscribers that have not departed
  */
 public record TopicUse(String topic, int publishers, int subscribers, long messages, long behindBytes) {
     static TopicUse of(TopicState topic) {

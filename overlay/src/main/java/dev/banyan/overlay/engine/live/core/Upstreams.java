@@ -2,15 +2,7 @@ package dev.banyan.overlay.engine.live.core;
 
 import org.jspecify.annotations.Nullable;
 
-/**
- * Selects each stream's <em>upstream</em>: the one neighbour from which this node receives the stream into its log (its
- * buffer of the stream's bytes). Initially this is the first neighbour that has data to offer. The upstream may send
- * only the range of bytes for which this node has sent it a <em>grant</em> of flow-control credit.
- *
- * <p>A neighbour first <em>announces</em> a stream ({@link LiveFrame.StreamAnnounced}). It later sends <em>range
- * updates</em> ({@link LiveFrame.Positions}), which state the range of bytes in its log. A {@link Channel} holds the
- * state of one stream on the link to one neighbour.
- */
+/** Selects each stream's upstream. Initially this is the first neighbour that has data to offer. */
 final class Upstreams {
     private final LiveState state;
     private final Retention retention;
@@ -28,12 +20,12 @@ final class Upstreams {
             return;
         }
         choose(stream);
-        judgeAhead(stream);
+        resolveGrantAhead(stream);
     }
 
     private void choose(StreamState stream) {
         if (stream.isComplete()) {
-            leave(stream);
+            dropUpstream(stream);
             return;
         }
         Channel current = stream.upstream;
@@ -43,7 +35,7 @@ final class Upstreams {
         Channel best = best(stream);
         if (best == null) {
             if (current != null && !qualifies(current)) {
-                leave(stream);
+                dropUpstream(stream);
             }
             grantAhead(stream);
         } else if (current == null || !qualifies(current)) {
@@ -56,14 +48,14 @@ final class Upstreams {
     }
 
     /**
-     * Repeats the grant if a range update shows that the upstream has more data than this node. A neighbour sends no
-     * range updates while it is sending data, so the update suggests that the upstream has rejected the last grant. The
-     * upstream rejects a grant that starts at bytes that it has already sent and freed. Those bytes have arrived here
-     * by now, so a new grant starts after them and can succeed.
+     * Repeats the grant if a position update shows that the upstream has more data than this node. A neighbour sends no
+     * position updates while it is sending data, so the update suggests that the upstream has rejected the last grant.
+     * The upstream rejects a grant that starts at bytes that it has already sent and freed. Those bytes have arrived
+     * here by now, so a new grant starts after them and can succeed.
      */
-    void saysWhatItHas(Channel channel) {
+    void positionReceived(Channel channel) {
         StreamState stream = channel.stream;
-        if (!stream.retired
+        if (!stream.archived
                 && channel == stream.upstream
                 && channel.peerHave > stream.have
                 && channel.peerLow.offset() <= stream.have) {
@@ -71,10 +63,7 @@ final class Upstreams {
         }
     }
 
-    /**
-     * Discards a log in which a subscription has found forged messages (messages that fail its signature check). The
-     * stream is then received again, preferably from another neighbour.
-     */
+    /** Discards a log with forged messages. The stream is then received again, preferably from another neighbour. */
     void rewind(StreamState stream) {
         // If several subscriptions report the same forgery, the log is already empty after the first report.
         if (stream.local || !stream.held || stream.appending || stream.low.offset() >= stream.have) {
@@ -86,13 +75,12 @@ final class Upstreams {
         }
         jump(stream, stream.low);
         retention.rewindSubscribers(stream);
-        leave(stream);
+        dropUpstream(stream);
         state.touch(stream);
     }
 
     /**
-     * Returns the time at which the upstream will have been inactive for long enough to be replaced. Returns {@link
-     * Long#MAX_VALUE} unless another suitable neighbour has more data than this node and the upstream does not.
+     * Returns when the idle upstream may be replaced by a neighbour with more data; {@link Long#MAX_VALUE} if none has.
      */
     long nextWakeNanos(StreamState stream) {
         Channel current = stream.upstream;
@@ -119,7 +107,7 @@ final class Upstreams {
     private boolean qualifies(Channel channel) {
         StreamState stream = channel.stream;
         return channel.peerAlias > 0
-                && channel.peerHave != Channel.NOTHING_SAID
+                && channel.peerHave != Channel.NO_LOG
                 && !channel.link.suspected
                 && (!stream.held || Math.max(channel.peerHave, channel.peerLow.offset()) >= stream.have)
                 && stream.topic.isWantedBesides(channel.link.number);
@@ -242,10 +230,9 @@ final class Upstreams {
     }
 
     /**
-     * Resolves the credit from {@link #grantAhead} once the parent has announced the stream. The credit is revoked
-     * unless the parent has become the upstream.
+     * Revokes the credit from {@link #grantAhead} once the parent has announced the stream, unless it is the upstream.
      */
-    private void judgeAhead(StreamState stream) {
+    private void resolveGrantAhead(StreamState stream) {
         Channel ahead = stream.ahead;
         if (ahead == null || ahead.peerAlias == 0) {
             return;
@@ -258,10 +245,8 @@ final class Upstreams {
         }
     }
 
-    /**
-     * Cancels the credit from {@link #grantAhead}, because the parent has refused the stream or its link has closed.
-     */
-    void gaveUp(Channel channel) {
+    /** Cancels the credit from {@link #grantAhead}, because the parent refused the stream or its link has closed. */
+    void cancelGrantAhead(Channel channel) {
         StreamState stream = channel.stream;
         if (stream.ahead == channel) {
             stream.ahead = null;
@@ -275,7 +260,7 @@ final class Upstreams {
         }
     }
 
-    private void leave(StreamState stream) {
+    private void dropUpstream(StreamState stream) {
         Channel before = stream.upstream;
         stream.upstream = null;
         state.memory.giveBack(stream);

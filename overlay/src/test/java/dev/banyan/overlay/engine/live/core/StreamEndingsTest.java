@@ -349,7 +349,7 @@ class StreamEndingsTest extends OneNode {
         assertThat(inside().isDead(own)).isTrue();
         assertThat(only(LiveFrame.Positions.class, says(new LiveFrame.Grant(1, 0, 1000))))
                 .containsExactly(
-                        new LiveFrame.Positions(List.of(new HeldRange(1, StreamPosition.START, Channel.NOTHING_SAID))));
+                        new LiveFrame.Positions(List.of(new HeldRange(1, StreamPosition.START, Channel.NO_LOG))));
     }
 
     @Test
