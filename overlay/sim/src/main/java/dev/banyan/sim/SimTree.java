@@ -415,7 +415,17 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
 
     @Override
     public void questionAsked(StateMessage.Asked question) {
-        shell.after(0, () -> node.group().answered(shell.now(), question.id(), Optional.of(question.question())));
+        shell.after(
+                0,
+                () -> node.group()
+                        .state(
+                                shell.now(),
+                                state -> state.queries()
+                                        .answered(
+                                                shell.now(),
+                                                question.id(),
+                                                Optional.of(question.question()),
+                                                Optional.empty())));
     }
 
     @Override

@@ -20,12 +20,12 @@ import java.util.List;
 record AskerProof(long queryId, String asker, List<Value> tokens, Value proof) {
     static final String TOPIC = QueryService.RESERVED + "asker-proof";
 
-    /** So that a proof and its recipients fit into a message. */
+    /** Small enough that a proof and its recipients fit into a message. */
     static final int TOKENS_MAX = 512;
 
     private static final int TOKEN_BYTES = 16;
 
-    /** Includes the member, so that one cannot obtain a signature of another's challenge. */
+    /** Hashes a challenge with its member's name, so that no member can obtain a signature of another's challenge. */
     static Value token(String member, Value challenge) {
         byte[] both = new FieldWriter().text(member).bytes(challenge.bytes()).toBytes();
         return new Value(Arrays.copyOf(Sha256.create().digest(both), TOKEN_BYTES));

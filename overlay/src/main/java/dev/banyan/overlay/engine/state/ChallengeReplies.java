@@ -29,7 +29,7 @@ final class ChallengeReplies {
     private CompletableFuture<Boolean> due = new CompletableFuture<>();
     private long pauseMillis = FIRST_PAUSE_MILLIS;
 
-    /** @param send sends a query; its result completes when that has ended */
+    /** @param send sends a query, and completes when the query has ended */
     ChallengeReplies(
             QuerySignatures signatures,
             StateMessage.Asked query,
@@ -55,7 +55,7 @@ final class ChallengeReplies {
         }
     }
 
-    /** Sends what has been gathered, because no further challenge will arrive. The result completes when all replies have ended. */
+    /** Replies to the remaining challenges, because no more will arrive. Completes when all replies have ended. */
     synchronized CompletableFuture<Void> finish() {
         due.complete(true);
         return CompletableFuture.allOf(batches.toArray(CompletableFuture<?>[]::new));

@@ -22,7 +22,7 @@ final class PermittedAskers {
     /** A further query displaces the oldest. */
     static final int HELD_MAX = 1000;
 
-    /** The message is for the asker. */
+    /** A refusal whose message is sent to the asker. */
     static final class RefusedException extends Exception {
         private static final long serialVersionUID = 1;
 

@@ -32,82 +32,72 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What this node asks a group and is asked by it. Any thread. */
+/** This node's queries and responders in one group. Thread-safe. */
 public final class QueryService {
-    /** Takes what this node says to the group. */
+    /** The service's access to its group. */
     public interface Group {
         /**
-         * Asks all members.
+         * Sends a query.
          *
-         * @param members names of those that are to answer
+         * @param members the names of the members that are expected to respond
          * @throws OverlayException if this node has left the group
          */
         void ask(StateMessage.Asked question, Collection<String> members);
 
-        /** Answers what this node was asked. */
+        /** Sends this node's response; empty if it has no responder. */
         void answered(long id, Optional<Value> answer);
 
-        /** This node's responder has failed, for a reason that the member that asked may see. */
+        /** Reports to the asker that this node's responder has failed. */
         void failed(long id, String reason);
 
-        /** Returns the responses that were passed to {@link #unverified} and are authentic. */
+        /** Delivers the authentic responses among those that were passed to {@link QueryService#unverified}. */
         default void verified(long id, List<StateMessage.Answer> answers, boolean waveOver) {}
 
         /** Names of all members that are known now. */
         Collection<String> members();
 
         /**
-         * The names, with those of all that have a label in its place.
+         * Resolves member names and labels to member names.
          *
-         * @throws OverlayException if one of them stands for no member
+         * @throws OverlayException if one of them matches no member
          */
         List<String> named(List<String> namesAndLabels);
 
-        /** The members that have failed in the last 24 hours, and that these would select; all of them for an empty list. */
+        /** The selected members that have failed in the last 24 hours. An empty list selects all. */
         default List<String> unreachable(List<String> namesAndLabels) {
             return List.of();
         }
 
-        /** Completes what applications wait for. */
+        /** The threads on which application callbacks may run. */
         Executor callbacks();
     }
 
-    /**
-     * All answers as they came.
-     *
-     * @param byMember the response of each member that sent one
-     * @param silent those that were asked and said nothing
-     */
+    /** The responses to a query, and the names of the addressed members that sent none. */
     record Gathered(Map<String, StateMessage.Answer> byMember, List<String> silent) {}
 
-    /** Somebody at this node who answers questions of one topic. */
-    interface Answerer {
-        /**
-         * Computes the response to a query.
-         *
-         * @return empty if it has no answer; on any thread
-         */
+    /** Computes the responses to the queries of one topic. */
+    interface Responder {
+        /** The result is empty if there is no response, and may complete on any thread. */
         CompletableFuture<Optional<Value>> answer(Value question);
     }
 
-    /** Names of questions that nodes ask each other begin so. */
+    /** The prefix of the topics of Banyan's own queries. */
     public static final String RESERVED = Tables.RESERVED;
 
     /** The topic of the members' reports on deployments, which are signed and counted as a kind of their own. */
     public static final String DEPLOYMENT_REPORT = RESERVED + "deploy-report";
 
     private static final Logger LOG = LoggerFactory.getLogger(QueryService.class);
-    private static final Duration LONGEST = Duration.ofHours(1);
-    /** The group ends a question itself, unless a fault has ended the group. */
-    private static final Duration SPARE = Duration.ofSeconds(2);
+    private static final Duration TIMEOUT_MAX = Duration.ofHours(1);
+    /** Added to the timeout for a fallback timer, which ends a query if the group has failed. */
+    private static final Duration FALLBACK_DELAY = Duration.ofSeconds(2);
 
-    /** Of the recipients of one query message. A longer list is split into several queries. */
+    /** The total length of the recipient names in one message. A longer list is split into several queries. */
     private static final int NAMES_CHARS_MAX = 10_000;
     /** Each part of a split query travels over the whole tree. */
     private static final int PARTS_MAX = 16;
@@ -118,7 +108,7 @@ public final class QueryService {
     private static final int WAITING_MAX = 1000;
     private static final int IDLE_SECONDS = 10;
 
-    /** Runs what applications answer; all nodes of this JVM share it. */
+    /** Runs the blocking responders of applications, for all nodes of this JVM. */
     private static final class Threads {
         static final ThreadPoolExecutor POOL = pool();
 
@@ -135,26 +125,26 @@ public final class QueryService {
         }
     }
 
-    private record Waiting(
+    private record OpenQuery(
             Consumer<StateMessage.Answer> listener,
             CompletableFuture<Boolean> over,
             Optional<ResponseVerifier> verifier) {}
 
     /** A responder that runs only for these nodes. */
-    private record Restricted(NodeNames askers, Answerer answerer) implements Answerer {
+    private record Restricted(NodeNames askers, Responder responder) implements Responder {
         @Override
         public CompletableFuture<Optional<Value>> answer(Value question) {
-            return answerer.answer(question);
+            return responder.answer(question);
         }
     }
 
     private final Group group;
     private final int questionBytesMax;
-    private final Map<String, Answerer> answerers = new ConcurrentHashMap<>();
+    private final Map<String, Responder> responders = new ConcurrentHashMap<>();
     /** By the prefix of their queries. */
     private final Map<String, Lazy<?>> features = new ConcurrentHashMap<>();
 
-    private final Map<Long, Waiting> open = new ConcurrentHashMap<>();
+    private final Map<Long, OpenQuery> open = new ConcurrentHashMap<>();
 
     private final Set<String> unsigned = ConcurrentHashMap.newKeySet();
     private final QuerySignatures signatures;
@@ -165,7 +155,7 @@ public final class QueryService {
         this(questionBytesMax, group, QuerySignatures.none());
     }
 
-    /** @param questionBytesMax longest question and answer */
+    /** @param questionBytesMax the maximum size of the content of a query or response */
     public QueryService(int questionBytesMax, Group group, QuerySignatures signatures) {
         this.questionBytesMax = questionBytesMax;
         this.group = group;
@@ -178,11 +168,7 @@ public final class QueryService {
         unsigned.add(topic);
     }
 
-    /**
-     * Questions of one kind.
-     *
-     * @throws OverlayException if they cannot have this name
-     */
+    /** Returns the queries of a topic, or throws {@link OverlayException} if the name is invalid or reserved. */
     public <Q, A> Questions<Q, A> questions(String topic, TopicCodec<Q> questions, TopicCodec<A> answers) {
         if (topic.startsWith(RESERVED)) {
             throw new OverlayException("the query name " + topic + " starts with the reserved prefix " + RESERVED
@@ -191,7 +177,7 @@ public final class QueryService {
         return reserved(topic, questions, answers);
     }
 
-    /** Questions of any name. */
+    /** As {@link #questions}, but accepts a reserved topic. */
     public <Q, A> Questions<Q, A> reserved(String topic, TopicCodec<Q> questions, TopicCodec<A> answers) {
         try {
             return new TypedQuestions<>(Entry.requireTable(topic), questions, answers, this);
@@ -204,42 +190,42 @@ public final class QueryService {
         return Threads.POOL;
     }
 
-    /** What is too long to be sent, with the name of the setting. */
-    Value checked(byte[] bytes, UnaryOperator<String> what) {
+    /** Throws {@link OverlayException} if a query or response is too large. */
+    Value checked(byte[] bytes, String subject) {
         if (bytes.length > questionBytesMax) {
-            throw new OverlayException(what.apply(
-                    bytes.length + " bytes, at most " + questionBytesMax + " are allowed (banyan.state.value-limit)"));
+            throw new OverlayException("the " + subject + " has " + bytes.length + " bytes, at most " + questionBytesMax
+                    + " are allowed (banyan.state.value-limit)");
         }
         return new Value(bytes);
     }
 
     CompletableFuture<Gathered> ask(String topic, Value question, Duration atMost, List<String> to) {
-        if (atMost.toMillis() < 1 || atMost.compareTo(LONGEST) > 0) {
+        if (atMost.toMillis() < 1 || atMost.compareTo(TIMEOUT_MAX) > 0) {
             throw new OverlayException("the query timeout must be between 1 ms and 1 h, was " + Durations.text(atMost));
         }
         List<String> names = group.named(to);
         Collection<String> expected = names.isEmpty() ? group.members() : names;
         // Features that use reserved queries have their own rules for members that are down.
         List<String> failed = topic.startsWith(RESERVED) ? List.of() : group.unreachable(to);
-        Map<String, StateMessage.Answer> came = new ConcurrentHashMap<>();
+        Map<String, StateMessage.Answer> responses = new ConcurrentHashMap<>();
         CompletableFuture<?>[] parts = split(names).stream()
                 .map(part -> send(
                         newQuery(topic, question, atMost, part),
                         part.isEmpty() ? expected : part,
-                        answer -> came.put(answer.member(), answer)))
+                        answer -> responses.put(answer.member(), answer)))
                 .toArray(CompletableFuture<?>[]::new);
         // Never on the event loop, because the application's callback may block.
         return CompletableFuture.allOf(parts)
-                .thenApplyAsync(over -> gathered(expected, failed, new TreeMap<>(came)), group.callbacks());
+                .thenApplyAsync(over -> gathered(expected, failed, new TreeMap<>(responses)), group.callbacks());
     }
 
     private static Gathered gathered(
-            Collection<String> expected, List<String> failed, Map<String, StateMessage.Answer> came) {
+            Collection<String> expected, List<String> failed, Map<String, StateMessage.Answer> responses) {
         return new Gathered(
-                came,
+                responses,
                 Stream.concat(expected.stream(), failed.stream())
                         .distinct()
-                        .filter(name -> !came.containsKey(name))
+                        .filter(name -> !responses.containsKey(name))
                         .toList());
     }
 
@@ -302,7 +288,7 @@ public final class QueryService {
 
     /** As {@link #respond}, for a query with content. */
     public void respondTo(String topic, Function<byte[], CompletableFuture<byte[]>> response) {
-        answer(topic, question -> response.apply(question.bytes()).thenApply(bytes -> Optional.of(new Value(bytes))));
+        register(topic, question -> response.apply(question.bytes()).thenApply(bytes -> Optional.of(new Value(bytes))));
     }
 
     /** Starts a feature, which registers its responders, when a query with this prefix arrives. */
@@ -311,14 +297,14 @@ public final class QueryService {
     }
 
     @Nullable
-    Answerer responder(String topic) {
+    Responder responder(String topic) {
         // Also if there is a responder, because another thread may still be starting its feature.
         for (Map.Entry<String, Lazy<?>> feature : features.entrySet()) {
             if (topic.startsWith(feature.getKey())) {
                 feature.getValue().start();
             }
         }
-        return answerers.get(topic);
+        return responders.get(topic);
     }
 
     private StateMessage.Asked newQuery(String topic, Value content, Duration atMost, List<String> to) {
@@ -350,7 +336,7 @@ public final class QueryService {
             Collection<String> expected,
             Consumer<StateMessage.Answer> listener,
             Optional<ResponseVerifier> verifier) {
-        Waiting waiting = new Waiting(listener, new CompletableFuture<>(), verifier);
+        OpenQuery waiting = new OpenQuery(listener, new CompletableFuture<>(), verifier);
         open.put(question.id(), waiting);
         try {
             group.ask(question, expected);
@@ -359,15 +345,15 @@ public final class QueryService {
             throw e;
         }
         return waiting.over()
-                .completeOnTimeout(true, question.atMostMillis() + SPARE.toMillis(), TimeUnit.MILLISECONDS)
+                .completeOnTimeout(true, question.atMostMillis() + FALLBACK_DELAY.toMillis(), TimeUnit.MILLISECONDS)
                 .whenComplete((over, failure) -> {
                     open.remove(question.id());
                     verifier.ifPresent(ResponseVerifier::close);
                 });
     }
 
-    void answer(String topic, Answerer answerer) {
-        if (answerers.putIfAbsent(topic, answerer) != null) {
+    void register(String topic, Responder responder) {
+        if (responders.putIfAbsent(topic, responder) != null) {
             throw new OverlayException("this node already has a responder for query " + topic + "; close it first");
         }
     }
@@ -377,7 +363,7 @@ public final class QueryService {
      *
      * @throws OverlayException if the list is empty or invalid, or this node has no certificate
      */
-    Answerer restricted(List<String> askers, Answerer answerer) {
+    Responder restricted(List<String> askers, Responder responder) {
         if (askers.isEmpty()) {
             throw new OverlayException("the list of permitted askers is empty; name at least one node");
         }
@@ -388,48 +374,48 @@ public final class QueryService {
             throw new OverlayException("invalid permitted asker: " + e.getMessage(), e);
         }
         if (names.containsAll()) {
-            return answerer;
+            return responder;
         }
         if (!signatures.node().canSign()) {
             throw new OverlayException(
                     "a list of permitted askers needs certificates, and this node has none; run 'banyan init' or 'banyan join', or set banyan.security.certificate");
         }
-        return new Restricted(names, answerer);
+        return new Restricted(names, responder);
     }
 
     /** Returns a responder that runs only for this node and its deployers, if it has any. Reserved queries are open to all members. */
-    Answerer restrictedByDefault(String topic, Answerer answerer) {
+    Responder restrictedByDefault(String topic, Responder responder) {
         Optional<NodeNames> deployers = signatures.node().deployers();
         if (deployers.isEmpty() || topic.startsWith(RESERVED)) {
-            return answerer;
+            return responder;
         }
         List<String> askers = new ArrayList<>(deployers.get().patterns());
         askers.add(signatures.self());
-        return restricted(askers, answerer);
+        return restricted(askers, responder);
     }
 
-    void end(String topic, Answerer answerer) {
-        answerers.remove(topic, answerer);
+    void unregister(String topic, Responder responder) {
+        responders.remove(topic, responder);
     }
 
-    // ---- what the group tells; on its event loop
+    // ---- input from the group, on its event loop
 
-    /** This node is asked. */
+    /** Runs the responder for a query that has arrived, or challenges its asker. */
     public void asked(StateMessage.Asked query) {
         try {
             if (query.topic().equals(AskerProof.TOPIC) && signatures.node().canSign()) {
                 PermittedAskers.Held held = permitted.admit(query);
-                Answerer answerer = answerers.get(held.query().topic());
+                Responder responder = responders.get(held.query().topic());
                 // The responder may have been replaced by one with another list.
-                boolean isSame = answerer instanceof Restricted restricted
+                boolean isSame = responder instanceof Restricted restricted
                         && restricted.askers().equals(held.askers());
-                run(query, held.query(), () -> isSame ? answerer : null);
+                run(query, held.query(), () -> isSame ? responder : null);
             } else {
-                Answerer answerer = answerers.get(query.topic());
-                if (answerer instanceof Restricted restricted) {
+                Responder responder = responders.get(query.topic());
+                if (responder instanceof Restricted restricted) {
                     reply(query, permitted.challenge(query, restricted.askers()));
                 } else {
-                    run(query, query, () -> query.topic().startsWith(RESERVED) ? responder(query.topic()) : answerer);
+                    run(query, query, () -> query.topic().startsWith(RESERVED) ? responder(query.topic()) : responder);
                 }
             }
         } catch (PermittedAskers.RefusedException e) {
@@ -439,13 +425,13 @@ public final class QueryService {
 
     /** Runs the responder of a query, and sends the outcome as the response to {@code carrier}. */
     @SuppressWarnings("FutureReturnValueIgnored") // the callback handles both outcomes
-    private void run(StateMessage.Asked carrier, StateMessage.Asked query, Supplier<@Nullable Answerer> responder) {
+    private void run(StateMessage.Asked carrier, StateMessage.Asked query, Supplier<@Nullable Responder> lookUp) {
         CompletableFuture<Optional<Value>> answer;
         try {
-            Answerer answerer = responder.get();
-            answer = answerer == null
+            Responder responder = lookUp.get();
+            answer = responder == null
                     ? CompletableFuture.completedFuture(Optional.empty())
-                    : answerer.answer(query.question());
+                    : responder.answer(query.question());
         } catch (RejectedExecutionException e) {
             answer = CompletableFuture.failedFuture(
                     new OverlayException("more than " + WAITING_MAX + " queries are waiting for a response"));
@@ -483,7 +469,7 @@ public final class QueryService {
     /** See {@link dev.banyan.overlay.engine.state.core.StateActions#verifyAnswers}. */
     public void unverified(long id, List<StateMessage.Answer> answers, boolean waveOver) {
         Optional.ofNullable(open.get(id))
-                .flatMap(Waiting::verifier)
+                .flatMap(OpenQuery::verifier)
                 .ifPresent(verifier -> verifier.submit(
                         answers, group.callbacks(), authentic -> group.verified(id, authentic, waveOver)));
     }
@@ -497,9 +483,9 @@ public final class QueryService {
                 .toString();
     }
 
-    /** Members have answered; see {@link dev.banyan.overlay.engine.state.core.StateActions#questionAnswered}. */
+    /** See {@link dev.banyan.overlay.engine.state.core.StateActions#questionAnswered}. */
     public void answers(long id, List<StateMessage.Answer> answers, boolean last) {
-        Waiting waiting = open.get(id);
+        OpenQuery waiting = open.get(id);
         if (waiting == null) {
             return;
         }

@@ -15,8 +15,7 @@ import java.util.Arrays;
 /**
  * Signs and verifies the queries and responses of one member of a group. Thread-safe.
  *
- * <p>A signed response is a value, as nodes of 0.3.0 expect. It is sent only to an asker that has
- * requested it, so no application sees its form.
+ * <p>A signed response travels as an ordinary value. It is sent only on request, so no application sees its encoding.
  */
 public record QuerySignatures(MessageSignatures node, String group, String self) {
     static final String TAG = "banyan signed response 1";
@@ -40,7 +39,7 @@ public record QuerySignatures(MessageSignatures node, String group, String self)
         return Nonces.RANDOM.nextLong();
     }
 
-    /** Identifies a query by all that stays the same in its waves. */
+    /** Hashes the fields of a query that are the same in all its waves. */
     static byte[] digest(StateMessage.Asked query) {
         return Sha256.create()
                 .digest(new FieldWriter()

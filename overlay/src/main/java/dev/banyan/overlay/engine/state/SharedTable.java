@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One table of a group, with the codec of the application. */
+/** One table of a group, with the application's codec. */
 final class SharedTable<T> implements StateTable<T> {
     private static final Logger LOG = LoggerFactory.getLogger(SharedTable.class);
 
@@ -57,23 +57,23 @@ final class SharedTable<T> implements StateTable<T> {
         return Optional.ofNullable(tables.get(name, member)).map(this::read);
     }
 
-    private MemberValue<T> read(Tables.Kept kept) {
-        Entry entry = kept.entry();
+    private MemberValue<T> read(Tables.Row row) {
+        Entry entry = row.entry();
         T value = codec.decode(entry.value().orElseThrow(), "the value of " + entry.owner() + " in table " + name);
         Instant written = Instant.ofEpochMilli(entry.writtenMillis());
-        return new MemberValue<>(entry.owner(), value, entry.number(), written, kept.alive());
+        return new MemberValue<>(entry.owner(), value, entry.number(), written, row.alive());
     }
 
     @Override
     public List<MemberValue<T>> all() {
         return tables.of(name).values().stream()
-                .flatMap(kept -> readable(kept).stream())
+                .flatMap(row -> readable(row).stream())
                 .toList();
     }
 
-    private Optional<MemberValue<T>> readable(Tables.Kept kept) {
+    private Optional<MemberValue<T>> readable(Tables.Row row) {
         try {
-            return Optional.of(read(kept));
+            return Optional.of(read(row));
         } catch (OverlayException e) {
             LOG.warn("{}", e.getMessage());
             return Optional.empty();
@@ -141,11 +141,11 @@ final class SharedTable<T> implements StateTable<T> {
     }
 
     private List<StateChange<T>> change(String member) {
-        Tables.Kept kept = tables.get(name, member);
-        if (kept == null) {
+        Tables.Row row = tables.get(name, member);
+        if (row == null) {
             return List.of(new StateChange<>(member, Optional.empty()));
         }
-        return readable(kept)
+        return readable(row)
                 .map(value -> List.of(new StateChange<>(member, Optional.of(value))))
                 .orElse(List.of());
     }

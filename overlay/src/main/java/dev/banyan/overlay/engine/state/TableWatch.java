@@ -5,10 +5,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The members whose place in a table somebody is yet to be told of: each once, however often it changes. Any thread. */
+/** The members whose values in a table have changed since a listener last read them, each listed once. Thread-safe. */
 final class TableWatch {
     private final String table;
-    private final LinkedHashSet<String> due = new LinkedHashSet<>();
+    private final LinkedHashSet<String> changedMembers = new LinkedHashSet<>();
     private @Nullable CompletableFuture<Optional<String>> waiting;
     private boolean ended;
 
@@ -23,7 +23,7 @@ final class TableWatch {
     /** The next member; empty at the end. One call at a time. */
     synchronized CompletableFuture<Optional<String>> next() {
         CompletableFuture<Optional<String>> answer = new CompletableFuture<>();
-        if (due.isEmpty() && !ended) {
+        if (changedMembers.isEmpty() && !ended) {
             waiting = answer;
         } else {
             answer.complete(take());
@@ -32,33 +32,33 @@ final class TableWatch {
     }
 
     private Optional<String> take() {
-        Optional<String> first = due.stream().findFirst();
-        first.ifPresent(due::remove);
+        Optional<String> first = changedMembers.stream().findFirst();
+        first.ifPresent(changedMembers::remove);
         return first;
     }
 
     void changed(String member) {
-        CompletableFuture<Optional<String>> told;
+        CompletableFuture<Optional<String>> reader;
         synchronized (this) {
-            told = waiting;
+            reader = waiting;
             waiting = null;
-            if (told == null) {
-                due.add(member);
+            if (reader == null) {
+                changedMembers.add(member);
                 return;
             }
         }
-        told.complete(Optional.of(member));
+        reader.complete(Optional.of(member));
     }
 
     void end() {
-        CompletableFuture<Optional<String>> told;
+        CompletableFuture<Optional<String>> reader;
         synchronized (this) {
             ended = true;
-            told = waiting;
+            reader = waiting;
             waiting = null;
         }
-        if (told != null) {
-            told.complete(Optional.empty());
+        if (reader != null) {
+            reader.complete(Optional.empty());
         }
     }
 }

@@ -27,9 +27,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** All shared values that have come to this node, for the application: any thread may look. One thread at a time tells what has changed. */
+/** The application's view of a group's state tables. Any thread may read; one thread at a time reports changes. */
 public final class Tables {
-    /** Takes what this node writes to the group. */
     @FunctionalInterface
     public interface Writer {
         /**
@@ -41,20 +40,20 @@ public final class Tables {
     }
 
     /** An entry, and whether its owner is a member. */
-    record Kept(Entry entry, boolean alive) {}
+    record Row(Entry entry, boolean alive) {}
 
-    /** Names of tables that a node uses itself begin so. */
+    /** The prefix of the names of Banyan's own tables. */
     public static final String RESERVED = "banyan.";
 
-    private static final NavigableMap<String, Kept> NONE = Collections.unmodifiableNavigableMap(new TreeMap<>());
+    private static final NavigableMap<String, Row> NONE = Collections.unmodifiableNavigableMap(new TreeMap<>());
 
     private static final Logger LOG = LoggerFactory.getLogger(Tables.class);
 
     private final String group;
     private final int valueBytesMax;
     private final Writer writer;
-    private final Map<String, NavigableMap<String, Kept>> tables = new ConcurrentHashMap<>();
-    /** What this node has written and not removed. */
+    private final Map<String, NavigableMap<String, Row>> tables = new ConcurrentHashMap<>();
+    /** This node's current values, by table. */
     private final Map<String, Value> own = new ConcurrentHashMap<>();
 
     /** See {@link #revisionOf}. */
@@ -63,26 +62,17 @@ public final class Tables {
     private final Map<String, Lazy<?>> features = new ConcurrentHashMap<>();
     private final List<TableWatch> watches = new CopyOnWriteArrayList<>();
     private volatile boolean closed;
-    /** When there was last no room; on the event loop. */
+    /** Confined to the event loop. */
     private final WarningBackoff refusalWarnings = new WarningBackoff();
 
-    /**
-     * Tables of a group without values.
-     *
-     * @param group its name
-     * @param valueBytesMax longest value that this node writes
-     */
+    /** @param valueBytesMax the maximum size of a value that this node writes */
     public Tables(String group, int valueBytesMax, Writer writer) {
         this.group = group;
         this.valueBytesMax = valueBytesMax;
         this.writer = writer;
     }
 
-    /**
-     * The table of that name.
-     *
-     * @throws OverlayException if this is no name for a table
-     */
+    /** Returns a table, or throws {@link OverlayException} if the name is invalid or reserved. */
     public <T> StateTable<T> table(String name, TopicCodec<T> codec) {
         if (name.startsWith(RESERVED)) {
             throw new OverlayException("the table name " + name + " starts with the reserved prefix " + RESERVED
@@ -91,7 +81,7 @@ public final class Tables {
         return reserved(name, codec);
     }
 
-    /** Any table. */
+    /** As {@link #table}, but accepts a reserved name. */
     public <T> StateTable<T> reserved(String name, TopicCodec<T> codec) {
         try {
             return new SharedTable<>(Entry.requireTable(name), codec, this);
@@ -100,7 +90,7 @@ public final class Tables {
         }
     }
 
-    /** Names of all tables of applications in which some member has a value, in their order. */
+    /** The sorted names of the applications' tables in which some member has a value. */
     public List<String> names() {
         return tables.entrySet().stream()
                 .filter(table -> !table.getValue().isEmpty())
@@ -117,7 +107,7 @@ public final class Tables {
 
     /** Visits the entries of a table by owner, with whether the owner is a member. */
     public void forEach(String table, BiConsumer<Entry, Boolean> visitor) {
-        of(table).values().forEach(kept -> visitor.accept(kept.entry(), kept.alive()));
+        of(table).values().forEach(row -> visitor.accept(row.entry(), row.alive()));
     }
 
     CompletionStage<Done> put(String table, @Nullable Value value) {
@@ -129,7 +119,7 @@ public final class Tables {
             return CompletableFuture.failedFuture(
                     new OverlayException("this node has left group " + group + "; join it again"));
         }
-        // What is written again after a fault must not overtake this.
+        // The lock keeps this write in order with those of rejoined().
         synchronized (own) {
             if (value == null) {
                 own.remove(table);
@@ -141,18 +131,18 @@ public final class Tables {
     }
 
     @Nullable
-    Kept get(String table, String member) {
+    Row get(String table, String member) {
         return of(table).get(member);
     }
 
-    /** Not to be changed. */
-    NavigableMap<String, Kept> of(String table) {
+    /** A live view, which callers must not modify. */
+    NavigableMap<String, Row> of(String table) {
         return tables.getOrDefault(table, NONE);
     }
 
     TableWatch watch(String table) {
         TableWatch watch = new TableWatch(table);
-        // First, so that it hears of whoever writes meanwhile.
+        // Registered before the table is read, so that no concurrent change is missed.
         watches.add(watch);
         of(table).keySet().forEach(watch::changed);
         if (closed) {
@@ -170,14 +160,14 @@ public final class Tables {
         features.put(table, feature);
     }
 
-    // ---- what the group tells
+    // ---- input from the group
 
-    /** An entry is new here, or its owner has left or come back. */
+    /** An entry has changed, or its owner has departed or returned. */
     public void changed(Entry entry, boolean alive) {
         if (entry.value().isPresent()) {
             tables.computeIfAbsent(entry.table(), name -> new ConcurrentSkipListMap<>())
-                    .put(entry.owner(), new Kept(entry, alive));
-            tell(entry);
+                    .put(entry.owner(), new Row(entry, alive));
+            notifyWatches(entry);
             Lazy<?> feature = features.get(entry.table());
             if (feature != null) {
                 feature.start();
@@ -187,18 +177,17 @@ public final class Tables {
         }
     }
 
-    /** An entry is here no more. */
     public void forgotten(Entry entry) {
-        NavigableMap<String, Kept> table = tables.get(entry.table());
+        NavigableMap<String, Row> table = tables.get(entry.table());
         if (table != null && table.remove(entry.owner()) != null) {
             if (table.isEmpty()) {
                 tables.remove(entry.table());
             }
-            tell(entry);
+            notifyWatches(entry);
         }
     }
 
-    private void tell(Entry entry) {
+    private void notifyWatches(Entry entry) {
         AtomicLong revision = revisions.get(entry.table());
         if (revision != null) {
             revision.incrementAndGet();
@@ -210,7 +199,7 @@ public final class Tables {
         }
     }
 
-    /** There was no room for the value of another member. */
+    /** Warns that the memory limit has excluded an entry of another member. */
     public void refused(Entry entry) {
         if (!refusalWarnings.takeDue(System.nanoTime())) {
             return;
@@ -230,9 +219,9 @@ public final class Tables {
                 entry.table());
     }
 
-    /** This node is in the group anew, and knows nothing of it yet: what it had written goes there again. */
-    public void begunAnew() {
-        tables.values().forEach(table -> table.values().forEach(kept -> forgotten(kept.entry())));
+    /** Empties the tables and writes this node's values again, after it has rejoined the group. */
+    public void rejoined() {
+        tables.values().forEach(table -> table.values().forEach(row -> forgotten(row.entry())));
         synchronized (own) {
             own.forEach((table, value) -> writer.put(table, Optional.of(value)));
         }

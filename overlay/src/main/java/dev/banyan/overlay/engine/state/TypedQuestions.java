@@ -18,20 +18,20 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Questions of one topic, with the codecs of the application. */
+/** The queries of one topic, with the application's codecs. */
 final class TypedQuestions<Q, A> implements Questions<Q, A> {
     private static final Logger LOG = LoggerFactory.getLogger(TypedQuestions.class);
 
     private final String topic;
     private final ValueCodec<Q> questions;
     private final ValueCodec<A> answers;
-    private final QueryService desk;
+    private final QueryService service;
 
-    TypedQuestions(String topic, TopicCodec<Q> questions, TopicCodec<A> answers, QueryService desk) {
+    TypedQuestions(String topic, TopicCodec<Q> questions, TopicCodec<A> answers, QueryService service) {
         this.topic = topic;
         this.questions = new ValueCodec<>(questions);
         this.answers = new ValueCodec<>(answers);
-        this.desk = desk;
+        this.service = service;
     }
 
     @Override
@@ -41,8 +41,8 @@ final class TypedQuestions<Q, A> implements Questions<Q, A> {
 
     @Override
     public CompletionStage<QueryResult<A>> query(Q question, Duration atMost, List<String> members) {
-        Value asked = desk.checked(questions.encode(question, aQuestion()), has -> "the query has " + has);
-        return desk.ask(topic, asked, atMost, members).thenApply(this::read);
+        Value asked = service.checked(questions.encode(question, label()), "query");
+        return service.ask(topic, asked, atMost, members).thenApply(this::read);
     }
 
     private QueryResult<A> read(QueryService.Gathered gathered) {
@@ -56,8 +56,7 @@ final class TypedQuestions<Q, A> implements Questions<Q, A> {
                 without.add(member);
             } else {
                 try {
-                    byMember.put(
-                            member, answers.decode(value.get(), "the response of " + member + " to " + aQuestion()));
+                    byMember.put(member, answers.decode(value.get(), "the response of " + member + " to " + label()));
                 } catch (OverlayException e) {
                     LOG.warn("{}", e.getMessage());
                     failures.put(member, String.valueOf(e.getMessage()));
@@ -68,48 +67,47 @@ final class TypedQuestions<Q, A> implements Questions<Q, A> {
         return new QueryResult<>(new GatheredAnswers<>(byMember, without, gathered.silent()), failures);
     }
 
-    private String aQuestion() {
+    private String label() {
         return "query " + topic;
     }
 
     @Override
-    public AutoCloseable answer(Function<Q, A> how) {
-        return register(desk.restrictedByDefault(topic, blocking(how)));
+    public AutoCloseable answer(Function<Q, A> function) {
+        return register(service.restrictedByDefault(topic, blocking(function)));
     }
 
     @Override
-    public AutoCloseable answer(List<String> from, Function<Q, A> how) {
-        return register(desk.restricted(from, blocking(how)));
+    public AutoCloseable answer(List<String> from, Function<Q, A> function) {
+        return register(service.restricted(from, blocking(function)));
     }
 
     @Override
-    public AutoCloseable answerLater(Function<Q, CompletionStage<A>> how) {
-        return register(desk.restrictedByDefault(topic, asynchronous(how)));
+    public AutoCloseable answerLater(Function<Q, CompletionStage<A>> function) {
+        return register(service.restrictedByDefault(topic, asynchronous(function)));
     }
 
     @Override
-    public AutoCloseable answerLater(List<String> from, Function<Q, CompletionStage<A>> how) {
-        return register(desk.restricted(from, asynchronous(how)));
+    public AutoCloseable answerLater(List<String> from, Function<Q, CompletionStage<A>> function) {
+        return register(service.restricted(from, asynchronous(function)));
     }
 
-    private QueryService.Answerer blocking(Function<Q, A> how) {
+    private QueryService.Responder blocking(Function<Q, A> function) {
         return question -> CompletableFuture.supplyAsync(
-                () -> written(how.apply(questions.decode(question, aQuestion()))), desk.threads());
+                () -> encode(function.apply(questions.decode(question, label()))), service.threads());
     }
 
-    private QueryService.Answerer asynchronous(Function<Q, CompletionStage<A>> how) {
-        return question -> how.apply(questions.decode(question, aQuestion()))
-                .thenApply(this::written)
+    private QueryService.Responder asynchronous(Function<Q, CompletionStage<A>> function) {
+        return question -> function.apply(questions.decode(question, label()))
+                .thenApply(this::encode)
                 .toCompletableFuture();
     }
 
-    private AutoCloseable register(QueryService.Answerer answerer) {
-        desk.answer(topic, answerer);
-        return () -> desk.end(topic, answerer);
+    private AutoCloseable register(QueryService.Responder responder) {
+        service.register(topic, responder);
+        return () -> service.unregister(topic, responder);
     }
 
-    private Optional<Value> written(A answer) {
-        return Optional.of(desk.checked(
-                answers.encode(answer, "the response to " + aQuestion()), has -> "the response has " + has));
+    private Optional<Value> encode(A answer) {
+        return Optional.of(service.checked(answers.encode(answer, "the response to " + label()), "response"));
     }
 }

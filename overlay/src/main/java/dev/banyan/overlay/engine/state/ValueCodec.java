@@ -6,7 +6,7 @@ import dev.banyan.overlay.engine.state.core.Value;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** Makes what members tell each other of an application's values, and the other way round, with the codec of the application. */
+/** Applies an application's codec, and converts its failures to an {@link OverlayException} that names the subject. */
 final class ValueCodec<T> {
     private final TopicCodec<T> codec;
 
@@ -14,36 +14,26 @@ final class ValueCodec<T> {
         this.codec = codec;
     }
 
-    /**
-     * The value as bytes that nobody else has.
-     *
-     * @param what names it in errors
-     * @throws OverlayException if the codec does not take it
-     */
-    byte[] encode(T value, String what) {
+    /** Returns a new array. */
+    byte[] encode(T value, String subject) {
         try {
             ByteBuffer encoded = codec.encode(value);
             byte[] bytes = new byte[encoded.remaining()];
             encoded.get(bytes);
             return bytes;
         } catch (IOException | RuntimeException e) {
-            throw new OverlayException(what + " cannot be encoded: " + e.getMessage(), e);
+            throw new OverlayException(subject + " cannot be encoded: " + e.getMessage(), e);
         }
     }
 
-    /**
-     * What another member has encoded.
-     *
-     * @param what names it in errors
-     * @throws OverlayException if the codec cannot read it
-     */
-    T decode(Value value, String what) {
+    T decode(Value value, String subject) {
         try {
             // A codec may keep what it reads, or change it.
             return codec.decode(ByteBuffer.wrap(value.bytes().clone()));
         } catch (IOException | RuntimeException e) {
             throw new OverlayException(
-                    what + " cannot be decoded: " + e.getMessage() + "; check that all members use the same codec", e);
+                    subject + " cannot be decoded: " + e.getMessage() + "; check that all members use the same codec",
+                    e);
         }
     }
 }

@@ -1,8 +1,21 @@
 /**
- * The values that members of a group share, as the application sees them, and how neighbours write them down.
+ * State tables and queries, as applications use them. The rules of replication and routing are in {@code state.core}.
  *
- * <p>Flows in: what {@code state.core} says has changed; values of the application. Flows out: tables. Must not be here: what the members know
- * and when, which {@code state.core} decides.
+ * <dl>
+ *   <dt>Entry</dt><dd>One member's value in one table. Only that member, its owner, writes it.</dd>
+ *   <dt>Life, number</dt><dd>The two parts of an entry's version; the highest version wins. The life starts as the owner's
+ *       incarnation, and is raised to override older entries or a departure. The number counts the owner's writes.</dd>
+ *   <dt>Tombstone</dt><dd>An entry without a value, which keeps a removed value from reappearing.</dd>
+ *   <dt>Presence</dt><dd>The root's announcement that an owner has departed or returned, versioned by a stamp.</dd>
+ *   <dt>Void</dt><dd>Invalidated by a presence, usually after the grace period. The owner rewrites its void entries in a
+ *       higher life; other members forget them.</dd>
+ *   <dt>Bucket</dt><dd>One of 256 partitions of the owners, whose digests neighbours compare.</dd>
+ *   <dt>Seal</dt><dd>An owner's signature of a batch of its entries, with its certificate chain.</dd>
+ *   <dt>Floor</dt><dd>The last signed version of an entry that a member no longer holds, kept to reject replays.</dd>
+ *   <dt>Query</dt><dd>A request from one member, the asker, to the responders on all or some members. The wire format and
+ *       the API call it a question, and a response an answer.</dd>
+ *   <dt>Wave</dt><dd>One broadcast of a query. Later waves address the members that have not responded.</dd>
+ * </dl>
  */
 @NullMarked
 package dev.banyan.overlay.engine.state;

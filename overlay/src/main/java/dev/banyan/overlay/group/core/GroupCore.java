@@ -19,6 +19,7 @@ import dev.banyan.overlay.engine.live.core.StreamHost;
 import dev.banyan.overlay.engine.state.core.Entry;
 import dev.banyan.overlay.engine.state.core.MemberTableListener;
 import dev.banyan.overlay.engine.state.core.Presence;
+import dev.banyan.overlay.engine.state.core.QueryRouter;
 import dev.banyan.overlay.engine.state.core.StateActions;
 import dev.banyan.overlay.engine.state.core.StateCore;
 import dev.banyan.overlay.engine.state.core.StateMessage;
@@ -496,37 +497,16 @@ public final class GroupCore {
         return refusal;
     }
 
-    /** Asks all members; see {@link StateCore#ask}. */
+    /** Asks all members; see {@link QueryRouter#ask}. */
     public void ask(long now, StateMessage.Asked question, Collection<String> members) {
         begin(now);
         pacing.dataFlows(now);
-        values().ask(now, question, members);
+        values().queries().ask(now, question, members);
         finish();
     }
 
-    /** Answers a question that this node was asked; see {@link StateCore#answered}. */
-    public void answered(long now, long id, Optional<Value> answer) {
-        begin(now);
-        values().answered(now, id, answer);
-        finish();
-    }
-
-    /** See {@link StateCore#answersVerified}. */
-    public void answersVerified(long now, long id, List<StateMessage.Answer> answers, boolean waveOver) {
-        begin(now);
-        values().answersVerified(now, id, answers, waveOver);
-        finish();
-    }
-
-    /** This node's responder has failed. */
-    public void answerFailed(long now, long id, String reason) {
-        begin(now);
-        values().answerFailed(now, id, reason);
-        finish();
-    }
-
-    /** Passes news about signatures to the state; see {@link StateCore#verified}. */
-    public void signatures(long now, Consumer<StateCore> input) {
+    /** Passes an input to the state engine, such as a response or the result of a verification. */
+    public void state(long now, Consumer<StateCore> input) {
         begin(now);
         input.accept(values());
         finish();
@@ -750,12 +730,12 @@ public final class GroupCore {
     private void membersAttached(List<RosterMember> attached) {
         carryOut(directory.membersAttached(nowNanos, attached));
         tellState(core ->
-                core.joined(nowNanos, attached.stream().map(RosterMember::id).toList()));
+                core.attached(nowNanos, attached.stream().map(RosterMember::id).toList()));
     }
 
     private void membersDetached(List<TreeEvent.MemberDetached> detached) {
         carryOut(directory.membersDetached(nowNanos, detached));
-        tellState(core -> detached.forEach(gone -> core.went(nowNanos, gone.member())));
+        tellState(core -> detached.forEach(gone -> core.detached(nowNanos, gone.member())));
     }
 
     /** This node is about to leave: its transfers come to their end first. */

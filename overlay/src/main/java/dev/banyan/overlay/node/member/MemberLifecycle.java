@@ -86,7 +86,7 @@ final class MemberLifecycle implements GroupLifecycle.Listener {
 
     @Override
     public void replaced() {
-        features.state.tables().begunAnew();
+        features.state.tables().rejoined();
     }
 
     @Override

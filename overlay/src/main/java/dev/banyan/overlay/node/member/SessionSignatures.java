@@ -71,7 +71,7 @@ final class SessionSignatures implements StateSignatures {
                 }
             }
             List<Boolean> valid = verdicts.stream().map(Verdict.VALID::equals).toList();
-            group.tell((core, now) -> core.signatures(now, state -> state.verified(now, valid)));
+            group.tell((core, now) -> core.state(now, state -> state.verified(now, valid)));
         });
     }
 
@@ -100,7 +100,7 @@ final class SessionSignatures implements StateSignatures {
         boolean hasLostAuthority = !nowTrusted.containsAll(trusted);
         chain = nowChain;
         trusted = nowTrusted;
-        group.tell((core, now) -> core.signatures(now, state -> {
+        group.tell((core, now) -> core.state(now, state -> {
             if (isRenewed) {
                 state.certificateChanged(now);
             }
@@ -114,7 +114,7 @@ final class SessionSignatures implements StateSignatures {
     }
 
     private void reviewed(Set<Author> distrusted, long before) {
-        group.tell((core, now) -> core.signatures(now, state -> state.trustChanged(now, distrusted)));
+        group.tell((core, now) -> core.state(now, state -> state.trustChanged(now, distrusted)));
         reviewing = false;
         if (changes.get() != before) {
             review();

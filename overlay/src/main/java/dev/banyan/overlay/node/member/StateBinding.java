@@ -84,17 +84,18 @@ final class StateBinding implements QueryService.Group {
 
     @Override
     public void answered(long id, Optional<Value> answer) {
-        tell((core, now) -> core.answered(now, id, answer));
+        tell((core, now) -> core.state(now, state -> state.queries().answered(now, id, answer, Optional.empty())));
     }
 
     @Override
     public void failed(long id, String reason) {
-        tell((core, now) -> core.answerFailed(now, id, reason));
+        tell((core, now) ->
+                core.state(now, state -> state.queries().answered(now, id, Optional.empty(), Optional.of(reason))));
     }
 
     @Override
     public void verified(long id, List<StateMessage.Answer> answers, boolean waveOver) {
-        tell((core, now) -> core.answersVerified(now, id, answers, waveOver));
+        tell((core, now) -> core.state(now, state -> state.queries().verified(now, id, answers, waveOver)));
     }
 
     @Override

@@ -11,9 +11,9 @@ public final class SlowResponses {
 
     /** Delays the responses to one kind of query, which must have a responder. */
     public static void delay(QueryService queries, String topic, Duration delay) {
-        QueryService.Answerer prompt = queries.responder(topic);
+        QueryService.Responder prompt = queries.responder(topic);
         Executor late = CompletableFuture.delayedExecutor(delay.toMillis(), TimeUnit.MILLISECONDS);
-        queries.end(topic, prompt);
-        queries.answer(topic, question -> prompt.answer(question).thenApplyAsync(response -> response, late));
+        queries.unregister(topic, prompt);
+        queries.register(topic, question -> prompt.answer(question).thenApplyAsync(response -> response, late));
     }
 }

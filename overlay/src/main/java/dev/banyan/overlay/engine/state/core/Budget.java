@@ -6,12 +6,12 @@ import org.jspecify.annotations.Nullable;
 
 /** The memory limit of a class of entries. Neighbours still have the entries that did not fit, so they are compared again when memory is free. */
 final class Budget {
-    /** Limits the comparisons that a value causes which grows and shrinks all the time. */
+    /** Limits the comparisons that a value of fluctuating size causes. */
     private static final long COMPARE_EVERY_NANOS = 10_000_000_000L;
 
     private static final int NONE = Integer.MAX_VALUE;
 
-    private final long limitBytes;
+    final long limitBytes;
     private final LongSupplier usedBytes;
     /** The size of the smallest entry that was refused since the last comparison. */
     private int leastRefusedBytes = NONE;
@@ -38,7 +38,7 @@ final class Budget {
     }
 
     /** Returns true once when memory has become free for a refused entry. */
-    boolean takeRoomAgain(long nowNanos) {
+    boolean takeRetry(long nowNanos) {
         if (nextWakeNanos() > nowNanos) {
             return false;
         }

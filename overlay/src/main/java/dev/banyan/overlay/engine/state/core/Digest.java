@@ -1,6 +1,6 @@
 package dev.banyan.overlay.engine.state.core;
 
-/** Digests by which two members find out what they have in common. The same in every process. */
+/** The non-cryptographic hashes that neighbours compare: FNV-1a, mixed. Part of the protocol. */
 final class Digest {
     private static final long FNV_BASIS = 0xcbf29ce484222325L;
     private static final long FNV_PRIME = 0x100000001b3L;
@@ -19,7 +19,7 @@ final class Digest {
         return mix(mix(mix(of(owner) + of(table) * 3) + first) + second);
     }
 
-    /** Spreads the differences over all bits, as SplitMix64 does. */
+    /** The finalizer of SplitMix64. */
     static long mix(long value) {
         long mixed = (value ^ (value >>> 30)) * 0xbf58476d1ce4e5b9L;
         mixed = (mixed ^ (mixed >>> 27)) * 0x94d049bb133111ebL;

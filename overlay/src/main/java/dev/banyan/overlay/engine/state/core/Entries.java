@@ -7,10 +7,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All entries that a member has, in buckets by owner, with a digest of each bucket. One hash table holds them: an entry is at the first free place
- * from the one on that its hash names. The highest bits of a hash are the bucket, so the entries of a bucket are side by side.
+ * A member's entries, in a hash table with linear probing, and the digest of each bucket. The highest bits of a hash are
+ * the bucket, so the entries of a bucket are adjacent.
  *
- * <p>Compact, since a simulation of thousands of members has the entries once and thousands of these.
+ * <p>The table has no object per entry, because a simulation holds one for each of thousands of members.
  */
 final class Entries {
     static final int BUCKETS = 256;
@@ -20,23 +20,23 @@ final class Entries {
     /** The lowest bits of a hash depend on the owner alone, so that a search for an owner's entries reads few others. */
     private static final int OWNER_TAG = 0xff;
 
-    private static final int FIRST_PLACES = 16;
+    private static final int INITIAL_CAPACITY = 16;
     private static final int FREE = 0;
 
     private final long[] digests = new long[BUCKETS];
-    /** A power of two, of which a quarter is free at least. */
-    private int[] hashes = new int[FIRST_PLACES];
+    /** The capacity is a power of two, and the load factor at most 3/4. */
+    private int[] hashes = new int[INITIAL_CAPACITY];
 
-    private @Nullable Entry[] places = new Entry[FIRST_PLACES];
+    private @Nullable Entry[] slots = new Entry[INITIAL_CAPACITY];
     private int count;
-    private long bytes;
+    private long valueBytes;
     private long memberTableBytes;
 
     static int bucketOf(String owner) {
         return (int) (Digest.mix(owner.hashCode()) >>> (Long.SIZE - 8));
     }
 
-    /** Never {@link #FREE}. Texts remember their hash codes, which are the same in every process. */
+    /** Never {@link #FREE}. {@link String#hashCode} is cached, and the same in every process. */
     private static int hash(String owner, String table) {
         int within = (int) Digest.mix(31L * owner.hashCode() + table.hashCode()) & WITHIN_BUCKET;
         return bucketOf(owner) << BUCKET_SHIFT | (within & ~OWNER_TAG) | tagOf(owner);
@@ -46,38 +46,46 @@ final class Entries {
         return Math.max(1, (int) Digest.mix(owner.hashCode()) & OWNER_TAG);
     }
 
-    /** What all entries take, in bytes. */
-    long bytes() {
-        return bytes;
+    /** The size of the entries outside the member table. */
+    long valueBytes() {
+        return valueBytes;
     }
 
-    /** The part of {@link #bytes} that the member table takes. */
     long memberTableBytes() {
         return memberTableBytes;
     }
 
-    /** Of all entries in the bucket, and of what {@link #toggle} has added. */
+    /** The XOR of the digests of a bucket's entries and presences. */
     long digest(int bucket) {
         return digests[bucket];
     }
 
-    /** Adds something else to the digest of its bucket, or takes it out. */
-    void toggle(int bucket, long digest) {
-        digests[bucket] ^= digest;
+    /** The digest of all buckets; 0 if they are empty. */
+    long digest() {
+        long sum = 0;
+        for (int bucket = 0; bucket < BUCKETS; bucket++) {
+            sum += digests[bucket] == 0 ? 0 : Digest.mix(digests[bucket] + bucket);
+        }
+        return sum;
+    }
+
+    /** Adds a presence to the digest of its bucket, or removes it again. */
+    void toggleDigest(Presence presence) {
+        digests[bucketOf(presence.owner())] ^= presence.digest();
     }
 
     @Nullable
     Entry get(String owner, String table) {
-        return places[find(hash(owner, table), owner, table)];
+        return slots[find(hash(owner, table), owner, table)];
     }
 
-    /** Its place, or the free one where it belongs. */
+    /** Returns the entry's slot, or the free slot at which probing has ended. */
     private int find(int hash, String owner, String table) {
-        int place = home(hash);
-        while (hashes[place] != FREE && !(hashes[place] == hash && isOf(places[place], owner, table))) {
-            place = after(place);
+        int slot = home(hash);
+        while (hashes[slot] != FREE && !(hashes[slot] == hash && isOf(slots[slot], owner, table))) {
+            slot = after(slot);
         }
-        return place;
+        return slot;
     }
 
     private static boolean isOf(@Nullable Entry entry, String owner, String table) {
@@ -88,11 +96,11 @@ final class Entries {
         return hash >>> (Integer.numberOfLeadingZeros(hashes.length) + 1);
     }
 
-    private int after(int place) {
-        return place + 1 & hashes.length - 1;
+    private int after(int slot) {
+        return slot + 1 & hashes.length - 1;
     }
 
-    /** How far one place is behind another, round the end of the table. */
+    /** The number of probes from one slot to another, wrapping around. */
     private int distance(int from, int to) {
         return to - from & hashes.length - 1;
     }
@@ -100,16 +108,16 @@ final class Entries {
     /** Replaces the entry of that owner in that table. */
     void put(Entry entry) {
         int hash = hash(entry.owner(), entry.table());
-        int place = find(hash, entry.owner(), entry.table());
-        Entry before = places[place];
+        int slot = find(hash, entry.owner(), entry.table());
+        Entry before = slots[slot];
         if (before != null) {
             account(before, -1);
         } else if (++count > hashes.length / 4 * 3) {
             grow();
-            place = find(hash, entry.owner(), entry.table());
+            slot = find(hash, entry.owner(), entry.table());
         }
-        hashes[place] = hash;
-        places[place] = entry;
+        hashes[slot] = hash;
+        slots[slot] = entry;
         account(entry, 1);
     }
 
@@ -117,47 +125,48 @@ final class Entries {
     private void account(Entry entry, int sign) {
         digests[bucketOf(entry.owner())] ^= entry.digest();
         long change = (long) sign * entry.bytes();
-        bytes += change;
         if (entry.isOfMemberTable()) {
             memberTableBytes += change;
+        } else {
+            valueBytes += change;
         }
     }
 
     private void grow() {
         int[] formerHashes = hashes;
-        @Nullable Entry[] former = places;
+        @Nullable Entry[] former = slots;
         hashes = new int[2 * former.length];
-        places = new Entry[2 * former.length];
+        slots = new Entry[2 * former.length];
         for (int i = 0; i < former.length; i++) {
             if (formerHashes[i] != FREE) {
-                int place = home(formerHashes[i]);
-                while (hashes[place] != FREE) {
-                    place = after(place);
+                int slot = home(formerHashes[i]);
+                while (hashes[slot] != FREE) {
+                    slot = after(slot);
                 }
-                hashes[place] = formerHashes[i];
-                places[place] = former[i];
+                hashes[slot] = formerHashes[i];
+                slots[slot] = former[i];
             }
         }
     }
 
     void remove(Entry entry) {
         int free = find(hash(entry.owner(), entry.table()), entry.owner(), entry.table());
-        Entry held = places[free];
+        Entry held = slots[free];
         if (held == null) {
             return;
         }
         account(held, -1);
         count--;
-        // Those behind it that it kept from a place nearer to their own move up.
+        // Backward-shift deletion: later entries of the run move into the gap, unless that precedes their home slot.
         for (int next = after(free); hashes[next] != FREE; next = after(next)) {
             if (distance(home(hashes[next]), next) >= distance(free, next)) {
                 hashes[free] = hashes[next];
-                places[free] = places[next];
+                slots[free] = slots[next];
                 free = next;
             }
         }
         hashes[free] = FREE;
-        places[free] = null;
+        slots[free] = null;
     }
 
     /** All entries of one owner; a new list. */
@@ -173,10 +182,16 @@ final class Entries {
 
     /** All entries, in any order; the visitor must not change them. */
     void forEach(Consumer<Entry> visitor) {
-        for (Entry entry : places) {
+        for (Entry entry : slots) {
             if (entry != null) {
                 visitor.accept(entry);
             }
+        }
+    }
+
+    void forEachByBucket(Consumer<Entry> visitor) {
+        for (int bucket = 0; bucket < BUCKETS; bucket++) {
+            forEach(bucket, visitor);
         }
     }
 
@@ -189,17 +204,17 @@ final class Entries {
     private void forEach(int bucket, int mask, int bits, Consumer<Entry> visitor) {
         int first = home(bucket << BUCKET_SHIFT);
         int last = home(bucket << BUCKET_SHIFT | WITHIN_BUCKET);
-        int place = first;
+        int slot = first;
         for (int seen = 0; seen < hashes.length; seen++) {
-            int hash = hashes[place];
+            int hash = hashes[slot];
             if (hash == FREE) {
                 if (seen >= last - first) {
                     return;
                 }
             } else if (hash >>> BUCKET_SHIFT == bucket && (hash & mask) == bits) {
-                visitor.accept(Objects.requireNonNull(places[place]));
+                visitor.accept(Objects.requireNonNull(slots[slot]));
             }
-            place = after(place);
+            slot = after(slot);
         }
     }
 }

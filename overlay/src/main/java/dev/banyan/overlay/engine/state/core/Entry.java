@@ -4,15 +4,12 @@ import dev.banyan.tree.protocol.WireBytes;
 import java.util.Optional;
 
 /**
- * The value of one member in one table, as its owner wrote it last. Only the owner writes, so of two entries the newer one counts.
+ * One version of an owner's value in a table.
  *
- * @param owner name of the member
  * @param table 1 to {@value #TABLE_CHARS_MAX} characters
- * @param life grows with each life of the owner that knew of the ones before
- * @param number grows with each value
- * @param writtenMillis when it was written by the owner's clock, since 1970
- * @param value empty if the owner has removed it
- * @param seal empty if the owner has no certificate
+ * @param writtenMillis the time of the write by the owner's clock, since the Unix epoch
+ * @param value empty for a tombstone
+ * @param seal empty if the entry is unsigned
  */
 public record Entry(
         String owner,
@@ -22,10 +19,9 @@ public record Entry(
         long writtenMillis,
         Optional<Value> value,
         Optional<Seal> seal) {
-    /** Longest name of a table. */
     public static final int TABLE_CHARS_MAX = 200;
 
-    /** About what an entry takes besides its names and its value, in bytes. */
+    /** The approximate size of an entry without its names and its value. */
     private static final int OVERHEAD_BYTES = 48;
 
     public Entry {
@@ -36,16 +32,11 @@ public record Entry(
         }
     }
 
-    /** An unsigned entry. */
     public Entry(String owner, String table, long life, long number, long writtenMillis, Optional<Value> value) {
         this(owner, table, life, number, writtenMillis, value, Optional.empty());
     }
 
-    /**
-     * Returns the name if a table can have it.
-     *
-     * @throws IllegalArgumentException if not
-     */
+    /** Returns the name, or throws {@link IllegalArgumentException} if it is not a valid table name. */
     public static String requireTable(String table) {
         if (table.isBlank() || table.length() > TABLE_CHARS_MAX || table.equals(".") || table.equals("..")) {
             throw new IllegalArgumentException("a table name must have 1 to " + TABLE_CHARS_MAX
@@ -71,7 +62,7 @@ public record Entry(
     }
 
     /** Whether this is the signed form of a version that {@code other} has without a signature. */
-    boolean signs(Entry other) {
+    boolean isSignedFormOf(Entry other) {
         return seal.isPresent() && other.seal.isEmpty() && life == other.life && number == other.number;
     }
 
@@ -79,12 +70,16 @@ public record Entry(
         return seal.map(signed -> new Author(owner, signed.certificates()));
     }
 
-    /** About what it takes in memory and in a message, without its seal. */
+    /** The approximate size in memory and in a message, without the seal. */
     int bytes() {
         return OVERHEAD_BYTES
                 + WireBytes.of(owner)
                 + WireBytes.of(table)
                 + value.map(held -> held.bytes().length).orElse(0);
+    }
+
+    int bytesWithSeal() {
+        return bytes() + seal.map(Seal::bytes).orElse(0);
     }
 
     long digest() {

@@ -9,8 +9,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last signed versions of entries that this member no longer holds. An older version stays validly signed, so without them a relay could replay
- * it once a removal has expired, or after it has announced the owner's departure.
+ * The floors of this member. An older version of an entry stays validly signed, so a relay could otherwise replay it once a
+ * tombstone has expired, or after announcing the owner's departure.
  */
 final class Floors {
     /** Keeps one owner from displacing the floors of the others. */
@@ -28,7 +28,7 @@ final class Floors {
         return entry.owner().toLowerCase(Locale.ROOT);
     }
 
-    /** Keeps a removal whole, so that it can be sent again, and a value without its content. */
+    /** Keeps a tombstone whole, so that it can be sent again, and a value without its content. */
     void add(Entry entry) {
         Entry floor = entry.value().isEmpty()
                 ? entry

@@ -10,7 +10,7 @@ final class Horizon {
     /** About 139 years. Lives start as times in milliseconds. */
     private static final long AHEAD_MILLIS = 1L << 42;
 
-    /** The owner must accept each presence that others do, and they its response, although their clocks differ. */
+    /** Clocks differ, but an owner must accept every presence that others accept, and they must accept its refutation. */
     private static final long SKEW_MILLIS = TimeUnit.HOURS.toMillis(1);
 
     private Horizon() {}

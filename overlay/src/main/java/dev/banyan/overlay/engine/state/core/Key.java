@@ -1,14 +1,14 @@
 package dev.banyan.overlay.engine.state.core;
 
-/**
- * Names what members have of one owner.
- *
- * @param owner name of the member that writes it
- * @param table with {@link #PRESENCE} the {@link Presence} of the owner, else the {@link Entry} in that table
- */
+import dev.banyan.tree.protocol.WireBytes;
+
+/** Identifies an owner's entry in a table or, if the table is {@link #PRESENCE}, the owner's presence. */
 public record Key(String owner, String table) implements Comparable<Key> {
     /** No table has this name. */
     static final String PRESENCE = "";
+
+    /** The approximate size of a key with its version, a presence or a response in a message, without names and values. */
+    static final int OVERHEAD_BYTES = 48;
 
     static Key presence(String owner) {
         return new Key(owner, PRESENCE);
@@ -16,6 +16,10 @@ public record Key(String owner, String table) implements Comparable<Key> {
 
     boolean isPresence() {
         return table.isEmpty();
+    }
+
+    int wireBytes() {
+        return OVERHEAD_BYTES + WireBytes.of(owner) + WireBytes.of(table);
     }
 
     @Override

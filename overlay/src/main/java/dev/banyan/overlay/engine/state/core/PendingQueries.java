@@ -10,37 +10,37 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The questions of this node. A member that moves to another place in the tree may miss a question, or lose its answer on the way. So those that are
- * missing are asked again, in another wave: soon when all others have answered, else after half of the time that is left. A wave costs every
- * member two messages, so a large or busy tree gets fewer waves: none starts while responses keep arriving, and the pause before a wave is at least
- * as long as the previous wave took.
+ * Retries this node's queries, because a member that changes its parent may miss a query or lose its response. The next
+ * wave starts soon after the previous one has ended, and otherwise after half of the remaining time. A wave costs every
+ * member two messages, so none starts while responses keep arriving, and the pause after a wave is at least as long as the
+ * wave took.
  */
 final class PendingQueries {
-    /** Before the second wave, if nothing more is to come from the first. Doubles with each, since members that have died do not answer. */
+    /** The pause after the first wave has ended. It doubles with each wave, because dead members never respond. */
     private static final long PAUSE_NANOS = 50_000_000L;
     /** A wave is still making progress for this long after a new response. */
     private static final long PROGRESS_NANOS = 200_000_000L;
-    /** With less time left nobody is asked again. */
-    private static final long LEAST_NANOS = 100_000_000L;
-    /** Of the names in a message. Where more are missing, all are asked, and say again what they have said. */
+    /** No wave starts with less time left than this. */
+    private static final long RETRY_MARGIN_NANOS = 100_000_000L;
+    /** If the missing members' names are longer in total, a wave addresses all original recipients again. */
     private static final int NAMES_CHARS_MAX = 10_000;
 
-    private static final class Inquiry {
+    private static final class Pending {
         final StateMessage.Asked question;
         final long endNanos;
         final TreeSet<String> missing;
         final TreeSet<String> answered = new TreeSet<>();
         int waves = 1;
         long waveStartNanos;
-        long againNanos;
+        long retryNanos;
         boolean waveOver;
 
-        Inquiry(StateMessage.Asked question, Collection<String> members, long nowNanos) {
+        Pending(StateMessage.Asked question, Collection<String> members, long nowNanos) {
             this.question = question;
             this.endNanos = nowNanos + TimeUnit.MILLISECONDS.toNanos(question.atMostMillis());
             this.missing = new TreeSet<>(members);
             this.waveStartNanos = nowNanos;
-            this.againNanos = halfTime(nowNanos);
+            this.retryNanos = halfTime(nowNanos);
         }
 
         long halfTime(long nowNanos) {
@@ -48,7 +48,7 @@ final class PendingQueries {
         }
 
         long nextWakeNanos() {
-            return missing.isEmpty() || endNanos - againNanos < LEAST_NANOS ? endNanos : againNanos;
+            return missing.isEmpty() || endNanos - retryNanos < RETRY_MARGIN_NANOS ? endNanos : retryNanos;
         }
 
         boolean isOver(long nowNanos) {
@@ -57,85 +57,84 @@ final class PendingQueries {
     }
 
     private final StateActions actions;
-    private final LinkedHashMap<Long, Inquiry> open = new LinkedHashMap<>();
+    private final LinkedHashMap<Long, Pending> open = new LinkedHashMap<>();
 
     PendingQueries(StateActions actions) {
         this.actions = actions;
     }
 
-    /** @param members who is expected to answer; others may */
+    /** @param members the members that are expected to respond; others may respond too */
     void begin(long nowNanos, StateMessage.Asked question, Collection<String> members) {
-        open.put(question.id(), new Inquiry(question, members, nowNanos));
+        open.put(question.id(), new Pending(question, members, nowNanos));
     }
 
     /** Counts responses, or has them verified first, so that a forged one leaves its member missing. */
     void arrived(long nowNanos, long id, List<StateMessage.Answer> answers, boolean waveOver) {
-        Inquiry inquiry = open.get(id);
-        if (inquiry != null && inquiry.question.wantsSignatures()) {
+        Pending query = open.get(id);
+        if (query != null && query.question.wantsSignatures()) {
             actions.verifyAnswers(id, answers, waveOver);
         } else {
             answers(nowNanos, id, answers, waveOver);
         }
     }
 
-    /** @param waveOver nothing more comes in answer to one of the waves */
+    /** @param waveOver whether these are the last responses to a wave */
     void answers(long nowNanos, long id, List<StateMessage.Answer> answers, boolean waveOver) {
-        Inquiry inquiry = open.get(id);
-        if (inquiry == null) {
+        Pending query = open.get(id);
+        if (query == null) {
             return;
         }
-        List<StateMessage.Answer> news = new ArrayList<>();
+        List<StateMessage.Answer> fresh = new ArrayList<>();
         for (StateMessage.Answer answer : answers) {
-            if (inquiry.answered.add(answer.member())) {
-                inquiry.missing.remove(answer.member());
-                news.add(answer);
+            if (query.answered.add(answer.member())) {
+                query.missing.remove(answer.member());
+                fresh.add(answer);
             }
         }
         if (waveOver) {
-            inquiry.waveOver = true;
-            long pauseNanos =
-                    Math.max(Backoff.doubled(PAUSE_NANOS, inquiry.waves - 1), nowNanos - inquiry.waveStartNanos);
-            inquiry.againNanos = Math.min(inquiry.againNanos, nowNanos + pauseNanos);
-        } else if (!news.isEmpty()) {
-            inquiry.againNanos = Math.max(inquiry.againNanos, nowNanos + PROGRESS_NANOS);
+            query.waveOver = true;
+            long pauseNanos = Math.max(Backoff.doubled(PAUSE_NANOS, query.waves - 1), nowNanos - query.waveStartNanos);
+            query.retryNanos = Math.min(query.retryNanos, nowNanos + pauseNanos);
+        } else if (!fresh.isEmpty()) {
+            query.retryNanos = Math.max(query.retryNanos, nowNanos + PROGRESS_NANOS);
         }
-        tell(inquiry, news, nowNanos);
+        report(query, fresh, nowNanos);
     }
 
-    private void tell(Inquiry inquiry, List<StateMessage.Answer> news, long nowNanos) {
-        boolean over = inquiry.isOver(nowNanos);
+    private void report(Pending query, List<StateMessage.Answer> fresh, long nowNanos) {
+        boolean over = query.isOver(nowNanos);
         if (over) {
-            open.remove(inquiry.question.id());
+            open.remove(query.question.id());
         }
-        if (over || !news.isEmpty()) {
-            actions.questionAnswered(inquiry.question.id(), news, over);
+        if (over || !fresh.isEmpty()) {
+            actions.questionAnswered(query.question.id(), fresh, over);
         }
     }
 
-    /** Ends what is over, and returns what is to be asked once more. */
-    List<StateMessage.Asked> takeAgain(long nowNanos) {
+    /** Ends the queries that are complete or have timed out, and returns the waves that are due. */
+    List<StateMessage.Asked> takeRetries(long nowNanos) {
         List<StateMessage.Asked> again = new ArrayList<>();
-        for (Inquiry inquiry : List.copyOf(open.values())) {
-            tell(inquiry, List.of(), nowNanos);
-            if (!inquiry.isOver(nowNanos) && inquiry.nextWakeNanos() <= nowNanos) {
-                again.add(inquiry.question.again(inquiry.waves++, left(inquiry, nowNanos), names(inquiry)));
-                inquiry.waveStartNanos = nowNanos;
-                inquiry.againNanos = inquiry.halfTime(nowNanos);
+        for (Pending query : List.copyOf(open.values())) {
+            report(query, List.of(), nowNanos);
+            if (!query.isOver(nowNanos) && query.nextWakeNanos() <= nowNanos) {
+                again.add(query.question.again(query.waves++, remainingMillis(query, nowNanos), recipients(query)));
+                query.waveStartNanos = nowNanos;
+                query.retryNanos = query.halfTime(nowNanos);
             }
         }
         return again;
     }
 
-    private static long left(Inquiry inquiry, long nowNanos) {
-        return TimeUnit.NANOSECONDS.toMillis(inquiry.endNanos - nowNanos);
+    private static long remainingMillis(Pending query, long nowNanos) {
+        return TimeUnit.NANOSECONDS.toMillis(query.endNanos - nowNanos);
     }
 
-    private static List<String> names(Inquiry inquiry) {
-        int chars = inquiry.missing.stream().mapToInt(String::length).sum();
-        return chars > NAMES_CHARS_MAX ? inquiry.question.to() : List.copyOf(inquiry.missing);
+    private static List<String> recipients(Pending query) {
+        int chars = query.missing.stream().mapToInt(String::length).sum();
+        return chars > NAMES_CHARS_MAX ? query.question.to() : List.copyOf(query.missing);
     }
 
     long nextWakeNanos() {
-        return open.values().stream().mapToLong(Inquiry::nextWakeNanos).min().orElse(TreeProtocol.NEVER);
+        return open.values().stream().mapToLong(Pending::nextWakeNanos).min().orElse(TreeProtocol.NEVER);
     }
 }

@@ -1,15 +1,14 @@
 package dev.banyan.overlay.engine.state.core;
 
 /**
- * Whether the owner of entries is a member of the group, by the word of the group's root. Of an owner that was never missed there is none. The
- * entries of one that has gone stay for a grace time, since it may come back.
+ * The root's latest announcement about an owner. An owner that has never been missed has none.
  *
- * @param stamp the highest counts
- * @param root digest of the root that says it; the higher one counts where two roots gave the same stamp. See also {@link #canonical}.
- * @param gone whether the owner has left
- * @param graceMillis how long its entries stay from now on; 0 if they do not
- * @param life entries of the owner up to this {@link Entry#life} are void, if {@code isVoid}, or will be after the grace time
- * @param isVoid whether they are: an owner that is here writes its values anew
+ * @param stamp the version; the highest wins
+ * @param root breaks a tie between stamps: the digest of the announcing root, or see {@link #canonical}
+ * @param gone whether the owner has departed
+ * @param graceMillis how much longer its entries are retained
+ * @param life the owner's highest life to which this applies
+ * @param isVoid whether the entries up to that life are void; those of a departed owner become so after the grace period
  */
 public record Presence(String owner, long stamp, long root, boolean gone, long graceMillis, long life, boolean isVoid) {
     boolean isNewerThan(Presence other) {
@@ -40,7 +39,7 @@ public record Presence(String owner, long stamp, long root, boolean gone, long g
         return new Presence(owner, stamp, root, gone, millis, life, isVoid);
     }
 
-    /** After the grace time. */
+    /** Returns the presence as it is after the grace period. */
     Presence over() {
         return new Presence(owner, stamp, root, gone, 0, life, true);
     }

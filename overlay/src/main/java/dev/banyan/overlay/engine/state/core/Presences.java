@@ -10,13 +10,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the group's root has announced about owners, and until when the entries of departed owners are retained here. Presences are kept in the
- * buckets of {@link Entries}, so that comparing one bucket does not visit the others.
+ * The presences of owners, and their grace periods. They are kept by bucket, so that comparing one bucket does not visit
+ * the others.
  *
- * <p>No object is allocated per presence: after a partition, each of thousands of simulated members holds thousands of them.
+ * <p>No object is allocated per presence: after a partition, each of thousands of simulated members holds thousands of
+ * them.
  */
 final class Presences {
-    /** The presence of an owner whose entries are forgotten keeps a member that was partitioned from restoring them. */
+    /** The presences of forgotten owners are kept, so that a member that was partitioned cannot restore their entries. */
     private static final int FORGOTTEN_MAX = 10_000;
 
     private static final long FORGOTTEN_NANOS = TimeUnit.HOURS.toNanos(1);
@@ -88,7 +89,7 @@ final class Presences {
     }
 
     private final @Nullable Bucket[] buckets = new Bucket[Entries.BUCKETS];
-    /** By their ends. */
+    /** By end time. */
     private final TreeMap<Long, Period> graces = new TreeMap<>();
     /** Oldest first. */
     private final ArrayDeque<Period> forgotten = new ArrayDeque<>();
@@ -110,7 +111,7 @@ final class Presences {
 
     /** Returns the presence to send now, with the remaining grace time. */
     @Nullable
-    Presence toTell(String owner, long nowNanos) {
+    Presence toSend(String owner, long nowNanos) {
         Bucket bucket = buckets[Entries.bucketOf(owner)];
         int index = bucket == null ? -1 : bucket.indexOf(owner);
         if (bucket == null || index < 0) {
@@ -193,7 +194,7 @@ final class Presences {
 
     /** Forgets the next owner whose grace time is over, and returns its void presence; null if there is none. */
     @Nullable
-    Presence takeOver(long nowNanos) {
+    Presence pollExpired(long nowNanos) {
         dropForgotten(nowNanos);
         while (nextWakeNanos() <= nowNanos) {
             Map.Entry<Long, Period> first = graces.firstEntry();

@@ -11,19 +11,19 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Questions to all members on their way from link to link, and the answers on their way back. Each member gathers those from beyond it. A question
- * may come several times, in waves; its application hears it once.
+ * Broadcasts queries along the tree, and aggregates the responses on the reverse path. The local responder runs once per
+ * query, however many waves arrive.
  */
-final class QueryRouter {
-    /** Waves that are open at a time. To others this member brings no answer. */
+public final class QueryRouter {
+    /** Further waves get an empty response from this member. */
     private static final int OPEN_MAX = 1000;
-    /** Questions that were heard last, with the answers of this member. */
-    private static final int HEARD_MAX = 1000;
-    /** The IDs of earlier queries, by which a copy that a lossy link has delayed is still recognised. */
-    private static final int OVER_MAX = 4096;
+    /** The number of recent queries whose responses by this member are kept. */
+    private static final int SEEN_MAX = 1000;
+    /** The number of ended queries that are remembered, to recognise a copy that a lossy link has delayed. */
+    private static final int ENDED_MAX = 4096;
     /** How long after the end of a query this member's response is kept. */
     private static final long LATE_NANOS = 10_000_000_000L;
-    /** Answers that come after others are gathered so long. */
+    /** Responses are forwarded in batches, at most this often. */
     private static final long GATHER_NANOS = 20_000_000L;
     /**
      * Subtracted from the timeout at each hop, only to bound the path of a query in a cycle. Responses are forwarded as they arrive, so a relay
@@ -34,221 +34,228 @@ final class QueryRouter {
     private record Wave(long id, int number) {}
 
     /** One wave at this member. */
-    private static final class Open {
+    private static final class OpenWave {
         final Wave wave;
-        /** Who has asked; null if this node has. */
-        final @Nullable Neighbour asker;
+        /** The neighbour from which the wave came; null if this node is the asker. */
+        final @Nullable Neighbour upstream;
 
         final long endNanos;
-        /** Links beyond which some may not have answered. */
+        /** The links whose last response has not arrived. */
         final TreeSet<Integer> waiting = new TreeSet<>();
 
         final List<StateMessage.Answer> gathered = new ArrayList<>();
         boolean waitsForHost;
         long nextNanos;
 
-        Open(Wave wave, @Nullable Neighbour asker, long endNanos) {
+        OpenWave(Wave wave, @Nullable Neighbour upstream, long endNanos) {
             this.wave = wave;
-            this.asker = asker;
+            this.upstream = upstream;
             this.endNanos = endNanos;
         }
     }
 
-    /** What this member makes of one question. */
-    private static final class Heard {
+    /** This member's state of one query, across its waves. */
+    private static final class SeenQuery {
         final long endNanos;
         int lastWave = -1;
         boolean askedHost;
         /** Null as long as the host has not answered. */
         StateMessage.@Nullable Answer answer;
 
-        Heard(long endNanos) {
+        SeenQuery(long endNanos) {
             this.endNanos = endNanos;
         }
     }
 
     private final String self;
+    private final Collection<Neighbour> neighbours;
     private final int messageBytes;
     private final StateActions actions;
-    private final PendingQueries inquiries;
-    private final LinkedHashMap<Wave, Open> open = new LinkedHashMap<>();
-    /** A tree may have a cycle for a moment. */
-    private final LinkedHashMap<Long, Heard> heard = new LinkedHashMap<>();
+    private final PendingQueries ownQueries;
+    private final LinkedHashMap<Wave, OpenWave> open = new LinkedHashMap<>();
+    /** Also detects a wave that arrives twice, because a tree can have a transient cycle. */
+    private final LinkedHashMap<Long, SeenQuery> seen = new LinkedHashMap<>();
 
-    private final LinkedHashSet<Long> over = new LinkedHashSet<>();
+    private final LinkedHashSet<Long> ended = new LinkedHashSet<>();
 
-    QueryRouter(String self, int messageBytes, StateActions actions) {
+    QueryRouter(String self, Collection<Neighbour> neighbours, int messageBytes, StateActions actions) {
         this.self = self;
+        this.neighbours = neighbours;
         this.messageBytes = messageBytes;
         this.actions = actions;
-        this.inquiries = new PendingQueries(actions);
+        this.ownQueries = new PendingQueries(actions);
     }
 
     /**
-     * This node asks.
+     * Sends a query to all members, including this one; {@link StateActions#questionAnswered} delivers the responses.
      *
-     * @param members who is expected to answer
+     * @param members the names of the members whose responses end the query before its timeout
      */
-    void ask(long nowNanos, StateMessage.Asked question, Collection<String> members, Collection<Neighbour> neighbours) {
-        inquiries.begin(nowNanos, question, members);
-        hear(nowNanos, question, null, neighbours);
+    public void ask(long nowNanos, StateMessage.Asked question, Collection<String> members) {
+        ownQueries.begin(nowNanos, question, members);
+        route(nowNanos, question, null);
     }
 
-    /** @param asker null if this node asks */
-    void hear(long nowNanos, StateMessage.Asked question, @Nullable Neighbour asker, Collection<Neighbour> neighbours) {
+    /** @param upstream null if this node asks */
+    void route(long nowNanos, StateMessage.Asked question, @Nullable Neighbour upstream) {
         Wave wave = new Wave(question.id(), question.wave());
         long endNanos = nowNanos + TimeUnit.MILLISECONDS.toNanos(Math.max(0, question.atMostMillis()));
-        Heard known = heard(question.id(), nowNanos, endNanos);
+        SeenQuery known = seen(question.id(), nowNanos, endNanos);
         if (known == null || question.wave() <= known.lastWave || open.size() >= OPEN_MAX) {
-            tell(nowNanos, wave, asker, List.of(), true);
+            forward(nowNanos, wave, upstream, List.of(), true);
             return;
         }
         known.lastWave = question.wave();
-        Open here = new Open(wave, asker, endNanos);
-        open.put(wave, here);
+        OpenWave state = new OpenWave(wave, upstream, endNanos);
+        open.put(wave, state);
         long left = question.atMostMillis() - HOP_MILLIS;
         boolean toRoot = question.topic().startsWith(StateMessage.Asked.TO_ROOT);
         for (Neighbour neighbour : neighbours) {
-            if (neighbour != asker && left > 0 && (neighbour.isParent || !toRoot)) {
-                here.waiting.add(neighbour.link);
+            if (neighbour != upstream && left > 0 && (neighbour.isParent || !toRoot)) {
+                state.waiting.add(neighbour.link);
                 actions.send(neighbour.link, question.within(left));
             }
         }
         if (question.to().isEmpty() || question.to().contains(self)) {
-            askHost(here, known, question);
+            askHost(state, known, question);
         }
-        look(here, nowNanos);
+        forwardIfDue(state, nowNanos);
     }
 
     /** Returns null if the query is over. */
-    private @Nullable Heard heard(long id, long nowNanos, long endNanos) {
-        heard.entrySet().removeIf(former -> {
+    private @Nullable SeenQuery seen(long id, long nowNanos, long endNanos) {
+        seen.entrySet().removeIf(former -> {
             boolean isOver = nowNanos - former.getValue().endNanos > LATE_NANOS;
             if (isOver) {
-                rememberOver(former.getKey());
+                rememberEnded(former.getKey());
             }
             return isOver;
         });
-        if (over.contains(id)) {
+        if (ended.contains(id)) {
             return null;
         }
-        Heard known = heard.computeIfAbsent(id, missing -> new Heard(endNanos));
-        if (heard.size() > HEARD_MAX) {
-            long oldest = heard.keySet().iterator().next();
-            heard.remove(oldest);
-            rememberOver(oldest);
+        SeenQuery known = seen.computeIfAbsent(id, missing -> new SeenQuery(endNanos));
+        if (seen.size() > SEEN_MAX) {
+            long oldest = seen.keySet().iterator().next();
+            seen.remove(oldest);
+            rememberEnded(oldest);
         }
         return known;
     }
 
-    private void rememberOver(long id) {
-        over.add(id);
-        if (over.size() > OVER_MAX) {
-            over.remove(over.iterator().next());
+    private void rememberEnded(long id) {
+        ended.add(id);
+        if (ended.size() > ENDED_MAX) {
+            ended.remove(ended.iterator().next());
         }
     }
 
-    private void askHost(Open here, Heard known, StateMessage.Asked question) {
+    private void askHost(OpenWave state, SeenQuery known, StateMessage.Asked question) {
         if (known.answer != null) {
-            here.gathered.add(known.answer);
+            state.gathered.add(known.answer);
             return;
         }
-        here.waitsForHost = true;
+        state.waitsForHost = true;
         if (!known.askedHost) {
             known.askedHost = true;
             actions.questionAsked(question);
         }
     }
 
-    /** This node has answered. */
-    void answered(long nowNanos, long id, Optional<Value> value, Optional<String> failure) {
-        Heard known = heard.get(id);
+    /**
+     * Completes {@link StateActions#questionAsked}, with a value, the reason for a failure, or neither if there is no
+     * responder.
+     */
+    public void answered(long nowNanos, long id, Optional<Value> value, Optional<String> failure) {
+        SeenQuery known = seen.get(id);
         if (known == null || known.answer != null) {
             return;
         }
         StateMessage.Answer answer = new StateMessage.Answer(self, value, failure);
         known.answer = answer;
-        for (Open here : List.copyOf(open.values())) {
-            if (here.wave.id() == id && here.waitsForHost) {
-                here.waitsForHost = false;
-                here.gathered.add(answer);
-                look(here, nowNanos);
+        for (OpenWave state : List.copyOf(open.values())) {
+            if (state.wave.id() == id && state.waitsForHost) {
+                state.waitsForHost = false;
+                state.gathered.add(answer);
+                forwardIfDue(state, nowNanos);
             }
         }
     }
 
-    void answers(long nowNanos, int link, StateMessage.Answers message) {
-        Open here = open.get(new Wave(message.id(), message.wave()));
-        if (here != null && here.waiting.contains(link)) {
+    void responsesReceived(long nowNanos, int link, StateMessage.Answers message) {
+        OpenWave state = open.get(new Wave(message.id(), message.wave()));
+        if (state != null && state.waiting.contains(link)) {
             // This node's own response never arrives over a link, so it needs no signature.
             message.answers().stream()
-                    .filter(answer -> here.asker != null || !answer.member().equals(self))
-                    .forEach(here.gathered::add);
+                    .filter(answer -> state.upstream != null || !answer.member().equals(self))
+                    .forEach(state.gathered::add);
             if (message.last()) {
-                here.waiting.remove(link);
+                state.waiting.remove(link);
             }
-            look(here, nowNanos);
+            forwardIfDue(state, nowNanos);
         }
     }
 
-    void verified(long nowNanos, long id, List<StateMessage.Answer> answers, boolean waveOver) {
-        inquiries.answers(nowNanos, id, answers, waveOver);
+    /** Completes {@link StateActions#verifyAnswers}, with the authentic responses. */
+    public void verified(long nowNanos, long id, List<StateMessage.Answer> answers, boolean waveOver) {
+        ownQueries.answers(nowNanos, id, answers, waveOver);
     }
 
     void linkClosed(long nowNanos, int link) {
-        for (Open here : List.copyOf(open.values())) {
-            if (here.asker != null && here.asker.link == link) {
-                open.remove(here.wave);
-            } else if (here.waiting.remove(link)) {
-                look(here, nowNanos);
+        for (OpenWave state : List.copyOf(open.values())) {
+            if (state.upstream != null && state.upstream.link == link) {
+                open.remove(state.wave);
+            } else if (state.waiting.remove(link)) {
+                forwardIfDue(state, nowNanos);
             }
         }
     }
 
-    void tick(long nowNanos, Collection<Neighbour> neighbours) {
-        List.copyOf(open.values()).forEach(here -> look(here, nowNanos));
-        inquiries.takeAgain(nowNanos).forEach(question -> hear(nowNanos, question, null, neighbours));
+    void tick(long nowNanos) {
+        List.copyOf(open.values()).forEach(state -> forwardIfDue(state, nowNanos));
+        ownQueries.takeRetries(nowNanos).forEach(question -> route(nowNanos, question, null));
     }
 
     long nextWakeNanos() {
-        long next = inquiries.nextWakeNanos();
-        for (Open here : open.values()) {
-            next = Math.min(next, here.gathered.isEmpty() ? here.endNanos : Math.min(here.endNanos, here.nextNanos));
+        long next = ownQueries.nextWakeNanos();
+        for (OpenWave state : open.values()) {
+            next = Math.min(
+                    next, state.gathered.isEmpty() ? state.endNanos : Math.min(state.endNanos, state.nextNanos));
         }
         return next;
     }
 
-    private void look(Open here, long nowNanos) {
-        boolean last = (!here.waitsForHost && here.waiting.isEmpty()) || nowNanos >= here.endNanos;
+    private void forwardIfDue(OpenWave state, long nowNanos) {
+        boolean last = (!state.waitsForHost && state.waiting.isEmpty()) || nowNanos >= state.endNanos;
         if (last) {
-            open.remove(here.wave);
+            open.remove(state.wave);
         }
-        if (last || (!here.gathered.isEmpty() && nowNanos >= here.nextNanos)) {
-            here.nextNanos = nowNanos + GATHER_NANOS;
-            List<StateMessage.Answer> gathered = List.copyOf(here.gathered);
-            here.gathered.clear();
-            tell(nowNanos, here.wave, here.asker, gathered, last);
+        if (last || (!state.gathered.isEmpty() && nowNanos >= state.nextNanos)) {
+            state.nextNanos = nowNanos + GATHER_NANOS;
+            List<StateMessage.Answer> gathered = List.copyOf(state.gathered);
+            state.gathered.clear();
+            forward(nowNanos, state.wave, state.upstream, gathered, last);
         }
     }
 
-    private void tell(
-            long nowNanos, Wave wave, @Nullable Neighbour asker, List<StateMessage.Answer> gathered, boolean last) {
-        if (asker == null) {
-            inquiries.arrived(nowNanos, wave.id(), gathered, last);
+    private void forward(
+            long nowNanos, Wave wave, @Nullable Neighbour upstream, List<StateMessage.Answer> gathered, boolean last) {
+        if (upstream == null) {
+            ownQueries.arrived(nowNanos, wave.id(), gathered, last);
             return;
         }
-        List<StateMessage.Answer> some = new ArrayList<>();
+        List<StateMessage.Answer> batch = new ArrayList<>();
         int bytes = 0;
         for (StateMessage.Answer answer : gathered) {
             int more = answer.wireBytes();
-            if (!some.isEmpty() && bytes + more > messageBytes) {
-                actions.send(asker.link, new StateMessage.Answers(wave.id(), wave.number(), some, false));
-                some.clear();
+            if (!batch.isEmpty() && bytes + more > messageBytes) {
+                actions.send(upstream.link, new StateMessage.Answers(wave.id(), wave.number(), batch, false));
+                batch.clear();
                 bytes = 0;
             }
-            some.add(answer);
+            batch.add(answer);
             bytes += more;
         }
-        actions.send(asker.link, new StateMessage.Answers(wave.id(), wave.number(), some, last));
+        actions.send(upstream.link, new StateMessage.Answers(wave.id(), wave.number(), batch, last));
     }
 }

@@ -42,7 +42,7 @@ final class RootWatch {
         isRoot = true;
         newUntilNanos = nowNanos + MISSED_MAX_NANOS;
         growingUntilNanos = nowNanos;
-        present.forEach(member -> came(member, nowNanos));
+        present.forEach(member -> attached(member, nowNanos));
     }
 
     /** Members of a starved group take longer to find a new parent. */
@@ -65,7 +65,7 @@ final class RootWatch {
         return members.containsKey(name);
     }
 
-    void came(NodeId member, long nowNanos) {
+    void attached(NodeId member, long nowNanos) {
         if (!isRoot) {
             return;
         }
@@ -76,7 +76,7 @@ final class RootWatch {
         }
     }
 
-    void went(NodeId member) {
+    void detached(NodeId member) {
         TreeSet<Long> lives = members.get(member.name());
         if (lives != null) {
             lives.remove(member.incarnation());
@@ -86,15 +86,15 @@ final class RootWatch {
         }
     }
 
-    /** The owner has entries that count as those of a member. */
-    void look(String owner, long nowNanos) {
+    /** Starts the timer for an owner of live entries, if this node is the root and the owner is not in the roster. */
+    void expect(String owner, long nowNanos) {
         if (isRoot && !members.containsKey(owner)) {
             missed.putIfAbsent(owner, nowNanos);
         }
     }
 
-    /** Owners that have been missing for long enough. */
-    List<String> takeGone(long nowNanos) {
+    /** Removes and returns the owners whose timers have expired. */
+    List<String> takeDeparted(long nowNanos) {
         List<String> gone = new ArrayList<>();
         while (nextWakeNanos() <= nowNanos) {
             String owner = missed.keySet().iterator().next();

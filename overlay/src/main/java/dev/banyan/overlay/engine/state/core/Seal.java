@@ -3,7 +3,6 @@ package dev.banyan.overlay.engine.state.core;
 /**
  * An owner's signature of up to {@value #ENTRIES_MAX} entries, each of which carries it. Opaque to the core.
  *
- * @param certificates the owner's certificate chain
  * @param digests the SHA-256 of each entry
  */
 public record Seal(Value certificates, Value digests, Value signature) {

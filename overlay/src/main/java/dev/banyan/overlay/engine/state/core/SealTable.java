@@ -13,15 +13,22 @@ final class SealTable {
     private static final Value OMITTED = new Value(new byte[0]);
     private static final Seal REPEATED = new Seal(OMITTED, OMITTED, OMITTED);
 
-    private final @Nullable Seal[] slots = new Seal[SLOTS];
+    /** Allocated for the first seal. */
+    private @Nullable Seal[] slots = new Seal[0];
 
-    private static int slotOf(Entry entry) {
+    private int slotOf(Entry entry) {
+        if (slots.length == 0) {
+            slots = new Seal[SLOTS];
+        }
         return (int) Digest.of(entry.owner()) & (SLOTS - 1);
     }
 
-    /** Returns a signed entry as it is sent. */
+    /** Returns an entry without the parts of its seal that the receiver already has. */
     Entry abbreviate(Entry entry) {
-        Seal seal = entry.seal().orElseThrow();
+        Seal seal = entry.seal().orElse(null);
+        if (seal == null) {
+            return entry;
+        }
         int slot = slotOf(entry);
         Seal last = slots[slot];
         slots[slot] = seal;
@@ -33,7 +40,10 @@ final class SealTable {
 
     /** Reverses {@link #abbreviate}. A field that cannot be restored stays empty, and fails verification. */
     Entry restore(Entry entry) {
-        Seal seal = entry.seal().orElseThrow();
+        Seal seal = entry.seal().orElse(null);
+        if (seal == null) {
+            return entry;
+        }
         int slot = slotOf(entry);
         Seal last = slots[slot];
         if (last != null && seal.certificates().equals(OMITTED)) {

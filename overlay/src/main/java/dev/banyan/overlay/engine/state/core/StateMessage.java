@@ -4,15 +4,11 @@ import dev.banyan.tree.protocol.WireBytes;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * What tree neighbours say about shared values, and about questions to all, over their tree link; reliable and in order while it is open. When a link opens, both ends find out
- * step by step in what they differ: all, the buckets of owners, the versions in a bucket.
- */
+/** The messages of the state protocol. They travel over tree links, reliably and in order. */
 public sealed interface StateMessage {
-    /** Dispatches on the kind; a new kind does not compile until every visitor has an answer to it. */
     void accept(Visitor visitor);
 
-    /** Digest of all that the sender has. */
+    /** Starts a comparison, with the digest of the sender's whole replica. */
     record Whole(long digest) implements StateMessage {
         @Override
         public void accept(Visitor visitor) {
@@ -20,7 +16,7 @@ public sealed interface StateMessage {
         }
     }
 
-    /** Digests of what the sender has in each bucket; 0 where it has nothing. */
+    /** The digests of the sender's buckets; 0 for an empty one. */
     record Buckets(List<Long> digests) implements StateMessage {
         public Buckets {
             digests = List.copyOf(digests);
@@ -36,7 +32,7 @@ public sealed interface StateMessage {
         }
     }
 
-    /** All that the sender has in one bucket. */
+    /** The versions in one of the sender's buckets. */
     record Versions(int bucket, List<Version> held) implements StateMessage {
         public Versions {
             held = List.copyOf(held);
@@ -51,19 +47,14 @@ public sealed interface StateMessage {
         }
     }
 
-    /**
-     * How new something is.
-     *
-     * @param first life of an entry, stamp of a presence
-     * @param second number of an entry, root of a presence
-     */
+    /** The version of an entry (life and number) or of a presence (stamp and root). */
     record Version(Key key, long first, long second) {
         boolean isNewerThan(Version other) {
             return first != other.first ? first > other.first : second > other.second;
         }
     }
 
-    /** The sender lacks these, or has them older. */
+    /** Requests entries and presences that the sender lacks, or has in an older version. */
     record Wanted(List<Key> keys) implements StateMessage {
         public Wanted {
             keys = List.copyOf(keys);
@@ -75,11 +66,7 @@ public sealed interface StateMessage {
         }
     }
 
-    /**
-     * News, as far as the sender knows.
-     *
-     * @param more others follow: the receiver says {@link Taken}
-     */
+    /** A batch of updates. If {@code more} follow, the receiver acknowledges it with {@link Taken}. */
     record Changes(List<Presence> presences, List<Entry> entries, boolean more) implements StateMessage {
         public Changes {
             presences = List.copyOf(presences);
@@ -92,7 +79,7 @@ public sealed interface StateMessage {
         }
     }
 
-    /** The receiver of news has taken them and can take more. */
+    /** Acknowledges a batch of {@link Changes}, for flow control. */
     record Taken() implements StateMessage {
         @Override
         public void accept(Visitor visitor) {
@@ -101,13 +88,12 @@ public sealed interface StateMessage {
     }
 
     /**
-     * Somebody asks all members. The receiver asks those beyond it, and brings back what they answer.
+     * One wave of a query. The receiver forwards it to its other neighbours, and returns their responses with its own.
      *
-     * @param id chosen by chance
-     * @param wave increases each time that the question is repeated
+     * @param id random
      * @param topic 1 to {@value Entry#TABLE_CHARS_MAX} characters
-     * @param atMostMillis how long the answers are waited for
-     * @param to names of the members that are asked; empty: all
+     * @param atMostMillis the remaining timeout
+     * @param to the names of the recipients; empty for all members
      */
     record Asked(long id, int wave, String topic, Value question, long atMostMillis, List<String> to)
             implements StateMessage {
@@ -122,7 +108,7 @@ public sealed interface StateMessage {
             to = List.copyOf(to);
         }
 
-        /** The first wave of a question. */
+        /** The first wave of a query. */
         public Asked(long id, String topic, Value question, long atMostMillis, List<String> to) {
             this(id, 0, topic, question, atMostMillis, to);
         }
@@ -151,12 +137,7 @@ public sealed interface StateMessage {
         }
     }
 
-    /**
-     * What members have answered.
-     *
-     * @param wave the one that is answered
-     * @param last nothing more comes from there
-     */
+    /** Responses to a wave. {@code last} says that no more will come from the sender's side of the tree. */
     record Answers(long id, int wave, List<Answer> answers, boolean last) implements StateMessage {
         public Answers {
             answers = List.copyOf(answers);
@@ -175,21 +156,20 @@ public sealed interface StateMessage {
      * @param failure why its responder failed
      */
     record Answer(String member, Optional<Value> value, Optional<String> failure) {
-        /** A response that is no failure. */
+        /** A successful response. */
         public Answer(String member, Optional<Value> value) {
             this(member, value, Optional.empty());
         }
 
         /** Its approximate length in a message, in bytes. */
         public int wireBytes() {
-            return StateCore.KEY_BYTES
+            return Key.OVERHEAD_BYTES
                     + WireBytes.of(member)
                     + value.map(it -> it.bytes().length).orElse(0)
                     + failure.map(WireBytes::of).orElse(0);
         }
     }
 
-    /** One method per kind. */
     interface Visitor {
         void whole(Whole message);
 

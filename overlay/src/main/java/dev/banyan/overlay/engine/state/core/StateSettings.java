@@ -4,12 +4,12 @@ import dev.banyan.tree.config.Section;
 import java.time.Duration;
 
 /**
- * Settings of the values that members share; {@code banyan.state}.
+ * The settings in {@code banyan.state}.
  *
- * @param grace how long the values of a member stay that has left; positive
- * @param valueBytesMax longest value that this node writes, in bytes
- * @param totalBytesMax most that this node keeps of all values, in bytes
- * @param messageBytesMax longest message on a tree link
+ * @param grace how long the values of a departed member are retained; positive
+ * @param valueBytesMax the maximum size of a value that this node writes
+ * @param totalBytesMax the memory limit for the values of all members
+ * @param messageBytesMax the maximum size of a message on a tree link
  */
 public record StateSettings(Duration grace, int valueBytesMax, long totalBytesMax, int messageBytesMax) {
     private static final int KIB = 1 << 10;

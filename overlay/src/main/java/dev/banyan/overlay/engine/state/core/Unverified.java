@@ -14,17 +14,13 @@ final class Unverified {
 
     void add(Entry entry) {
         Entry replaced = entries.get(entry.key());
-        long more = bytesOf(entry) - (replaced == null ? 0 : bytesOf(replaced));
+        long more = (long) entry.bytesWithSeal() - (replaced == null ? 0 : replaced.bytesWithSeal());
         if (bytes + more > BYTES_MAX) {
             overflowed = true;
         } else {
             entries.put(entry.key(), entry);
             bytes += more;
         }
-    }
-
-    private static long bytesOf(Entry entry) {
-        return (long) entry.bytes() + entry.seal().map(Seal::bytes).orElse(0);
     }
 
     boolean isEmpty() {
@@ -35,7 +31,7 @@ final class Unverified {
         Iterator<Entry> oldestFirst = entries.values().iterator();
         Entry oldest = oldestFirst.next();
         oldestFirst.remove();
-        bytes -= bytesOf(oldest);
+        bytes -= oldest.bytesWithSeal();
         return oldest;
     }
 

@@ -2,11 +2,7 @@ package dev.banyan.overlay.engine.state.core;
 
 import java.util.Arrays;
 
-/**
- * What a member has written, opaque to the core.
- *
- * @param bytes not to be changed
- */
+/** The content of an entry, query or response, opaque to the core. The array must not be modified. */
 @SuppressWarnings("ArrayRecordComponent") // equals, hashCode and toString use the content
 public record Value(byte[] bytes) {
     @Override

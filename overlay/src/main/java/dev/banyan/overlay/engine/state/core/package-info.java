@@ -1,8 +1,9 @@
 /**
- * The values that members of a group share with all: each member writes its own, and every member has all of them.
+ * Replication of state tables and routing of queries, as a pure state machine. {@link dev.banyan.overlay.engine.state}
+ * defines the terms.
  *
- * <p>Flows in: values of this node, messages of tree neighbours, who is in the group by the word of its root, time. Flows out: messages to tree
- * neighbours, and what has changed. Must not be here: clocks, threads, I/O, what the values mean.
+ * <p>In: this node's writes and queries, messages of tree neighbours, the root's roster, time. Out: messages to tree
+ * neighbours, and changes of entries. Must not be here: clocks, threads, I/O, the meaning of values.
  */
 @NullMarked
 package dev.banyan.overlay.engine.state.core;

@@ -57,7 +57,7 @@ class EntriesTest {
         held.values()
                 .forEach(entry ->
                         assertThat(entries.get(entry.owner(), entry.table())).isSameAs(entry));
-        assertThat(entries.bytes())
+        assertThat(entries.valueBytes())
                 .isEqualTo(held.values().stream().mapToLong(Entry::bytes).sum());
 
         Entries others = new Entries();
@@ -67,6 +67,6 @@ class EntriesTest {
         }
         held.values().forEach(entries::remove);
         assertThat(all(entries)).isEmpty();
-        assertThat(entries.bytes()).isZero();
+        assertThat(entries.valueBytes()).isZero();
     }
 }

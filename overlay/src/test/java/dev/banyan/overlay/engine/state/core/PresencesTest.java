@@ -39,19 +39,19 @@ class PresencesTest {
     @Test
     void passesOnTheRemainingGraceTime() {
         presences.put(gone("a", 1), 0);
-        assertThat(presences.toTell("a", 20 * SECOND)).isEqualTo(gone("a", 1).withGrace(40_000));
+        assertThat(presences.toSend("a", 20 * SECOND)).isEqualTo(gone("a", 1).withGrace(40_000));
     }
 
     @Test
     void forgetsAnOwnerAfterItsLatestGraceTimeAndRemembersThatForAnHour() {
         presences.put(gone("a", 1), 0);
         presences.put(gone("a", 2), 30 * SECOND);
-        assertThat(presences.takeOver(60 * SECOND)).isNull();
-        assertThat(presences.takeOver(90 * SECOND)).isEqualTo(gone("a", 2).over());
+        assertThat(presences.pollExpired(60 * SECOND)).isNull();
+        assertThat(presences.pollExpired(90 * SECOND)).isEqualTo(gone("a", 2).over());
         assertThat(compared(Entries.bucketOf("a"))).isEmpty();
-        assertThat(presences.takeOver(3_600 * SECOND)).isNull();
+        assertThat(presences.pollExpired(3_600 * SECOND)).isNull();
         assertThat(presences.get("a")).isEqualTo(gone("a", 2).over());
-        assertThat(presences.takeOver(3_700 * SECOND)).isNull();
+        assertThat(presences.pollExpired(3_700 * SECOND)).isNull();
         assertThat(presences.get("a")).isNull();
     }
 

@@ -19,58 +19,58 @@ class RootWatchTest {
     /** A new root at time 0, which has the first {@code present} of {@code size} members. */
     private void begin(int present, int size) {
         watch.begin(IntStream.range(0, present).mapToObj(RootWatchTest::member).toList(), 0);
-        IntStream.range(0, size).forEach(index -> watch.look("m" + index, 0));
+        IntStream.range(0, size).forEach(index -> watch.expect("m" + index, 0));
     }
 
     @Test
     void declaresAMinorityGoneAfterThreeSeconds() {
         begin(75, 100);
-        assertThat(watch.takeGone(3 * SECOND - 1)).isEmpty();
-        assertThat(watch.takeGone(3 * SECOND)).hasSize(25);
+        assertThat(watch.takeDeparted(3 * SECOND - 1)).isEmpty();
+        assertThat(watch.takeDeparted(3 * SECOND)).hasSize(25);
     }
 
     @Test
     void waitsLongerInALargerGroup() {
         begin(3_999, 4_000);
-        assertThat(watch.takeGone(6 * SECOND - 1)).isEmpty();
-        assertThat(watch.takeGone(6 * SECOND)).hasSize(1);
+        assertThat(watch.takeDeparted(6 * SECOND - 1)).isEmpty();
+        assertThat(watch.takeDeparted(6 * SECOND)).hasSize(1);
 
         begin(19_999, 20_000);
-        assertThat(watch.takeGone(15 * SECOND - 1)).isEmpty();
-        assertThat(watch.takeGone(15 * SECOND)).hasSize(1);
+        assertThat(watch.takeDeparted(15 * SECOND - 1)).isEmpty();
+        assertThat(watch.takeDeparted(15 * SECOND)).hasSize(1);
     }
 
     @Test
     void declaresMostOfASmallGroupGoneAfterThreeSeconds() {
         begin(1, 10);
-        assertThat(watch.takeGone(3 * SECOND)).hasSize(9);
+        assertThat(watch.takeDeparted(3 * SECOND)).hasSize(9);
     }
 
     @Test
     void waitsAMinuteWhileItMissesHalfOfALargeGroup() {
         begin(50, 100);
-        assertThat(watch.takeGone(60 * SECOND - 1)).isEmpty();
-        assertThat(watch.takeGone(60 * SECOND)).hasSize(50);
+        assertThat(watch.takeDeparted(60 * SECOND - 1)).isEmpty();
+        assertThat(watch.takeDeparted(60 * SECOND)).hasSize(50);
     }
 
     @Test
     void aNewRootWaitsUntilMembersStopReturning() {
         begin(10, 20);
         for (int i = 1; i <= 9; i++) {
-            assertThat(watch.takeGone(2 * SECOND * i)).isEmpty();
-            watch.came(member(9 + i), 2 * SECOND * i);
+            assertThat(watch.takeDeparted(2 * SECOND * i)).isEmpty();
+            watch.attached(member(9 + i), 2 * SECOND * i);
         }
-        assertThat(watch.takeGone(21 * SECOND)).containsExactly("m19");
+        assertThat(watch.takeDeparted(21 * SECOND)).containsExactly("m19");
     }
 
     @Test
     void returningMembersPostponeAVerdictByAtMostAMinute() {
         begin(200, 300);
         for (int i = 1; i < 60; i++) {
-            watch.came(member(199 + i), i * SECOND);
-            assertThat(watch.takeGone(i * SECOND)).isEmpty();
+            watch.attached(member(199 + i), i * SECOND);
+            assertThat(watch.takeDeparted(i * SECOND)).isEmpty();
         }
-        assertThat(watch.takeGone(60 * SECOND)).hasSize(41);
+        assertThat(watch.takeDeparted(60 * SECOND)).hasSize(41);
     }
 
     @Test
@@ -78,10 +78,10 @@ class RootWatchTest {
         begin(100, 100);
         long now = 100 * SECOND;
         for (NodeId lost : List.of(member(1), member(2))) {
-            watch.went(lost);
-            watch.look(lost.name(), now);
+            watch.detached(lost);
+            watch.expect(lost.name(), now);
         }
-        watch.came(member(2), now + 2 * SECOND);
-        assertThat(watch.takeGone(now + 3 * SECOND)).containsExactly("m1");
+        watch.attached(member(2), now + 2 * SECOND);
+        assertThat(watch.takeDeparted(now + 3 * SECOND)).containsExactly("m1");
     }
 }

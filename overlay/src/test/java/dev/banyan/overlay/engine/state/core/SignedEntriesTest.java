@@ -47,7 +47,7 @@ class SignedEntriesTest {
         Member(String name, Mode mode, long life) {
             this.mode = mode;
             this.signatures = new FakeSignatures();
-            this.core = new StateCore(new NodeId(name, life, name + ":1"), SETTINGS, this, MemberTableListener.NONE);
+            this.core = new StateCore(new NodeId(name, life, name + ":1"), SETTINGS, this, new NoMemberTable());
             core.linkOpened(now, THIEF, false);
             members.add(this);
         }
@@ -56,7 +56,7 @@ class SignedEntriesTest {
             assertThat(core.put(now, "t", 0, Optional.ofNullable(value).map(FakeSignatures::text)))
                     .isEmpty();
             pass(1);
-            return core.of("a").get(0);
+            return core.entriesOf("a").get(0);
         }
 
         void hears(Entry entry) {
@@ -209,7 +209,7 @@ class SignedEntriesTest {
         a.put(null);
         cut(link);
         pass(2 * 3600);
-        assertThat(b.core.of("a")).isEmpty();
+        assertThat(b.core.entriesOf("a")).isEmpty();
 
         b.hears(signed(first));
         assertThat(b.seen).containsOnlyOnce("1");
@@ -341,7 +341,7 @@ class SignedEntriesTest {
         Member b = new Member("b", Mode.SIGNS);
         connect(a, b);
         for (int i = 0; i < 400; i++) {
-            now += StateCore.NEWS_EVERY_NANOS;
+            now += UpdateSender.INTERVAL_NANOS;
             a.core.put(now, "t" + i, 0, Optional.of(new Value(new byte[16_000])));
         }
         pass(5);

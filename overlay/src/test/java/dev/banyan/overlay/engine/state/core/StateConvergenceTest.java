@@ -42,7 +42,7 @@ class StateConvergenceTest {
 
         Member(int index) {
             id = new NodeId("m" + index, 1 + now, "host:" + index);
-            core = new StateCore(id, SETTINGS, this, MemberTableListener.NONE);
+            core = new StateCore(id, SETTINGS, this, new NoMemberTable());
             write(StateCore.MEMBER_TABLE);
             write("load");
         }
@@ -84,10 +84,10 @@ class StateConvergenceTest {
             if (before.isEmpty() != roster.isEmpty()) {
                 core.rootChanged(now, !roster.isEmpty(), roster);
             } else if (!before.equals(roster)) {
-                core.joined(
+                core.attached(
                         now,
                         roster.stream().filter(other -> !before.contains(other)).toList());
-                before.stream().filter(other -> !roster.contains(other)).forEach(other -> core.went(now, other));
+                before.stream().filter(other -> !roster.contains(other)).forEach(other -> core.detached(now, other));
             }
         }
 
@@ -153,7 +153,7 @@ class StateConvergenceTest {
 
             Map<Key, Entry> written = new TreeMap<>();
             members.forEach(owner ->
-                    owner.core.of(owner.id.name()).forEach(entry -> written.put(entry.key(), unsigned(entry))));
+                    owner.core.entriesOf(owner.id.name()).forEach(entry -> written.put(entry.key(), unsigned(entry))));
             for (Member member : members) {
                 assertThat(member.alive)
                         .as("%s in run %d", member.id.name(), run)

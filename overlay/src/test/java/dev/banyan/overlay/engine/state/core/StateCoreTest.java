@@ -40,7 +40,7 @@ class StateCoreTest {
 
         Member(String name, long incarnation) {
             id = id(name, incarnation);
-            core = new StateCore(id, settings, this, MemberTableListener.NONE);
+            core = new StateCore(id, settings, this, new NoMemberTable());
         }
 
         void put(String value) {
@@ -80,7 +80,8 @@ class StateCoreTest {
         public void questionAsked(StateMessage.Asked query) {
             timesAsked++;
             if (!mute) {
-                answers.add(() -> core.answered(now, query.id(), Optional.of(query.question())));
+                answers.add(() ->
+                        core.queries().answered(now, query.id(), Optional.of(query.question()), Optional.empty()));
             }
         }
 
@@ -193,7 +194,7 @@ class StateCoreTest {
 
         cut(middle, cutOff, toCutOff);
         end(leaving, middle, toLeaving);
-        root.core.went(now, leaving.id);
+        root.core.detached(now, leaving.id);
         pass(10 * SECOND);
         assertThat(root.known).containsEntry("leaving", "mine (gone)");
         assertThat(middle.known).containsEntry("leaving", "mine (gone)");
@@ -222,8 +223,8 @@ class StateCoreTest {
         // Two announcements give this side the higher stamp.
         behind.core.rootChanged(now, true, List.of(behind.id));
         pass(5 * SECOND);
-        behind.core.joined(now, List.of(owner.id));
-        behind.core.went(now, owner.id);
+        behind.core.attached(now, List.of(owner.id));
+        behind.core.detached(now, owner.id);
         pass(35 * SECOND);
         assertThat(ahead.known).isEmpty();
         assertThat(behind.known).containsEntry("owner", "older (gone)");
@@ -325,7 +326,7 @@ class StateCoreTest {
         int link = connect(root, former);
         former.put("one");
         end(former, root, link);
-        root.core.went(now, former.id);
+        root.core.detached(now, former.id);
         pass(10 * SECOND);
         assertThat(root.known).containsEntry("x", "one (gone)");
 
@@ -350,7 +351,7 @@ class StateCoreTest {
         int down = connect(between, former);
         former.put("one");
         end(former, between, down);
-        formerRoot.core.went(now, former.id);
+        formerRoot.core.detached(now, former.id);
         pass(100 * SECOND);
         cut(formerRoot, between, up);
         members.remove(formerRoot);
@@ -360,7 +361,7 @@ class StateCoreTest {
         root.core.rootChanged(now, true, List.of(root.id, between.id));
         Member later = member("x", 300);
         connect(between, later);
-        root.core.joined(now, List.of(later.id));
+        root.core.attached(now, List.of(later.id));
         later.put("two");
         pass(10 * SECOND);
         assertThat(root.known).containsEntry("x", "two");
@@ -377,9 +378,9 @@ class StateCoreTest {
         end(former, root, link);
         Member later = member("x", 7);
         connect(root, later);
-        root.core.joined(now, List.of(later.id));
+        root.core.attached(now, List.of(later.id));
         later.put("two");
-        root.core.went(now, former.id);
+        root.core.detached(now, former.id);
         pass(110 * SECOND);
         assertThat(root.known).containsEntry("x", "two");
     }
@@ -400,7 +401,7 @@ class StateCoreTest {
         int link = ++links;
         parent.peers.put(link, owner);
         parent.core.linkOpened(now, link, false);
-        Entry newest = owner.core.of("x").get(0);
+        Entry newest = owner.core.entriesOf("x").get(0);
         parent.core.received(now, link, new StateMessage.Changes(List.of(), List.of(newest), false));
         parent.core.linkClosed(now, link);
         sent.clear();
@@ -483,7 +484,9 @@ class StateCoreTest {
 
     private void ask(Member member, long atMostMillis, String... members) {
         Value question = new Value(new byte[] {1});
-        member.core.ask(now, new StateMessage.Asked(7, "any", question, atMostMillis, List.of()), List.of(members));
+        member.core
+                .queries()
+                .ask(now, new StateMessage.Asked(7, "any", question, atMostMillis, List.of()), List.of(members));
         deliver();
     }
 
@@ -541,7 +544,7 @@ class StateCoreTest {
         int otherCount = 1500;
         for (int id = 100; id < 100 + otherCount; id++) {
             StateMessage.Asked other = new StateMessage.Asked(id, "any", new Value(new byte[0]), 1000, List.of());
-            first.core.ask(now, other, List.of());
+            first.core.queries().ask(now, other, List.of());
             deliver();
         }
 
@@ -580,7 +583,7 @@ class StateCoreTest {
         String topic = StateMessage.Asked.TO_ROOT + "any";
         int before = messages;
 
-        asking.core.ask(now, new StateMessage.Asked(7, topic, new Value(new byte[0]), 1000, to), to);
+        asking.core.queries().ask(now, new StateMessage.Asked(7, topic, new Value(new byte[0]), 1000, to), to);
         deliver();
         pass(SECOND / 10);
 
@@ -615,7 +618,7 @@ class StateCoreTest {
         cut(left, moving, link);
         connect(right, moving);
         pass(SECOND / 10);
-        moving.core.answered(now, 7, Optional.empty());
+        moving.core.queries().answered(now, 7, Optional.empty(), Optional.empty());
         pass(SECOND / 2);
         assertThat(first.heard)
                 .containsExactlyInAnyOrder("a", "b", "c", "d", "e", "end")

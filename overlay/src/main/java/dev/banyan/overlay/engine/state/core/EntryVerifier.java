@@ -8,27 +8,12 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The part of a {@link StateCore} that only nodes with certificates have: signs own entries, and holds those of others back until they are verified. */
-final class SignedEntries {
-    /** The rest of the core. */
-    interface Core {
-        /** Processes an entry that is verified, or cannot replace anything. */
-        void accept(Entry entry, Neighbour from);
-
-        /** Replaces an entry by its signed form. */
-        void replace(Entry signed);
-
-        /** Whether the entry's owner has been announced as departed, and its entries are void. */
-        boolean isVoid(Entry entry);
-
-        /** All entries of the neighbour have been processed or are being verified. */
-        void drained(Neighbour neighbour);
-    }
-
+/** On a node with certificates: holds back the entries of neighbours until the host has verified their seals. */
+final class EntryVerifier {
     /** Entries that are verified together. Neighbours take turns, so that none can delay the others for long. */
     private static final int BATCH_MAX = 32;
 
-    /** Neighbours that may be waiting when the entries of a closed link are still verified. */
+    /** With more neighbours waiting than this, the entries of a closed link are dropped. */
     private static final int WAITING_MAX = 16;
 
     /** Certificate chains per owner. The memory budgets do not include them. */
@@ -36,51 +21,28 @@ final class SignedEntries {
 
     private final String self;
     private final StateSignatures signatures;
-    private final Entries entries;
-    private final Core core;
-    /** The tables of own entries that have not been sent yet, oldest first. */
-    private final Set<String> unsignedTables = new LinkedHashSet<>();
-
+    private final Replica replica;
+    private final UpdateReceiver receiver;
     private final Set<Neighbour> waiting = new LinkedHashSet<>();
     private List<Entry> batch = List.of();
     private @Nullable Neighbour batchSender;
+    private boolean hasRejected;
 
-    SignedEntries(String self, StateSignatures signatures, Entries entries, Core core) {
+    EntryVerifier(String self, StateSignatures signatures, Replica replica, UpdateReceiver receiver) {
         this.self = self;
         this.signatures = signatures;
-        this.entries = entries;
-        this.core = core;
+        this.replica = replica;
+        this.receiver = receiver;
     }
 
-    /** This node has written an entry. */
-    void written(Entry own) {
-        unsignedTables.add(own.table());
+    /** Returns whether a verification has failed since the last call. */
+    boolean takeRejection() {
+        boolean result = hasRejected;
+        hasRejected = false;
+        return result;
     }
 
-    /** This node's removal has expired. */
-    void expired(Entry own) {
-        unsignedTables.remove(own.table());
-    }
-
-    /** Returns an entry as neighbours get it. Own entries are signed only now, so that a value that is replaced before it is sent costs nothing. */
-    Entry toSend(Entry entry) {
-        if (entry.seal().isPresent() || !entry.owner().equals(self)) {
-            return entry;
-        }
-        List<Entry> own = new ArrayList<>(List.of(entry));
-        unsignedTables.remove(entry.table());
-        unsignedTables.stream()
-                .limit(Seal.ENTRIES_MAX - 1)
-                .forEach(table -> own.add(Objects.requireNonNull(entries.get(self, table))));
-        Seal seal = signatures.sign(own);
-        for (Entry signed : own) {
-            unsignedTables.remove(signed.table());
-            core.replace(signed.with(seal));
-        }
-        return entry.with(seal);
-    }
-
-    /** Returns a neighbour's presence as this node takes it; empty if it is rejected. */
+    /** Returns a neighbour's presence in its canonical form; empty if it is rejected. */
     Optional<Presence> screen(Presence presence) {
         if (!Horizon.admits(presence, presence.owner().equals(self), signatures.nowMillis())) {
             signatures.rejected(presence.owner(), "its departure is announced with an impossible version");
@@ -90,43 +52,44 @@ final class SignedEntries {
         return Optional.of(isAmbiguous ? presence.canonical(presence.stamp() + 1) : presence);
     }
 
-    /** Queues a neighbour's entries. Call {@link #verifyNext} afterwards. */
-    void received(List<Entry> sent, Neighbour from) {
+    void received(long nowNanos, List<Entry> sent, Neighbour from) {
         long nowMillis = signatures.nowMillis();
         for (Entry abbreviated : sent) {
             if (abbreviated.seal().filter(Seal::isOversized).isPresent()) {
                 signatures.rejected(abbreviated.owner(), "its signature or certificate chain is too long");
                 continue;
             }
-            Entry entry = from.restore(abbreviated);
+            Entry entry = from.receivedSeals.restore(abbreviated);
             if (!Horizon.admits(entry, nowMillis)) {
                 signatures.rejected(entry.owner(), "it has an impossible version");
-            } else if (entry.seal().isEmpty() && isNews(entry)) {
+            } else if (entry.seal().isEmpty() && couldChangeReplica(entry)) {
                 signatures.rejectedUnsigned(entry);
             } else {
                 from.unverified.add(entry);
             }
         }
         waiting.add(from);
+        verifyNext(nowNanos);
     }
 
     /** The last entries of a closed link are still verified, because they include the neighbour's own departure. */
     void linkClosed(Neighbour neighbour) {
+        neighbour.closed = true;
         if (waiting.size() > WAITING_MAX) {
             waiting.remove(neighbour);
         }
     }
 
     /** Starts the next verification, unless one is running. */
-    void verifyNext() {
+    private void verifyNext(long nowNanos) {
         while (batch.isEmpty() && !waiting.isEmpty()) {
             Neighbour from = waiting.iterator().next();
             waiting.remove(from);
             List<Entry> next = new ArrayList<>();
             while (next.size() < BATCH_MAX && !from.unverified.isEmpty()) {
                 Entry entry = from.unverified.remove();
-                if (!isNews(entry)) {
-                    core.accept(entry, from);
+                if (!couldChangeReplica(entry)) {
+                    receiver.merge(nowNanos, entry, from);
                 } else if (entry.seal().isEmpty()) {
                     signatures.rejectedUnsigned(entry);
                 } else {
@@ -134,7 +97,7 @@ final class SignedEntries {
                 }
             }
             if (from.unverified.isEmpty()) {
-                core.drained(from);
+                receiver.drained(nowNanos, from);
             } else {
                 waiting.add(from);
             }
@@ -146,35 +109,32 @@ final class SignedEntries {
         }
     }
 
-    /** Whether accepting the entry could change what this node holds. */
-    private boolean isNews(Entry entry) {
-        Entry known = entries.get(entry.owner(), entry.table());
-        if (entry.owner().equals(self)) {
-            return known == null || entry.isNewerThan(known);
-        }
-        return !core.isVoid(entry) && (known == null || entry.isNewerThan(known));
+    private boolean couldChangeReplica(Entry entry) {
+        Entry known = replica.entries.get(entry.owner(), entry.table());
+        return (entry.owner().equals(self) || !replica.isVoid(entry)) && (known == null || entry.isNewerThan(known));
     }
 
     /** See {@link StateCore#verified}. */
-    void verified(List<Boolean> valid) {
+    void verified(long nowNanos, List<Boolean> valid) {
+        hasRejected |= valid.contains(false);
         Neighbour from = Objects.requireNonNull(batchSender, "a verification is running");
         for (int i = 0; i < batch.size(); i++) {
             if (valid.get(i)) {
-                withSharedChain(batch.get(i)).ifPresent(entry -> core.accept(entry, from));
+                withSharedChain(batch.get(i)).ifPresent(entry -> receiver.merge(nowNanos, entry, from));
             }
         }
         batch = List.of();
         batchSender = null;
-        verifyNext();
+        verifyNext(nowNanos);
     }
 
     /** Returns the entry with the copy of its chain that the owner's other entries use; empty if the owner has too many chains. */
     private Optional<Entry> withSharedChain(Entry entry) {
         Seal seal = entry.seal().orElseThrow();
-        Entry member = entries.get(entry.owner(), StateCore.MEMBER_TABLE);
+        Entry member = replica.entries.get(entry.owner(), StateCore.MEMBER_TABLE);
         List<Value> chains = member == null ? List.of() : chainsOf(List.of(member));
         if (!chains.contains(seal.certificates())) {
-            chains = chainsOf(entries.of(entry.owner()));
+            chains = chainsOf(replica.entries.of(entry.owner()));
         }
         int index = chains.indexOf(seal.certificates());
         if (index >= 0) {

@@ -1,0 +1,133 @@
+package dev.banyan.overlay.engine.state.core;
+
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.TreeProtocol;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Announces the departures and returns of owners on the root, applies them on every member, and refutes this node's own. */
+final class Departures {
+    /** With less grace time left on the root, other members may have forgotten the entries already. */
+    private static final long GRACE_MARGIN_MILLIS = 5_000;
+
+    /** How long an owner waits for the root to retract a wrong announcement of its departure. */
+    private static final long REFUTE_AFTER_NANOS = 10_000_000_000L;
+
+    private final String self;
+    private final long tieBreaker;
+    private final long graceMillis;
+    private final boolean signs;
+    private final Replica replica;
+    private final OwnEntries own;
+    private final Reconciler reconciler;
+    private final RootWatch watch;
+    private long refuteNanos = TreeProtocol.NEVER;
+
+    Departures(
+            NodeId self,
+            long graceMillis,
+            boolean signs,
+            Replica replica,
+            OwnEntries own,
+            Reconciler reconciler,
+            RootWatch watch) {
+        this.self = self.name();
+        this.tieBreaker = Digest.mix(self.digest());
+        this.graceMillis = graceMillis;
+        this.signs = signs;
+        this.replica = replica;
+        this.own = own;
+        this.reconciler = reconciler;
+        this.watch = watch;
+    }
+
+    void becameRoot(long nowNanos, List<NodeId> members) {
+        watch.begin(members, nowNanos);
+        replica.entries.forEachByBucket(entry -> expectOwner(nowNanos, entry));
+        members.forEach(member -> retractDeparture(nowNanos, member.name()));
+    }
+
+    void attached(long nowNanos, List<NodeId> members) {
+        members.forEach(member -> watch.attached(member, nowNanos));
+        members.forEach(member -> retractDeparture(nowNanos, member.name()));
+    }
+
+    void detached(long nowNanos, NodeId member) {
+        watch.detached(member);
+        replica.entries.of(member.name()).forEach(entry -> expectOwner(nowNanos, entry));
+    }
+
+    private void expectOwner(long nowNanos, Entry entry) {
+        if (replica.isAlive(entry)) {
+            watch.expect(entry.owner(), nowNanos);
+        }
+    }
+
+    /** If the owner's entries may have been forgotten somewhere, the retraction voids them, so that the owner rewrites them. */
+    private void retractDeparture(long nowNanos, String owner) {
+        Presence known = replica.presences.toSend(owner, nowNanos);
+        if (known != null && known.gone() && watch.isMember(owner)) {
+            boolean isVoid = known.isVoid() || known.graceMillis() < GRACE_MARGIN_MILLIS;
+            announce(nowNanos, owner, false, 0, known.life(), isVoid);
+        }
+    }
+
+    /** Announces the departure of all lives up to that of {@code last}, without a grace period. */
+    void announceVoid(long nowNanos, Entry last) {
+        announce(nowNanos, last.owner(), true, 0, last.life(), true);
+    }
+
+    private void announce(
+            long nowNanos, String owner, boolean gone, long retainedMillis, long upToLife, boolean isVoid) {
+        long stamp = replica.presences.nextStamp();
+        Presence presence = new Presence(owner, stamp, tieBreaker, gone, retainedMillis, upToLife, isVoid);
+        apply(nowNanos, signs ? presence.canonical(stamp) : presence, null);
+    }
+
+    /** @param from the neighbour that already has the presence, if any */
+    void apply(long nowNanos, Presence presence, @Nullable Neighbour from) {
+        Presence before = replica.presences.get(presence.owner());
+        if (before != null && presence.revives(before)) {
+            reconciler.compareSoon(nowNanos);
+        }
+        replica.store(nowNanos, presence, from);
+        List<Entry> remaining = replica.entries.of(presence.owner());
+        boolean isOwn = presence.owner().equals(self);
+        if (isOwn && own.areVoidedBy(presence)) {
+            own.rewriteAbove(nowNanos, presence);
+        }
+        if (isOwn && signs && presence.gone()) {
+            refuteNanos = Math.min(refuteNanos, nowNanos + REFUTE_AFTER_NANOS);
+        }
+        if (presence.gone()) {
+            retractDeparture(nowNanos, presence.owner());
+        }
+        // The root of another partition may have announced that the owner is a member, although this root misses it.
+        remaining.forEach(entry -> expectOwner(nowNanos, entry));
+    }
+
+    /** Presences are not signed, so the root itself may have forged this node's departure and never retract it. */
+    void refuteIfDue(long nowNanos) {
+        if (nowNanos >= refuteNanos) {
+            refuteNanos = TreeProtocol.NEVER;
+            Presence presence = replica.presences.get(self);
+            if (presence != null && !replica.entries.of(self).stream().allMatch(replica::isAlive)) {
+                own.rewriteAbove(nowNanos, presence);
+            }
+        }
+    }
+
+    void announceDue(long nowNanos) {
+        for (String owner : watch.takeDeparted(nowNanos)) {
+            long newest = replica.entries.of(owner).stream()
+                    .mapToLong(Entry::life)
+                    .max()
+                    .orElse(0);
+            announce(nowNanos, owner, true, graceMillis, newest, false);
+        }
+    }
+
+    long nextWakeNanos() {
+        return Math.min(refuteNanos, watch.nextWakeNanos());
+    }
+}

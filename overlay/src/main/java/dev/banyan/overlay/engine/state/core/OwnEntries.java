@@ -1,0 +1,116 @@
+package dev.banyan.overlay.engine.state.core;
+
+import dev.banyan.tree.protocol.NodeId;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Writes, versions and signs this node's entries. */
+final class OwnEntries {
+    private final String self;
+    private final Replica replica;
+    private final MemberTableListener memberTable;
+    private final @Nullable StateSignatures signatures;
+    /** The tables whose entries have not been signed yet, oldest first. */
+    private final Set<String> unsignedTables = new LinkedHashSet<>();
+
+    private long life;
+    private long lastNumber;
+
+    OwnEntries(NodeId self, Replica replica, MemberTableListener memberTable, @Nullable StateSignatures signatures) {
+        this.self = self.name();
+        this.life = self.incarnation();
+        this.replica = replica;
+        this.memberTable = memberTable;
+        this.signatures = signatures;
+    }
+
+    /** See {@link StateCore#put}. The memory limit does not apply to the member table. */
+    Optional<String> put(long nowNanos, String table, long writtenMillis, Optional<Value> value) {
+        Entry before = replica.entries.get(self, table);
+        if (value.isEmpty() && (before == null || before.value().isEmpty())) {
+            return Optional.empty();
+        }
+        Entry entry = next(table, writtenMillis, value);
+        if (!entry.isOfMemberTable() && !replica.valueBudget.hasRoomFor(entry, before)) {
+            return Optional.of("the group's values use " + replica.entries.valueBytes()
+                    + " bytes on this node; the limit is " + replica.valueBudget.limitBytes + " (banyan.state.memory)");
+        }
+        write(nowNanos, entry);
+        return Optional.empty();
+    }
+
+    private Entry next(String table, long writtenMillis, Optional<Value> value) {
+        return new Entry(self, table, life, lastNumber + 1, writtenMillis, value);
+    }
+
+    private void write(long nowNanos, Entry entry) {
+        lastNumber = entry.number();
+        if (signatures != null) {
+            unsignedTables.add(entry.table());
+        }
+        replica.store(nowNanos, entry, null);
+    }
+
+    void rewriteAll(long nowNanos) {
+        for (Entry entry : replica.entries.of(self)) {
+            write(nowNanos, next(entry.table(), entry.writtenMillis(), entry.value()));
+        }
+    }
+
+    /** Rewrites all entries in a life to which a presence of this node does not apply. */
+    void rewriteAbove(long nowNanos, Presence presence) {
+        life = Math.max(life, presence.life() + 1);
+        rewriteAll(nowNanos);
+    }
+
+    /** Whether a presence of this node voids one of its entries, or would void the next one. */
+    boolean areVoidedBy(Presence presence) {
+        return presence.isVoid()
+                && (presence.life() >= life || replica.entries.of(self).stream().anyMatch(presence::voids));
+    }
+
+    /** Overrides an entry of another incarnation of this node with the current value, or with a tombstone if there is none. */
+    void supersede(long nowNanos, Entry former) {
+        Entry own = replica.entries.get(self, former.table());
+        if (own != null && !former.isNewerThan(own)) {
+            return;
+        }
+        if (former.isOfMemberTable()) {
+            memberTable.overwritten(former);
+        }
+        life = Math.max(life, former.life() + 1);
+        lastNumber = Math.max(lastNumber, former.number());
+        if (own != null) {
+            write(nowNanos, next(own.table(), own.writtenMillis(), own.value()));
+        } else if (former.value().isPresent()) {
+            write(nowNanos, next(former.table(), former.writtenMillis(), Optional.empty()));
+        }
+    }
+
+    void tombstoneExpired(Entry own) {
+        unsignedTables.remove(own.table());
+    }
+
+    /** Returns an entry in the form to send. Signing waits until now, so that a value replaced before then costs nothing. */
+    Entry sealed(long nowNanos, Entry entry) {
+        if (signatures == null || entry.seal().isPresent() || !entry.owner().equals(self)) {
+            return entry;
+        }
+        List<Entry> batch = new ArrayList<>(List.of(entry));
+        unsignedTables.remove(entry.table());
+        unsignedTables.stream()
+                .limit(Seal.ENTRIES_MAX - 1)
+                .forEach(table -> batch.add(Objects.requireNonNull(replica.entries.get(self, table))));
+        Seal seal = signatures.sign(batch);
+        for (Entry signed : batch) {
+            unsignedTables.remove(signed.table());
+            replica.replace(nowNanos, signed.with(seal));
+        }
+        return entry.with(seal);
+    }
+}

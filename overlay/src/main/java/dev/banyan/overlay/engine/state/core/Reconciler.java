@@ -1,0 +1,149 @@
+package dev.banyan.overlay.engine.state.core;
+
+import dev.banyan.tree.protocol.TreeProtocol;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Anti-entropy with tree neighbours. A comparison narrows from the digest of the whole replica to those of its buckets, and
+ * then to the versions in the buckets that differ. The child lists its versions, and the parent computes the difference.
+ */
+final class Reconciler {
+    /** A scheduled comparison waits this many update intervals, so that it covers many presences and does not overtake them. */
+    private static final int DELAY_INTERVALS = 10;
+
+    private final Replica replica;
+    private final UpdateSender updates;
+    private final Collection<Neighbour> neighbours;
+    private final int batchBytes;
+    private final StateActions actions;
+    private long dueNanos = TreeProtocol.NEVER;
+
+    Reconciler(
+            Replica replica,
+            UpdateSender updates,
+            Collection<Neighbour> neighbours,
+            int batchBytes,
+            StateActions actions) {
+        this.replica = replica;
+        this.updates = updates;
+        this.neighbours = neighbours;
+        this.batchBytes = batchBytes;
+        this.actions = actions;
+    }
+
+    /** Schedules a comparison with all neighbours, to fetch dropped entries. A neighbour resends an entry only if it changes. */
+    void compareSoon(long nowNanos) {
+        dueNanos = Math.min(dueNanos, nowNanos + DELAY_INTERVALS * updates.intervalNanos());
+    }
+
+    long nextWakeNanos() {
+        return Math.min(dueNanos, Math.min(replica.valueBudget.nextWakeNanos(), replica.memberBudget.nextWakeNanos()));
+    }
+
+    void tick(long nowNanos) {
+        if (replica.valueBudget.takeRetry(nowNanos)
+                || replica.memberBudget.takeRetry(nowNanos)
+                || nowNanos >= dueNanos) {
+            dueNanos = TreeProtocol.NEVER;
+            neighbours.forEach(this::compare);
+        }
+    }
+
+    void compare(Neighbour neighbour) {
+        neighbour.sentBuckets = false;
+        long digest = replica.entries.digest();
+        if (digest != 0) {
+            actions.send(neighbour.link, new StateMessage.Whole(digest));
+        }
+    }
+
+    void received(Neighbour sender, StateMessage.Whole message) {
+        sender.sentBuckets = false;
+        if (message.digest() != replica.entries.digest()) {
+            sendBuckets(sender);
+        }
+    }
+
+    private void sendBuckets(Neighbour neighbour) {
+        if (!neighbour.sentBuckets) {
+            neighbour.sentBuckets = true;
+            List<Long> digests = new ArrayList<>(Entries.BUCKETS);
+            for (int bucket = 0; bucket < Entries.BUCKETS; bucket++) {
+                digests.add(replica.entries.digest(bucket));
+                neighbour.sentNonEmpty.set(bucket, replica.entries.digest(bucket) != 0);
+            }
+            actions.send(neighbour.link, new StateMessage.Buckets(digests));
+        }
+    }
+
+    void received(Neighbour sender, StateMessage.Buckets message) {
+        sendBuckets(sender);
+        for (int bucket = 0; bucket < Entries.BUCKETS; bucket++) {
+            long theirs = message.digests().get(bucket);
+            if (theirs == replica.entries.digest(bucket)) {
+                continue;
+            }
+            if (theirs == 0) {
+                sender.pending.addAll(versions(bucket).keySet());
+            } else if (sender.isParent && sender.sentNonEmpty.get(bucket)) {
+                sendVersions(sender, bucket);
+            }
+        }
+    }
+
+    /** If the versions do not fit into one message, the list is empty, and both ends send the whole bucket. */
+    private void sendVersions(Neighbour parent, int bucket) {
+        SortedMap<Key, StateMessage.Version> held = versions(bucket);
+        List<StateMessage.Version> listed = List.copyOf(held.values());
+        if (held.keySet().stream().mapToInt(Key::wireBytes).sum() > batchBytes) {
+            parent.pending.addAll(held.keySet());
+            listed = List.of();
+        }
+        actions.send(parent.link, new StateMessage.Versions(bucket, listed));
+    }
+
+    void received(Neighbour sender, StateMessage.Versions message) {
+        SortedMap<Key, StateMessage.Version> ours = versions(message.bucket());
+        List<Key> wanted = new ArrayList<>();
+        for (StateMessage.Version theirs : message.held()) {
+            StateMessage.Version own = ours.remove(theirs.key());
+            if (own == null || theirs.isNewerThan(own)) {
+                wanted.add(theirs.key());
+            } else if (own.isNewerThan(theirs)) {
+                sender.pending.add(theirs.key());
+            }
+        }
+        sender.pending.addAll(ours.keySet());
+        // The keys arrived in one message, so they fit into one.
+        if (!wanted.isEmpty()) {
+            actions.send(sender.link, new StateMessage.Wanted(wanted));
+        }
+    }
+
+    void received(Neighbour sender, StateMessage.Wanted message) {
+        for (Key key : message.keys()) {
+            boolean isHeld = key.isPresence()
+                    ? replica.presences.get(key.owner()) != null
+                    : replica.entries.get(key.owner(), key.table()) != null;
+            if (isHeld) {
+                sender.pending.add(key);
+            }
+        }
+    }
+
+    private SortedMap<Key, StateMessage.Version> versions(int bucket) {
+        TreeMap<Key, StateMessage.Version> held = new TreeMap<>();
+        replica.entries.forEach(
+                bucket,
+                entry -> held.put(entry.key(), new StateMessage.Version(entry.key(), entry.life(), entry.number())));
+        replica.presences.forEachCompared(bucket, presence -> {
+            Key key = Key.presence(presence.owner());
+            held.put(key, new StateMessage.Version(key, presence.stamp(), presence.root()));
+        });
+        return held;
+    }
+}

@@ -1,0 +1,196 @@
+package dev.banyan.overlay.engine.state.core;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** This member's copy of all entries and presences. Enforces the memory budgets, and reports each change to the host. */
+final class Replica {
+    /** Enough for the 200,000 members of a full roster. */
+    private static final long MEMBER_TABLE_BYTES_MAX = 32L << 20;
+
+    final Entries entries = new Entries();
+    final Presences presences = new Presences();
+    final DiscardedEntries discarded = new DiscardedEntries();
+    /** Empty on a node without certificates. */
+    final Floors floors = new Floors();
+
+    final Budget valueBudget;
+    final Budget memberBudget = new Budget(MEMBER_TABLE_BYTES_MAX, entries::memberTableBytes);
+
+    private final Tombstones tombstones = new Tombstones();
+    private final String self;
+    private final boolean signs;
+    private final StateActions actions;
+    private final MemberTableListener memberTable;
+    private final Collection<Neighbour> neighbours;
+    private final RootWatch watch;
+
+    Replica(
+            String self,
+            long valueBytesMax,
+            boolean signs,
+            StateActions actions,
+            MemberTableListener memberTable,
+            Collection<Neighbour> neighbours,
+            RootWatch watch) {
+        this.self = self;
+        this.valueBudget = new Budget(valueBytesMax, entries::valueBytes);
+        this.signs = signs;
+        this.actions = actions;
+        this.memberTable = memberTable;
+        this.neighbours = neighbours;
+        this.watch = watch;
+    }
+
+    /** False if the root has announced the departure of the life in which the entry was written. */
+    boolean isAlive(Entry entry) {
+        Presence presence = presences.get(entry.owner());
+        return presence == null || !presence.gone() || entry.life() > presence.life();
+    }
+
+    boolean isVoid(Entry entry) {
+        Presence presence = presences.get(entry.owner());
+        return presence != null && presence.voids(entry);
+    }
+
+    /** Stores an entry regardless of the budgets, and queues it for all neighbours except {@code from}. */
+    void store(long nowNanos, Entry entry, @Nullable Neighbour from) {
+        replace(nowNanos, entry);
+        discarded.remove(entry);
+        floors.remove(entry);
+        trimDiscarded(nowNanos);
+        queue(entry.key(), from);
+        report(entry);
+        if (isAlive(entry)) {
+            watch.expect(entry.owner(), nowNanos);
+        }
+    }
+
+    /** Stores an entry if its budget has room. Otherwise forgets {@code known}, because no value is better than a stale one. */
+    void storeIfRoom(long nowNanos, Entry entry, @Nullable Entry known, @Nullable Neighbour from) {
+        Budget budget = entry.isOfMemberTable() ? memberBudget : valueBudget;
+        if (budget.hasRoomFor(entry, known)) {
+            store(nowNanos, entry, from);
+            return;
+        }
+        if (known != null) {
+            forget(nowNanos, known);
+        }
+        budget.refused(entry);
+        actions.valueRefused(entry);
+    }
+
+    /** Stores an entry without notifying the host or the neighbours. */
+    void replace(long nowNanos, Entry entry) {
+        entries.put(entry);
+        if (entry.value().isEmpty()) {
+            tombstones.add(entry, nowNanos);
+        }
+    }
+
+    /** Stores a presence, queues it for all neighbours except {@code from}, and applies it to its owner's entries. */
+    void store(long nowNanos, Presence presence, @Nullable Neighbour from) {
+        Presence before = presences.get(presence.owner());
+        if (before != null && !before.isForgotten()) {
+            entries.toggleDigest(before);
+        }
+        presences.put(presence, nowNanos);
+        if (!presence.isForgotten()) {
+            entries.toggleDigest(presence);
+        }
+        queue(Key.presence(presence.owner()), from);
+        forgetVoid(nowNanos, presence);
+        entries.of(presence.owner()).forEach(this::report);
+    }
+
+    private void queue(Key key, @Nullable Neighbour from) {
+        for (Neighbour neighbour : neighbours) {
+            if (neighbour != from) {
+                neighbour.pending.add(key);
+            }
+        }
+    }
+
+    private void report(Entry entry) {
+        boolean alive = isAlive(entry);
+        actions.valueChanged(entry, alive);
+        if (entry.isOfMemberTable()) {
+            memberTable.changed(entry, alive);
+        }
+    }
+
+    private void forgetVoid(long nowNanos, Presence presence) {
+        if (presence.isVoid() && !presence.owner().equals(self)) {
+            entries.of(presence.owner()).stream().filter(presence::voids).forEach(entry -> forget(nowNanos, entry));
+        }
+    }
+
+    private void forget(long nowNanos, Entry entry) {
+        entries.remove(entry);
+        if (signs) {
+            floors.add(entry);
+        }
+        actions.valueForgotten(entry);
+        if (entry.isOfMemberTable()) {
+            memberTable.forgotten(entry);
+        } else {
+            discarded.add(entry, nowNanos);
+        }
+    }
+
+    /** Discarded entries use only the memory that the visible values leave free. */
+    void trimDiscarded(long nowNanos) {
+        discarded.trim(nowNanos, valueBudget.freeBytes());
+    }
+
+    /** Drops the entries whose grace period has ended, and the tombstones that have expired. */
+    @SuppressWarnings("ReferenceEquality") // an equal but newer object must not match
+    void expire(long nowNanos, Consumer<Entry> ownTombstoneExpired) {
+        for (Presence over = presences.pollExpired(nowNanos); over != null; over = presences.pollExpired(nowNanos)) {
+            entries.toggleDigest(over);
+            forgetVoid(nowNanos, over);
+        }
+        for (Entry old = tombstones.pollExpired(nowNanos); old != null; old = tombstones.pollExpired(nowNanos)) {
+            if (entries.get(old.owner(), old.table()) == old) {
+                entries.remove(old);
+                if (old.owner().equals(self)) {
+                    ownTombstoneExpired.accept(old);
+                } else if (signs) {
+                    floors.add(old);
+                }
+            }
+        }
+    }
+
+    long nextWakeNanos() {
+        return Math.min(presences.nextWakeNanos(), tombstones.nextWakeNanos());
+    }
+
+    Set<Author> authors() {
+        Set<Author> authors = new LinkedHashSet<>();
+        Consumer<Entry> collect = entry ->
+                entry.author().filter(author -> !author.owner().equals(self)).ifPresent(authors::add);
+        entries.forEach(collect);
+        discarded.forEach(collect);
+        floors.forEach(collect);
+        return authors;
+    }
+
+    /** Drops everything that these authors have signed. Returns whether that included an entry, visible or discarded. */
+    boolean distrust(long nowNanos, Set<Author> authors) {
+        List<Entry> invalid = new ArrayList<>();
+        Consumer<Entry> collect =
+                entry -> entry.author().filter(authors::contains).ifPresent(author -> invalid.add(entry));
+        entries.forEach(collect);
+        invalid.forEach(entry -> forget(nowNanos, entry));
+        discarded.forEach(collect);
+        invalid.forEach(discarded::remove);
+        floors.removeIf(entry -> entry.author().filter(authors::contains).isPresent());
+        return !invalid.isEmpty();
+    }
+}

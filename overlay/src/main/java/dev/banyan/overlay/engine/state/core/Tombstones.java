@@ -1,0 +1,34 @@
+package dev.banyan.overlay.engine.state.core;
+
+import dev.banyan.tree.protocol.TreeProtocol;
+import java.util.ArrayDeque;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Expires tombstones, so that unused tables do not occupy memory forever. A member that was partitioned for longer restores
+ * the removed value briefly, until its owner removes it again.
+ */
+final class Tombstones {
+    private static final long KEPT_NANOS = TimeUnit.MINUTES.toNanos(10);
+
+    private record Tombstone(Entry entry, long endsNanos) {}
+
+    private final ArrayDeque<Tombstone> oldestFirst = new ArrayDeque<>();
+
+    void add(Entry entry, long nowNanos) {
+        oldestFirst.add(new Tombstone(entry, nowNanos + KEPT_NANOS));
+    }
+
+    /** Returns null if none has expired. */
+    @Nullable
+    Entry pollExpired(long nowNanos) {
+        return nextWakeNanos() <= nowNanos ? oldestFirst.remove().entry() : null;
+    }
+
+    long nextWakeNanos() {
+        return oldestFirst.isEmpty()
+                ? TreeProtocol.NEVER
+                : oldestFirst.element().endsNanos();
+    }
+}

@@ -1,0 +1,109 @@
+package dev.banyan.overlay.engine.state.core;
+
+import org.jspecify.annotations.Nullable;
+
+/** Merges the entries and presences of neighbours into the replica. A neighbour with an older version is sent the newer one. */
+final class UpdateReceiver {
+    /** Null on a node without certificates. */
+    final @Nullable EntryVerifier verifier;
+
+    private final String self;
+    private final Replica replica;
+    private final OwnEntries own;
+    private final Departures departures;
+    private final Reconciler reconciler;
+    private final StateActions actions;
+
+    UpdateReceiver(
+            String self,
+            Replica replica,
+            OwnEntries own,
+            Departures departures,
+            Reconciler reconciler,
+            StateActions actions,
+            @Nullable StateSignatures signatures) {
+        this.self = self;
+        this.replica = replica;
+        this.own = own;
+        this.departures = departures;
+        this.reconciler = reconciler;
+        this.actions = actions;
+        this.verifier = signatures == null ? null : new EntryVerifier(self, signatures, replica, this);
+    }
+
+    void received(long nowNanos, Neighbour sender, StateMessage.Changes message) {
+        message.presences().forEach(presence -> merge(nowNanos, presence, sender));
+        sender.acknowledgementsOwed += message.more() ? 1 : 0;
+        if (verifier == null) {
+            message.entries().forEach(entry -> merge(nowNanos, entry, sender));
+            drained(nowNanos, sender);
+        } else {
+            verifier.received(nowNanos, message.entries(), sender);
+        }
+    }
+
+    /** No entry of the neighbour is queued for verification any more. */
+    void drained(long nowNanos, Neighbour neighbour) {
+        if (neighbour.closed) {
+            return;
+        }
+        for (; neighbour.acknowledgementsOwed > 0; neighbour.acknowledgementsOwed--) {
+            actions.send(neighbour.link, new StateMessage.Taken());
+        }
+        if (neighbour.unverified.takeOverflow()) {
+            reconciler.compareSoon(nowNanos);
+        }
+    }
+
+    private void merge(long nowNanos, Presence sent, Neighbour from) {
+        Presence presence = verifier == null ? sent : verifier.screen(sent).orElse(null);
+        if (presence == null) {
+            return;
+        }
+        Presence known = replica.presences.get(presence.owner());
+        if (known == null || presence.isNewerThan(known)) {
+            departures.apply(nowNanos, presence, presence.equals(sent) ? from : null);
+        } else if (known.isForgotten() && known.isNewerThan(sent)) {
+            // Comparisons omit forgotten owners, so the sender would never learn of it.
+            from.pending.add(Key.presence(presence.owner()));
+        }
+    }
+
+    /** With certificates, the entry must have been verified unless it cannot change the replica. */
+    void merge(long nowNanos, Entry entry, Neighbour from) {
+        Entry known = replica.entries.get(entry.owner(), entry.table());
+        if (known != null && known.isSignedFormOf(entry)) {
+            from.pending.add(known.key());
+        } else if (entry.owner().equals(self)) {
+            own.supersede(nowNanos, entry);
+        } else if (replica.isVoid(entry)) {
+            // The sender has missed the departure. The presence makes it forget the entry or, as its owner, rewrite it.
+            from.pending.add(Key.presence(entry.owner()));
+        } else if (known == null) {
+            mergeUnknown(nowNanos, entry, from);
+        } else if (entry.isNewerThan(known)) {
+            replica.storeIfRoom(nowNanos, entry, known, from);
+        } else if (known.isNewerThan(entry)) {
+            from.pending.add(known.key());
+        }
+    }
+
+    private void mergeUnknown(long nowNanos, Entry entry, Neighbour from) {
+        if (entry.value().isEmpty()) {
+            // A member that still has the removed value gets the tombstone from a neighbour that had that value too.
+            return;
+        }
+        Entry restored = replica.discarded.newerThan(entry);
+        Entry floor = replica.floors.above(entry);
+        if (restored != null) {
+            replica.storeIfRoom(nowNanos, restored, null, null);
+        } else if (floor == null) {
+            replica.storeIfRoom(nowNanos, entry, null, from);
+        } else if (floor.value().isEmpty()) {
+            replica.storeIfRoom(nowNanos, floor, null, null);
+        } else if (replica.entries.of(entry.owner()).stream().noneMatch(held -> held.life() == floor.life())) {
+            // The sender then drops its copy, and an owner whose clock was set back continues above the floor.
+            departures.announceVoid(nowNanos, floor);
+        }
+    }
+}

@@ -1,0 +1,108 @@
+package dev.banyan.overlay.engine.state.core;
+
+import dev.banyan.tree.protocol.TreeProtocol;
+import dev.banyan.tree.protocol.WireBytes;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+
+/** Sends each neighbour its pending entries and presences, in batches and under flow control. */
+final class UpdateSender {
+    /** The pause after a neighbour's queue has been emptied, during which changes of one value coalesce. */
+    static final long INTERVAL_NANOS = 50_000_000L;
+
+    /** The pause on a starved node. When members join by the hundred, each join would otherwise cost every member a message. */
+    private static final long STARVED_INTERVAL_NANOS = 1_000_000_000L;
+    /** The flow-control window of a link, in messages. It leaves room for the link's other traffic. */
+    private static final int UNACKNOWLEDGED_MAX = 4;
+
+    private final Replica replica;
+    private final OwnEntries own;
+    private final Collection<Neighbour> neighbours;
+    private final int batchBytes;
+    private final StateActions actions;
+    private boolean starved;
+
+    UpdateSender(
+            Replica replica, OwnEntries own, Collection<Neighbour> neighbours, int batchBytes, StateActions actions) {
+        this.replica = replica;
+        this.own = own;
+        this.neighbours = neighbours;
+        this.batchBytes = batchBytes;
+        this.actions = actions;
+    }
+
+    void starved(boolean nowStarved) {
+        starved = nowStarved;
+    }
+
+    long intervalNanos() {
+        return starved ? STARVED_INTERVAL_NANOS : INTERVAL_NANOS;
+    }
+
+    void acknowledged(Neighbour neighbour) {
+        neighbour.unacknowledged = Math.max(0, neighbour.unacknowledged - 1);
+    }
+
+    long nextWakeNanos() {
+        long next = TreeProtocol.NEVER;
+        for (Neighbour neighbour : neighbours) {
+            next = isReady(neighbour) ? Math.min(next, neighbour.pausedUntilNanos) : next;
+        }
+        return next;
+    }
+
+    private static boolean isReady(Neighbour neighbour) {
+        return !neighbour.pending.isEmpty() && neighbour.unacknowledged < UNACKNOWLEDGED_MAX;
+    }
+
+    void flush(long nowNanos) {
+        for (Neighbour neighbour : neighbours) {
+            while (isReady(neighbour) && neighbour.pausedUntilNanos <= nowNanos) {
+                sendBatch(nowNanos, neighbour);
+            }
+        }
+    }
+
+    void flushWithoutPause(long nowNanos) {
+        neighbours.forEach(neighbour -> neighbour.pausedUntilNanos = Math.min(neighbour.pausedUntilNanos, nowNanos));
+        flush(nowNanos);
+    }
+
+    /** An entry that exceeds {@link #batchBytes} is sent alone. */
+    private void sendBatch(long nowNanos, Neighbour neighbour) {
+        List<Presence> presences = new ArrayList<>();
+        List<Entry> entries = new ArrayList<>();
+        int bytes = 0;
+        while (!neighbour.pending.isEmpty() && bytes < batchBytes) {
+            Key key = neighbour.pending.iterator().next();
+            Entry entry = key.isPresence() ? null : replica.entries.get(key.owner(), key.table());
+            Presence presence = key.isPresence() ? replica.presences.toSend(key.owner(), nowNanos) : null;
+            if (entry != null) {
+                entry = own.sealed(nowNanos, entry);
+                if (bytes > 0 && bytes + entry.bytesWithSeal() > batchBytes) {
+                    break;
+                }
+                Entry sent = neighbour.sentSeals.abbreviate(entry);
+                entries.add(sent);
+                bytes += sent.bytesWithSeal();
+            } else if (presence != null) {
+                presences.add(presence);
+                bytes += Key.OVERHEAD_BYTES + WireBytes.of(presence.owner());
+            }
+            neighbour.pending.remove(key);
+        }
+        boolean more = !neighbour.pending.isEmpty();
+        if (more) {
+            neighbour.unacknowledged++;
+        } else {
+            neighbour.pausedUntilNanos = nowNanos + intervalNanos();
+            // A hash table never shrinks, and this one may have held every key.
+            neighbour.pending = new LinkedHashSet<>();
+        }
+        if (more || !presences.isEmpty() || !entries.isEmpty()) {
+            actions.send(neighbour.link, new StateMessage.Changes(presences, entries, more));
+        }
+    }
+}
