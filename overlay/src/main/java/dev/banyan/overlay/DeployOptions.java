@@ -6,11 +6,9 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.EnumMap;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -67,23 +65,13 @@ public final class DeployOptions {
         KEEP_VERSIONS
     }
 
-    private final Set<Option> set = EnumSet.noneOf(Option.class);
-    private Optional<Selector> selector = Optional.empty();
-    private int canary;
-    private int batch;
+    /** The options that have been set. */
+    private final Map<Option, Object> values = new EnumMap<>(Option.class);
+
     private boolean batchIsPercent;
-    private Duration interval = Duration.ZERO;
-    private boolean manualPromotion;
-    private boolean bySite;
-    private Duration minHealthy = Duration.ofSeconds(5);
-    private Duration healthTimeout = Duration.ofMinutes(1);
-    private int maxFailures;
-    private boolean rollbackOnFailure = true;
-    private int minReachable = 50;
     private boolean supersede;
     private List<String> shared = List.of();
     private List<String> unshared = List.of();
-    private Duration bake = Duration.ZERO;
     private String message = "";
     private DirectoryOptions directory = DirectoryOptions.defaults();
     private Optional<Map<DeployHook, List<String>>> hooks = Optional.empty();
@@ -92,23 +80,11 @@ public final class DeployOptions {
     private DeployOptions() {}
 
     private DeployOptions(DeployOptions other) {
-        set.addAll(other.set);
-        selector = other.selector;
-        canary = other.canary;
-        batch = other.batch;
+        values.putAll(other.values);
         batchIsPercent = other.batchIsPercent;
-        interval = other.interval;
-        manualPromotion = other.manualPromotion;
-        bySite = other.bySite;
-        minHealthy = other.minHealthy;
-        healthTimeout = other.healthTimeout;
-        maxFailures = other.maxFailures;
-        rollbackOnFailure = other.rollbackOnFailure;
-        minReachable = other.minReachable;
         supersede = other.supersede;
         shared = other.shared;
         unshared = other.unshared;
-        bake = other.bake;
         message = other.message;
         directory = other.directory;
         hooks = other.hooks;
@@ -120,9 +96,9 @@ public final class DeployOptions {
         return new DeployOptions();
     }
 
-    private DeployOptions with(Option option) {
+    private DeployOptions with(Option option, Object value) {
         DeployOptions copy = new DeployOptions(this);
-        copy.set.add(option);
+        copy.values.put(option, value);
         return copy;
     }
 
@@ -130,22 +106,22 @@ public final class DeployOptions {
     public boolean isSet(Option option) {
         return option == Option.KEEP_VERSIONS
                 ? directory.keepVersions() != DirectoryOptions.KEEP_VERSIONS_INHERITED
-                : set.contains(option);
+                : values.containsKey(option);
     }
 
     /** Returns the conditions that targets meet; empty for those of the last deployment, or after {@link #withAllMembers}. */
     public Optional<Selector> selector() {
-        return selector;
+        return values.get(Option.SELECTOR) instanceof Selector targets ? Optional.of(targets) : Optional.empty();
     }
 
     /** Returns the number of members that must be healthy before any other is activated; 0 by default. */
     public int canary() {
-        return canary;
+        return (int) values.getOrDefault(Option.CANARY, 0);
     }
 
     /** Returns the maximum size of a wave, in members or percent; 0, the default, for no limit. */
     public int batch() {
-        return batch;
+        return (int) values.getOrDefault(Option.BATCH, 0);
     }
 
     /** Returns whether {@link #batch} is a percentage of the targets. */
@@ -155,42 +131,42 @@ public final class DeployOptions {
 
     /** Returns the pause between waves; none by default. */
     public Duration interval() {
-        return interval;
+        return (Duration) values.getOrDefault(Option.INTERVAL, Duration.ZERO);
     }
 
     /** Returns whether the rollout waits for {@link Deployments#resume} after the canaries. */
     public boolean manualPromotion() {
-        return manualPromotion;
+        return (boolean) values.getOrDefault(Option.PROMOTION, false);
     }
 
     /** Returns whether waves go site by site. By default, each wave is spread over the sites. */
     public boolean bySite() {
-        return bySite;
+        return (boolean) values.getOrDefault(Option.BY_SITE, false);
     }
 
     /** Returns how long a member's health check must pass without interruption; 5 s by default. */
     public Duration minHealthy() {
-        return minHealthy;
+        return (Duration) values.getOrDefault(Option.MIN_HEALTHY, Duration.ofSeconds(5));
     }
 
     /** Returns the time after the hook from which a failed health check fails the member; 1 minute by default. */
     public Duration healthTimeout() {
-        return healthTimeout;
+        return (Duration) values.getOrDefault(Option.HEALTH_TIMEOUT, Duration.ofMinutes(1));
     }
 
     /** Returns the number of members that may fail without stopping the rollout; 0 by default. */
     public int maxFailures() {
-        return maxFailures;
+        return (int) values.getOrDefault(Option.MAX_FAILURES, 0);
     }
 
     /** Returns whether a rollout that stops is rolled back, which is the default, rather than paused. */
     public boolean rollbackOnFailure() {
-        return rollbackOnFailure;
+        return (boolean) values.getOrDefault(Option.ON_FAILURE, true);
     }
 
     /** Returns the percentage of the known targets that must respond for the rollout to proceed; 50 by default. */
     public int minReachable() {
-        return minReachable;
+        return (int) values.getOrDefault(Option.MIN_REACHABLE, 50);
     }
 
     /** Returns whether the deployment replaces a rollout in progress, rather than being refused. */
@@ -210,7 +186,7 @@ public final class DeployOptions {
 
     /** Returns how long failures still stop the rollout after its last wave; no time by default. */
     public Duration bake() {
-        return bake;
+        return (Duration) values.getOrDefault(Option.BAKE, Duration.ZERO);
     }
 
     /** Returns the text for the history. */
@@ -230,95 +206,71 @@ public final class DeployOptions {
                 0,
                 SELECTOR_CHARS_MAX,
                 targets.toString().length());
-        DeployOptions copy = with(Option.SELECTOR);
-        copy.selector = Optional.of(targets);
-        return copy;
+        return with(Option.SELECTOR, targets);
     }
 
     /** Returns a copy whose targets are all members, whatever the selector of the last deployment is. */
     public DeployOptions withAllMembers() {
-        DeployOptions copy = with(Option.SELECTOR);
-        copy.selector = Optional.empty();
-        return copy;
+        return with(Option.SELECTOR, "all members");
     }
 
     /** Returns a copy with 0 to 1,024 canaries. */
     public DeployOptions withCanary(int members) {
-        DeployOptions copy = with(Option.CANARY);
-        copy.canary = within("the number of canaries", 0, MEMBERS_MAX, members);
-        return copy;
+        return with(Option.CANARY, within("the number of canaries", 0, MEMBERS_MAX, members));
     }
 
     /** Returns a copy whose waves have at most 1 to 1,024 members. */
     public DeployOptions withBatch(int members) {
-        DeployOptions copy = with(Option.BATCH);
-        copy.batch = within("the batch size", 1, MEMBERS_MAX, members);
+        DeployOptions copy = with(Option.BATCH, within("the batch size", 1, MEMBERS_MAX, members));
         copy.batchIsPercent = false;
         return copy;
     }
 
     /** Returns a copy whose waves have at most 1 to 100 % of the targets, rounded down, but 1 to 1,024 members. */
     public DeployOptions withBatchPercent(int percent) {
-        DeployOptions copy = with(Option.BATCH);
-        copy.batch = within("the batch percentage", 1, 100, percent);
+        DeployOptions copy = with(Option.BATCH, within("the batch percentage", 1, 100, percent));
         copy.batchIsPercent = true;
         return copy;
     }
 
     /** Returns a copy with this pause between waves. */
     public DeployOptions withInterval(Duration pause) {
-        DeployOptions copy = with(Option.INTERVAL);
-        copy.interval = within("the interval", pause);
-        return copy;
+        return with(Option.INTERVAL, within("the interval", pause));
     }
 
     /** Returns a copy that does or does not wait after the canaries. Waiting requires at least one canary. */
     public DeployOptions withManualPromotion(boolean manual) {
-        DeployOptions copy = with(Option.PROMOTION);
-        copy.manualPromotion = manual;
-        return copy;
+        return with(Option.PROMOTION, manual);
     }
 
     /** Returns a copy whose waves do or do not go site by site. */
     public DeployOptions withBySite(boolean siteBySite) {
-        DeployOptions copy = with(Option.BY_SITE);
-        copy.bySite = siteBySite;
-        return copy;
+        return with(Option.BY_SITE, siteBySite);
     }
 
     /** Returns a copy with this period for health checks. It does not apply to members without a health check. */
     public DeployOptions withMinHealthy(Duration time) {
-        DeployOptions copy = with(Option.MIN_HEALTHY);
-        copy.minHealthy = within("the minimum healthy time", time);
-        return copy;
+        return with(Option.MIN_HEALTHY, within("the minimum healthy time", time));
     }
 
     /** Returns a copy that gives a service this long to become healthy. */
     public DeployOptions withHealthTimeout(Duration time) {
-        DeployOptions copy = with(Option.HEALTH_TIMEOUT);
-        copy.healthTimeout = within("the health timeout", time);
-        return copy;
+        return with(Option.HEALTH_TIMEOUT, within("the health timeout", time));
     }
 
     /** Returns a copy that tolerates 0 to 200 failed members. */
     public DeployOptions withMaxFailures(int members) {
-        DeployOptions copy = with(Option.MAX_FAILURES);
-        copy.maxFailures = within("the number of tolerated failures", 0, FAILURES_MAX, members);
-        return copy;
+        return with(Option.MAX_FAILURES, within("the number of tolerated failures", 0, FAILURES_MAX, members));
     }
 
     /** Returns a copy that rolls back, or pauses, when too many members fail. */
     public DeployOptions withRollbackOnFailure(boolean rollback) {
-        DeployOptions copy = with(Option.ON_FAILURE);
-        copy.rollbackOnFailure = rollback;
-        return copy;
+        return with(Option.ON_FAILURE, rollback);
     }
 
     /** Returns a copy that requires 0 to 100 % of the known targets to respond. */
     public DeployOptions withMinReachable(int percent) {
-        DeployOptions copy = with(Option.MIN_REACHABLE);
-        copy.minReachable = within("the reachable percentage", 0, 100, percent);
-        return copy;
+        return with(Option.MIN_REACHABLE, within("the reachable percentage", 0, 100, percent));
     }
 
     /** Returns a copy that does or does not replace a rollout in progress. */
@@ -362,9 +314,7 @@ public final class DeployOptions {
 
     /** Returns a copy that watches the members this long after the last wave, before the version becomes stable. */
     public DeployOptions withBake(Duration time) {
-        DeployOptions copy = with(Option.BAKE);
-        copy.bake = within("the bake time", time);
-        return copy;
+        return with(Option.BAKE, within("the bake time", time));
     }
 
     /** Returns a copy with this text for the history. It is reduced to one line of 200 characters, so a commit message can be passed as it is. */

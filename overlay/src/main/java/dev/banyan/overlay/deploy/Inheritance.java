@@ -11,12 +11,11 @@ import dev.banyan.overlay.deploy.core.Ledger;
 import dev.banyan.overlay.deploy.core.Selectors;
 import dev.banyan.overlay.deploy.core.Strategy;
 import dev.banyan.overlay.deploy.records.DeploymentKey;
-import java.time.Duration;
-import java.util.EnumMap;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
+import java.util.TreeMap;
 
 /** Completes the options of a deployment from those of the last one. */
 record Inheritance(DeploymentKey key, Ledger ledger, DeployOptions given) {
@@ -77,94 +76,49 @@ record Inheritance(DeploymentKey key, Ledger ledger, DeployOptions given) {
                 .findFirst();
     }
 
-    /** A tolerance that was meant for one emergency must not let every later build fail on more members. */
-    private boolean isInheritable(Option option) {
-        return !given.isSet(option)
-                && switch (option) {
-                    case MAX_FAILURES -> false;
-                    case MIN_REACHABLE ->
-                        lastStrategy()
-                                .filter(last -> last.gate().minReachable() > given.minReachable())
-                                .isPresent();
-                    default -> true;
-                };
-    }
-
     Strategy strategy() {
-        Strategy own = strategy(given);
-        Strategy last = lastStrategy().orElse(own);
-        Function<Option, Strategy> from = option -> isInheritable(option) ? last : own;
-        int canary = from.apply(Option.CANARY).canary();
-        return new Strategy(
-                canary,
-                from.apply(Option.BATCH).batch(),
-                from.apply(Option.BATCH).percent(),
-                from.apply(Option.INTERVAL).interval(),
-                canary > 0 && from.apply(Option.PROMOTION).manual(),
-                from.apply(Option.BY_SITE).bySite(),
-                new Strategy.Gate(
-                        from.apply(Option.MIN_HEALTHY).gate().minHealthy(),
-                        from.apply(Option.HEALTH_TIMEOUT).gate().healthTimeout(),
-                        from.apply(Option.MAX_FAILURES).gate().maxFailures(),
-                        from.apply(Option.ON_FAILURE).gate().rollsBack(),
-                        from.apply(Option.MIN_REACHABLE).gate().minReachable()),
-                from.apply(Option.KEEP_VERSIONS).keepVersions(),
-                from.apply(Option.BAKE).bake());
-    }
-
-    private static Strategy strategy(DeployOptions options) {
-        return new Strategy(
-                options.canary(),
-                options.batch(),
-                options.batchIsPercent(),
-                options.interval(),
-                options.manualPromotion(),
-                options.bySite(),
-                new Strategy.Gate(
-                        options.minHealthy(),
-                        options.healthTimeout(),
-                        options.maxFailures(),
-                        options.rollbackOnFailure(),
-                        options.minReachable()),
-                options.isSet(Option.KEEP_VERSIONS) ? options.directory().keepVersions() : 1,
-                options.bake());
+        Optional<Strategy> last = lastStrategy();
+        Map<String, Long> values = new TreeMap<>();
+        for (RolloutOption option : RolloutOption.values()) {
+            long own = option.valueIn(given);
+            values.put(
+                    option.field,
+                    last.isEmpty() || option.isSetIn(given)
+                            ? own
+                            : option.inherit(last.get().values().getOrDefault(option.field, 0L), own));
+        }
+        if (values.getOrDefault(RolloutOption.CANARY.field, 0L) == 0) {
+            values.put(RolloutOption.PROMOTION.field, 0L);
+        }
+        return Strategy.of(
+                values,
+                given.isSet(Option.KEEP_VERSIONS)
+                        ? given.directory().keepVersions()
+                        : last.map(Strategy::keepVersions).orElse(1));
     }
 
     /** Names the inherited options that differ from the defaults; empty if there are none. */
     Optional<String> note(String selector) {
-        Map<Option, String> inherited = arguments(strategy());
-        inherited.entrySet().removeAll(arguments(strategy(given)).entrySet());
+        List<String> inherited = new ArrayList<>();
         if (!given.isSet(Option.SELECTOR)
                 && !selector.isEmpty()
                 && ledger.head().isPresent()
                 && key.environment().isEmpty()) {
-            inherited.put(Option.SELECTOR, "--where " + selector);
+            inherited.add("--where " + selector);
+        }
+        Strategy strategy = strategy();
+        for (RolloutOption option : RolloutOption.values()) {
+            long value = strategy.values().getOrDefault(option.field, 0L);
+            if (value != option.valueIn(given)) {
+                inherited.add(option.argument(value));
+            }
+        }
+        if (!given.isSet(Option.KEEP_VERSIONS) && strategy.keepVersions() != 1) {
+            inherited.add("--keep-versions " + strategy.keepVersions());
         }
         return inherited.isEmpty()
                 ? Optional.empty()
-                : Optional.of("using these options of the last deployment of " + key + ": "
-                        + String.join(" ", inherited.values()));
-    }
-
-    private static Map<Option, String> arguments(Strategy strategy) {
-        Strategy.Gate gate = strategy.gate();
-        Map<Option, String> texts = new EnumMap<>(Option.class);
-        texts.put(Option.CANARY, "--canary " + strategy.canary());
-        texts.put(Option.BATCH, "--batch " + strategy.batch() + (strategy.percent() ? "%" : ""));
-        texts.put(Option.INTERVAL, "--interval " + argument(strategy.interval()));
-        texts.put(Option.PROMOTION, "--promote " + (strategy.manual() ? "manual" : "auto"));
-        texts.put(Option.BY_SITE, strategy.bySite() ? "--by-site" : "--by-site=false");
-        texts.put(Option.MIN_HEALTHY, "--min-healthy " + argument(gate.minHealthy()));
-        texts.put(Option.HEALTH_TIMEOUT, "--health-timeout " + argument(gate.healthTimeout()));
-        texts.put(Option.BAKE, "--bake " + argument(strategy.bake()));
-        texts.put(Option.MAX_FAILURES, "--max-failures " + gate.maxFailures());
-        texts.put(Option.ON_FAILURE, "--on-failure " + (gate.rollsBack() ? "rollback" : "pause"));
-        texts.put(Option.MIN_REACHABLE, "--min-reachable " + gate.minReachable() + "%");
-        texts.put(Option.KEEP_VERSIONS, "--keep-versions " + strategy.keepVersions());
-        return texts;
-    }
-
-    private static String argument(Duration time) {
-        return time.toMillisPart() == 0 ? time.toSeconds() + "s" : time.toMillis() + "ms";
+                : Optional.of(
+                        "using these options of the last deployment of " + key + ": " + String.join(" ", inherited));
     }
 }

@@ -1,6 +1,12 @@
 package dev.banyan.overlay.deploy.core;
 
 import java.time.Duration;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.ToIntFunction;
 
 /**
  * The options of a rollout.
@@ -11,7 +17,7 @@ import java.time.Duration;
  * @param manual whether the rollout waits for a promotion after the canaries
  * @param bySite whether each wave stays within one site
  * @param keepVersions previous versions that members retain besides the desired and the stable one
- * @param bake how long the members are watched after the last wave
+ * @param extensions the options that format 1 of the ledger lacks, by name; those with the value 0 are omitted
  */
 public record Strategy(
         int canary,
@@ -22,8 +28,17 @@ public record Strategy(
         boolean bySite,
         Gate gate,
         int keepVersions,
-        Duration bake) {
-    /** A strategy that ends with the last wave. */
+        SortedMap<String, Long> extensions) {
+    /** The name of {@link #bake} among the extensions. */
+    public static final String BAKE = "bakeMillis";
+
+    public Strategy {
+        SortedMap<String, Long> used = new TreeMap<>(extensions);
+        used.values().removeIf(value -> value == 0);
+        extensions = Collections.unmodifiableSortedMap(used);
+    }
+
+    /** A strategy without extensions. */
     public Strategy(
             int canary,
             int batch,
@@ -33,7 +48,45 @@ public record Strategy(
             boolean bySite,
             Gate gate,
             int keepVersions) {
-        this(canary, batch, percent, interval, manual, bySite, gate, keepVersions, Duration.ZERO);
+        this(canary, batch, percent, interval, manual, bySite, gate, keepVersions, new TreeMap<>());
+    }
+
+    /** The inverse of {@link #values}. Every name that has no component of its own becomes an extension. */
+    public static Strategy of(Map<String, Long> values, int keepVersions) {
+        SortedMap<String, Long> rest = new TreeMap<>(values);
+        ToIntFunction<String> take = name -> Math.toIntExact(Objects.requireNonNull(rest.remove(name), name));
+        int percentage = take.applyAsInt("batchPercent");
+        return new Strategy(
+                take.applyAsInt("canary"),
+                take.applyAsInt("batch") + percentage,
+                percentage > 0,
+                Duration.ofMillis(take.applyAsInt("intervalMillis")),
+                take.applyAsInt("manualPromotion") != 0,
+                take.applyAsInt("bySite") != 0,
+                new Gate(
+                        Duration.ofMillis(take.applyAsInt("minHealthyMillis")),
+                        Duration.ofMillis(take.applyAsInt("healthTimeoutMillis")),
+                        take.applyAsInt("maxFailures"),
+                        take.applyAsInt("pauseOnFailure") == 0,
+                        take.applyAsInt("minReachablePercent")),
+                keepVersions,
+                rest);
+    }
+
+    /** The values of the rollout options, by their names in the admin API. */
+    public Map<String, Long> values() {
+        Map<String, Long> values = new TreeMap<>(extensions);
+        values.put("canary", (long) canary);
+        values.put(percent ? "batchPercent" : "batch", (long) batch);
+        values.put("intervalMillis", interval.toMillis());
+        values.put("manualPromotion", manual ? 1L : 0L);
+        values.put("bySite", bySite ? 1L : 0L);
+        values.put("minHealthyMillis", gate.minHealthy.toMillis());
+        values.put("healthTimeoutMillis", gate.healthTimeout.toMillis());
+        values.put("maxFailures", (long) gate.maxFailures);
+        values.put("pauseOnFailure", gate.rollsBack ? 0L : 1L);
+        values.put("minReachablePercent", (long) gate.minReachable);
+        return values;
     }
 
     /**
@@ -58,7 +111,18 @@ public record Strategy(
         return percent ? (int) Math.max(1, (long) targets * batch / 100) : batch;
     }
 
-    public Strategy withBake(Duration time) {
-        return new Strategy(canary, batch, percent, interval, manual, bySite, gate, keepVersions, time);
+    public long extension(String name) {
+        return extensions.getOrDefault(name, 0L);
+    }
+
+    public Strategy withExtension(String name, long value) {
+        SortedMap<String, Long> all = new TreeMap<>(extensions);
+        all.put(name, value);
+        return new Strategy(canary, batch, percent, interval, manual, bySite, gate, keepVersions, all);
+    }
+
+    /** The time for which failures still count after the last wave. */
+    public Duration bake() {
+        return Duration.ofMillis(extension(BAKE));
     }
 }

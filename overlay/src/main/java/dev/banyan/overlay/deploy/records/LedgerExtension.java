@@ -14,15 +14,18 @@ import dev.banyan.overlay.deploy.core.Migration;
 import dev.banyan.overlay.deploy.core.Progress;
 import dev.banyan.overlay.deploy.core.Sharing;
 import dev.banyan.overlay.deploy.core.StableVersions;
+import dev.banyan.overlay.deploy.core.Strategy;
 import dev.banyan.overlay.deploy.core.Targets;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
-/** The fields that formats 2 and 3 append to those of format 1, where earlier releases ignore them. Reading throws {@link IllegalArgumentException} for malformed input. */
+/** The fields that formats 2 to 4 append to those of format 1, where earlier releases ignore them. Reading throws {@link IllegalArgumentException} for malformed input. */
 final class LedgerExtension {
     private static final int FORMAT = 2;
     private static final int ATTRIBUTIONS_FORMAT = 3;
+    private static final int OPTIONS_FORMAT = 4;
+    private static final int OPTIONS_MAX = 64;
 
     private LedgerExtension() {}
 
@@ -42,6 +45,29 @@ final class LedgerExtension {
         generations.stream()
                 .map(one -> one.intent().attribution())
                 .forEach(by -> out.text(by.subject()).text(by.job()));
+        if (generations.stream().anyMatch(one -> !laterOptions(one).isEmpty())) {
+            out.number(OPTIONS_FORMAT);
+            generations.forEach(one -> out.list(
+                    laterOptions(one),
+                    (fields, option) -> fields.text(option.getKey()).number(option.getValue())));
+        }
+    }
+
+    /** The extensions of the strategy that have no field in format 2. */
+    private static List<Map.Entry<String, Long>> laterOptions(Generation generation) {
+        return generation.intent().strategy().extensions().entrySet().stream()
+                .filter(option -> !option.getKey().equals(Strategy.BAKE))
+                .toList();
+    }
+
+    private static Generation withLaterOptions(FieldReader in, Generation generation) {
+        Intent intent = generation.intent();
+        for (Map.Entry<String, Integer> option : in.list(OPTIONS_MAX, one -> Map.entry(one.text(), count(one)))) {
+            Intent.Details details = intent.details()
+                    .orElseThrow(() -> new IllegalArgumentException("an intent of format 1 has options"));
+            intent = intent.with(intent.strategy().withExtension(option.getKey(), option.getValue()), details);
+        }
+        return new Generation(intent, generation.progress());
     }
 
     private static void write(FieldWriter out, Generation generation, List<Assignment> table) {
@@ -109,12 +135,15 @@ final class LedgerExtension {
             completed.replaceAll(one ->
                     new Generation(one.intent().with(new Attribution(in.text(), in.text())), one.progress()));
         }
+        if (in.hasMore() && in.number() == OPTIONS_FORMAT) {
+            completed.replaceAll(one -> withLaterOptions(in, one));
+        }
         return new LedgerCodec.Entry(group, key, new Ledger(completed), tombstones);
     }
 
     private static Intent intent(FieldReader in, Intent intent, List<Assignment> table) {
         return intent.with(
-                intent.strategy().withBake(Duration.ofMillis(count(in))),
+                intent.strategy().withExtension(Strategy.BAKE, count(in)),
                 new Intent.Details(
                         new StableVersions(in.list(StableVersions.SIZE_MAX, one -> element(table, count(one)))),
                         in.text(),

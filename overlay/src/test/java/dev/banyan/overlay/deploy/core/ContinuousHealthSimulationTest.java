@@ -2,7 +2,6 @@ package dev.banyan.overlay.deploy.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -44,7 +43,7 @@ class ContinuousHealthSimulationTest extends FleetScenario {
 
     @Test
     void aCrashDuringTheBakeTimeRollsBack() {
-        start("late", LIVE, Fleet.batches(0).withBake(Duration.ofSeconds(40)));
+        start("late", LIVE, Fleet.batches(0).withExtension(Strategy.BAKE, 40_000));
         await(Progress.Phase.ABORTED);
         fleet.run(20);
         assertThat(reachedBy("late")).hasSize(3);
@@ -75,7 +74,7 @@ class ContinuousHealthSimulationTest extends FleetScenario {
     @Test
     void aMemberThatFallsSilentWhileAnotherIsAwaitedPreventsSuccess() {
         fleet.add(LIVE, "zone=a");
-        start("good2", LIVE, Fleet.batches(0).withBake(Duration.ofSeconds(10)));
+        start("good2", LIVE, Fleet.batches(0).withExtension(Strategy.BAKE, 10_000));
         fleet.servers.forEach(server -> awaitServing(server, "good2"));
         fleet.run(5);
         fleet.stop(first);

@@ -122,20 +122,20 @@ final class RandomOperator implements DeploymentSimulation.Observer {
     private Strategy anyStrategy() {
         int canary = random.nextInt(2);
         return new Strategy(
-                canary,
-                random.nextInt(3),
-                false,
-                anyPause(),
-                canary > 0 && random.nextInt(5) == 0,
-                false,
-                new Strategy.Gate(
-                        Duration.ofSeconds(random.nextInt(2)),
-                        Duration.ofSeconds(2),
-                        random.nextInt(5) / 4,
-                        random.nextInt(5) > 0,
-                        50),
-                1,
-                anyPause());
+                        canary,
+                        random.nextInt(3),
+                        false,
+                        anyPause(),
+                        canary > 0 && random.nextInt(5) == 0,
+                        false,
+                        new Strategy.Gate(
+                                Duration.ofSeconds(random.nextInt(2)),
+                                Duration.ofSeconds(2),
+                                random.nextInt(5) / 4,
+                                random.nextInt(5) > 0,
+                                50),
+                        1)
+                .withExtension(Strategy.BAKE, anyPause().toMillis());
     }
 
     private Duration anyPause() {

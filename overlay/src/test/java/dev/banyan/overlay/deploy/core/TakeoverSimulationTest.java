@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.banyan.tree.Cases;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -54,7 +53,7 @@ class TakeoverSimulationTest extends FleetScenario {
     @Test
     void aRestartedDriverResumesItsBakeTime() {
         fleet.stop(standby);
-        start("late", LIVE, Fleet.batches(0).withBake(Duration.ofSeconds(40)));
+        start("late", LIVE, Fleet.batches(0).withExtension(Strategy.BAKE, 40_000));
         awaitServing(third, "late");
         fleet.stop(driver);
         fleet.start(driver);

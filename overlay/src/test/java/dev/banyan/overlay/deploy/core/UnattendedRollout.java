@@ -38,15 +38,16 @@ final class UnattendedRollout implements DeploymentSimulation.Observer {
         version = any(List.of("good2", "good2", "bad", "late"));
         int canary = random.nextInt(2);
         strategy = new Strategy(
-                canary,
-                random.nextInt(3),
-                false,
-                Duration.ofSeconds(random.nextInt(2) * 5L),
-                canary > 0 && random.nextInt(4) == 0,
-                false,
-                new Strategy.Gate(Duration.ZERO, Duration.ofSeconds(2), 0, true, any(List.of(50, 50, 50, 20, 80))),
-                1,
-                Duration.ofSeconds(version.equals("late") ? 30 : 0));
+                        canary,
+                        random.nextInt(3),
+                        false,
+                        Duration.ofSeconds(random.nextInt(2) * 5L),
+                        canary > 0 && random.nextInt(4) == 0,
+                        false,
+                        new Strategy.Gate(
+                                Duration.ZERO, Duration.ofSeconds(2), 0, true, any(List.of(50, 50, 50, 20, 80))),
+                        1)
+                .withExtension(Strategy.BAKE, version.equals("late") ? 30_000 : 0);
     }
 
     /** Returns whether a deployer has taken over. Throws an {@link AssertionError} with the course of events if a guarantee is violated. */

@@ -122,6 +122,17 @@ public class LedgerCodecTest {
         assertThat(LedgerCodec.decode(Base64.getMimeDecoder().decode(STORED))).isEqualTo(entry(1, 2));
     }
 
+    @Test
+    void rolloutOptionsWithoutAFieldOfTheirOwnAreStoredByName() {
+        Generation plain = generation(1, content("v1"), 2);
+        Strategy strategy = STRATEGY.withExtension(Strategy.BAKE, 7).withExtension("laterMillis", 9);
+        Intent intent = plain.intent()
+                .with(strategy, new Intent.Details(Ledger.EMPTY.stable(), "", "role=web", false, Sharing.NONE));
+        LedgerCodec.Entry entry = entry(new Ledger(List.of(new Generation(intent, plain.progress()))));
+
+        assertThat(LedgerCodec.decode(LedgerCodec.encode(entry))).isEqualTo(entry);
+    }
+
     private static Content withApplication(String seed, String hook, int imageCount) {
         return content(seed)
                 .with(new Application(
@@ -202,7 +213,7 @@ public class LedgerCodecTest {
                 true,
                 new Sharing(List.of("logs"), List.of("cache")));
         Generation head = new Generation(
-                plain.intent().with(STRATEGY.withBake(Duration.ofMinutes(5)), details),
+                plain.intent().with(STRATEGY.withExtension(Strategy.BAKE, 300_000), details),
                 progress.with(new Migration(Migration.State.RUNNING, "web-1", 1))
                         .with(progress.targets()
                                 .withSwitched(

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import dev.banyan.overlay.deploy.RolloutOption;
 import java.io.IOException;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.ParameterizedType;
@@ -17,6 +18,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Reads {@link RequestBody} records. Unlike Jackson's data binding, it rejects nulls, coerces no types, and detects unknown
@@ -46,6 +49,11 @@ public final class RequestReader {
                         component.getType().isRecord()
                                 ? of(component.getType()).fields()
                                 : Set.of(component.getName()));
+            }
+            if (type == StrategyFields.class) {
+                fields = Stream.of(RolloutOption.values())
+                        .map(option -> option.field)
+                        .collect(Collectors.toSet());
             }
             Class<?>[] types = components.stream().map(RecordComponent::getType).toArray(Class<?>[]::new);
             try {
@@ -130,7 +138,13 @@ public final class RequestReader {
     private Object component(JsonNode object, RecordComponent component) {
         Class<?> type = component.getType();
         JsonNode value = object.get(component.getName());
-        if (type.isRecord()) {
+        if (type == StrategyFields.class) {
+            return new StrategyFields(Stream.of(RolloutOption.values())
+                    .filter(option -> object.has(option.field))
+                    .collect(Collectors.toMap(
+                            option -> option.field,
+                            option -> value(option.field, object.get(option.field), StrategyFields.typeOf(option)))));
+        } else if (type.isRecord()) {
             return bind(object, SHAPES.get(type));
         } else if (value != null) {
             return value(component.getName(), value, component.getGenericType());

@@ -30,12 +30,20 @@ public final class RequestWriter {
         for (RecordComponent component : fields.getClass().getRecordComponents()) {
             Object declared = component.getAccessor().invoke(fields);
             Object value = declared instanceof Optional<?> optional ? optional.orElse(null) : declared;
-            if (value instanceof Record group) {
+            if (value instanceof StrategyFields group) {
+                writeEntries(out, group.values());
+            } else if (value instanceof Record group) {
                 writeFields(out, group);
             } else if (value != null) {
                 out.writeFieldName(component.getName());
                 writeValue(out, value);
             }
+        }
+    }
+
+    private static void writeEntries(JsonGenerator out, Map<?, ?> map) throws IOException {
+        for (Map.Entry<?, ?> entry : map.entrySet()) {
+            out.writeObjectField(entry.getKey().toString(), entry.getValue());
         }
     }
 
@@ -52,9 +60,7 @@ public final class RequestWriter {
             out.writeEndArray();
         } else if (value instanceof Map<?, ?> map) {
             out.writeStartObject();
-            for (Map.Entry<?, ?> entry : map.entrySet()) {
-                out.writeObjectField(entry.getKey().toString(), entry.getValue());
-            }
+            writeEntries(out, map);
             out.writeEndObject();
         } else {
             out.writeObject(value);

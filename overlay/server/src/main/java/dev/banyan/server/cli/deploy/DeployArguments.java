@@ -30,7 +30,7 @@ final class DeployArguments {
     private boolean allMembers;
 
     @Mixin
-    private final RolloutArguments rollout = new RolloutArguments();
+    private final CommandSpec rollout = RolloutArguments.mixin();
 
     @Mixin
     private final ApplicationArguments application = new ApplicationArguments();
@@ -75,7 +75,8 @@ final class DeployArguments {
     DeployOptions options(CommandSpec spec, Supplier<DirectoryOptions> directory, Optional<ProjectFile> project) {
         TargetOptions.requireNoSelector(allMembers, spec);
         try {
-            DeployOptions options = rollout.applyTo(application.applyTo(DeployOptions.defaults(), project))
+            DeployOptions options = RolloutArguments.apply(
+                            rollout, application.applyTo(DeployOptions.defaults(), project))
                     .withShared(shared)
                     .withUnshared(unshared)
                     .withSupersede(supersede)

@@ -8,6 +8,7 @@ import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueType;
 import dev.banyan.overlay.DeployHook;
 import dev.banyan.overlay.DeployOptions;
+import dev.banyan.overlay.deploy.RolloutOption;
 import dev.banyan.overlay.node.config.ConfigFile;
 import dev.banyan.server.cli.options.DirectoryArguments;
 import java.io.IOException;
@@ -41,26 +42,12 @@ record ProjectFile(Path file, Config config) {
     private static final String ENVIRONMENTS = "environments";
     private static final String HOOKS = "hooks";
     private static final String IMAGES = "images";
-    private static final List<String> OPTIONS = List.of(
-            "where",
-            "canary",
-            "batch",
-            "interval",
-            "promote",
-            "by-site",
-            "min-healthy",
-            "health-timeout",
-            "bake",
-            "max-failures",
-            "on-failure",
-            "min-reachable",
-            "shared",
-            "exclude",
-            "include",
-            "executable",
-            "owner",
-            "keep-versions",
-            "timeout");
+    private static final List<String> OPTIONS = Stream.of(
+                    Stream.of("where"),
+                    Stream.of(RolloutOption.values()).map(option -> option.key).distinct(),
+                    Stream.of("shared", "exclude", "include", "executable", "owner", "keep-versions", "timeout"))
+            .flatMap(keys -> keys)
+            .toList();
 
     /** Adding a pattern must not deploy a file that another one excludes. */
     private static final List<String> CUMULATIVE = List.of("shared", "exclude", "include", "executable");

@@ -1,14 +1,15 @@
 package dev.banyan.server.cli.deploy;
 
 import dev.banyan.overlay.DeployOptions;
+import dev.banyan.overlay.deploy.RolloutOption;
 import dev.banyan.server.cli.DurationConverter;
 import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Option;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 
-/** The options of {@code deploy} that shape the waves and the health gate. */
+/** The command-line form of the {@link RolloutOption}s. */
 final class RolloutArguments {
     private static final Pattern AMOUNT = Pattern.compile("\\s*(\\d{1,9})\\s*(%?)\\s*");
 
@@ -22,109 +23,62 @@ final class RolloutArguments {
         pause
     }
 
-    @Option(
-            names = "--canary",
-            paramLabel = "N",
-            description = "Activate this many members first, and continue only if they are healthy.")
-    private @Nullable Integer canary;
+    private RolloutArguments() {}
 
-    @Option(
-            names = "--batch",
-            paramLabel = "N|P%",
-            description =
-                    "Activate at most this many members, or this share of the targets, at a time (default: all). Also limits rollbacks and members that catch up.")
-    private @Nullable String batch;
-
-    @Option(
-            names = "--interval",
-            paramLabel = "TIME",
-            converter = DurationConverter.class,
-            description = "Wait this long between waves.")
-    private @Nullable Duration interval;
-
-    @Option(
-            names = "--promote",
-            paramLabel = "MODE",
-            description = "'manual': hold after the canaries until 'banyan deployment resume' (default: auto).")
-    private @Nullable Promotion promotion;
-
-    @Option(
-            names = "--by-site",
-            description = "Finish one site before starting the next. By default, each wave is spread over the sites.")
-    private @Nullable Boolean bySite;
-
-    @Option(
-            names = "--min-healthy",
-            paramLabel = "TIME",
-            converter = DurationConverter.class,
-            description =
-                    "How long a member's banyan.receive.health-check must pass without interruption (default: 5s).")
-    private @Nullable Duration minHealthy;
-
-    @Option(
-            names = "--health-timeout",
-            paramLabel = "TIME",
-            converter = DurationConverter.class,
-            description = "How long the health check may fail after the hook, while the service starts (default: 1m).")
-    private @Nullable Duration healthTimeout;
-
-    @Option(
-            names = "--bake",
-            paramLabel = "TIME",
-            converter = DurationConverter.class,
-            description = "Keep counting failures this long after the last wave, before the version becomes stable.")
-    private @Nullable Duration bake;
-
-    @Option(
-            names = "--max-failures",
-            paramLabel = "N",
-            description = "Stop when more than this many members have failed (default: 0).")
-    private @Nullable Integer maxFailures;
-
-    @Option(
-            names = "--on-failure",
-            paramLabel = "ACTION",
-            description =
-                    "'rollback': return the activated members to the stable version; 'pause': leave them (default: rollback).")
-    private @Nullable OnFailure onFailure;
-
-    @Option(
-            names = "--min-reachable",
-            paramLabel = "P%",
-            description = "Pause while fewer than this share of the known targets respond (default: 50%%).")
-    private @Nullable String minReachable;
-
-    /** Applies the options that were given, or throws {@link IllegalArgumentException}. */
-    DeployOptions applyTo(DeployOptions base) {
-        if (promotion == Promotion.manual && (canary == null || canary == 0)) {
-            throw new IllegalArgumentException("--promote manual holds after the canaries; add --canary 1");
+    /** Creates a mixin in which the value of an option is null until it is given. */
+    static CommandSpec mixin() {
+        CommandSpec mixin = CommandSpec.create();
+        for (RolloutOption option : RolloutOption.values()) {
+            OptionSpec.Builder spec = OptionSpec.builder("--" + option.key).description(option.help);
+            switch (option.type) {
+                case COUNT -> spec.paramLabel("N").type(Integer.class);
+                case AMOUNT -> spec.paramLabel("N|P%").type(String.class);
+                case PERCENT -> spec.paramLabel("P%").type(String.class);
+                case TIME -> spec.paramLabel("TIME").type(Duration.class).converters(new DurationConverter());
+                case FLAG -> spec.type(Boolean.class);
+                case MODE -> spec.paramLabel("MODE").type(Promotion.class);
+                case ACTION -> spec.paramLabel("ACTION").type(OnFailure.class);
+            }
+            if (!option.help.isEmpty()) {
+                mixin.addOption(spec.build());
+            }
         }
-        DeployOptions options = canary == null ? base : base.withCanary(canary);
-        options = interval == null ? options : options.withInterval(interval);
-        options = promotion == null ? options : options.withManualPromotion(promotion == Promotion.manual);
-        options = bySite == null ? options : options.withBySite(bySite);
-        options = minHealthy == null ? options : options.withMinHealthy(minHealthy);
-        options = healthTimeout == null ? options : options.withHealthTimeout(healthTimeout);
-        options = bake == null ? options : options.withBake(bake);
-        options = maxFailures == null ? options : options.withMaxFailures(maxFailures);
-        options = onFailure == null ? options : options.withRollbackOnFailure(onFailure == OnFailure.rollback);
-        if (batch != null) {
-            Matcher amount = amount(batch, "--batch must be a number of members or a percentage, such as 5 or 25%");
-            int value = Integer.parseInt(amount.group(1));
-            options = amount.group(2).isEmpty() ? options.withBatch(value) : options.withBatchPercent(value);
-        }
-        return minReachable == null
-                ? options
-                : options.withMinReachable(
-                        Integer.parseInt(amount(minReachable, "--min-reachable must be a percentage, such as 50%")
-                                .group(1)));
+        return mixin;
     }
 
-    private static Matcher amount(String text, String rule) {
-        Matcher amount = AMOUNT.matcher(text);
-        if (!amount.matches()) {
-            throw new IllegalArgumentException(rule + ", was '" + text + "'");
+    /** Applies the options of a {@link #mixin} that were given, or throws {@link IllegalArgumentException}. */
+    static DeployOptions apply(CommandSpec mixin, DeployOptions base) {
+        DeployOptions options = base;
+        for (RolloutOption option : RolloutOption.values()) {
+            Object value = mixin.findOption(option.key).getValue();
+            if (value != null && !option.help.isEmpty()) {
+                options = apply(option, value, options);
+            }
         }
-        return amount;
+        if (options.manualPromotion() && options.canary() == 0) {
+            throw new IllegalArgumentException("--promote manual holds after the canaries; add --canary 1");
+        }
+        return options;
+    }
+
+    private static DeployOptions apply(RolloutOption option, Object value, DeployOptions options) {
+        boolean isShare = option == RolloutOption.BATCH && value.toString().contains("%");
+        long number = switch (option.type) {
+            case COUNT -> (Integer) value;
+            case AMOUNT -> amount(option, value, "a number of members or a percentage, such as 5 or 25%");
+            case PERCENT -> amount(option, value, "a percentage, such as 50%");
+            case TIME -> ((Duration) value).toMillis();
+            case FLAG, MODE, ACTION ->
+                value.equals(true) || value == Promotion.manual || value == OnFailure.pause ? 1 : 0;
+        };
+        return (isShare ? RolloutOption.BATCH_PERCENT : option).applyTo(options, number);
+    }
+
+    private static int amount(RolloutOption option, Object text, String expected) {
+        Matcher amount = AMOUNT.matcher(text.toString());
+        if (!amount.matches()) {
+            throw new IllegalArgumentException("--" + option.key + " must be " + expected + ", was '" + text + "'");
+        }
+        return Integer.parseInt(amount.group(1));
     }
 }

@@ -92,9 +92,9 @@ class RequestBodyTest {
         assertWritten(
                 request,
                 "'where':'a=b','canary':1,'batchPercent':2,'intervalMillis':3,'manualPromotion':true,'bySite':false,"
-                        + "'minHealthyMillis':4,'healthTimeoutMillis':5,'maxFailures':6,'pauseOnFailure':true,"
+                        + "'minHealthyMillis':4,'healthTimeoutMillis':5,'bakeMillis':8,'maxFailures':6,'pauseOnFailure':true,"
                         + "'minReachablePercent':7,'supersede':false,'shared':['s'],'message':'m','unshared':['u'],"
-                        + "'bakeMillis':8,'file':'/app','name':'shop','exclude':['e'],'include':['i'],'owners':true,"
+                        + "'file':'/app','name':'shop','exclude':['e'],'include':['i'],'owners':true,"
                         + "'keepVersions':9,'dryRun':true");
         assertThat(request.options()).usingRecursiveComparison().isEqualTo(options);
     }
