@@ -14,17 +14,12 @@ import java.util.stream.IntStream;
  * Supplies chunks of an incoming directory from files that the node already stores elsewhere, such as a layer that the
  * incoming container image shares with a stored image.
  *
- * <p>The directory is transferred as one sequence of chunks, which begins with a <em>manifest</em>, the list of its
- * files. This class first <em>holds back</em> all chunks after the manifest, that is, keeps peers from sending them
- * ({@link Recovery#holdBack}). When the manifest has arrived, the {@link DirectoryCopy} <em>adopts</em> the stored
- * files: it fills the incoming files from them. This class then verifies the resulting chunks, and finally reserves
- * disk space for the remaining chunks.
+ * <p>The directory's chunks begin with its manifest. This class first holds back all chunks after the manifest. When
+ * the manifest has arrived, the {@link DirectoryCopy} <em>adopts</em> the stored files: it fills the incoming files
+ * from them. This class then verifies the resulting chunks, and finally reserves disk space for the remaining chunks.
  */
 final class AdoptedFilesSource extends InPlaceSource {
-    /**
-     * The interval at which the hold-back is renewed. It is well below the default of the setting {@code
-     * compare-patience}, after which a hold-back expires.
-     */
+    /** The interval at which the hold-back is renewed; well below the default of {@code compare-patience}. */
     private static final long RENEWAL_NANOS = 500_000_000;
 
     private enum Stage {
@@ -56,10 +51,7 @@ final class AdoptedFilesSource extends InPlaceSource {
         return true;
     }
 
-    /**
-     * Renews the hold-back periodically. A hold-back expires after {@code compare-patience} without progress, and
-     * hashing a large stored file can take longer than that.
-     */
+    /** Renews the hold-back periodically, because hashing a large stored file can take longer than it lasts. */
     private void renew() {
         if (!isCancelled() && (stage == Stage.AWAITING_MANIFEST || stage == Stage.WORKING)) {
             holdBackContents();
@@ -87,11 +79,11 @@ final class AdoptedFilesSource extends InPlaceSource {
                                 throw StoreException.of("prepare", copy.target(), e);
                             }
                         },
-                        chunks -> worked(() -> check(chunks)),
-                        failure -> worked(() -> fail(failure)));
+                        chunks -> afterAdoption(() -> check(chunks)),
+                        failure -> afterAdoption(() -> fail(failure)));
     }
 
-    private void worked(Runnable next) {
+    private void afterAdoption(Runnable next) {
         renewal.cancel();
         boolean isFinished = stage == Stage.OVER;
         stage = Stage.OVER;
@@ -110,7 +102,7 @@ final class AdoptedFilesSource extends InPlaceSource {
             int pageCount = recovery.header().pageOf(chunks.length() - 1) + 1;
             IntStream.range(0, pageCount).filter(parts.pages()::has).forEach(this::release);
             holdBackContents();
-            recovery.tell((core, now) -> core.pagesWanted(now, pageCount));
+            recovery.callCore((core, now) -> core.pagesWanted(now, pageCount));
         }
         checkNext();
     }

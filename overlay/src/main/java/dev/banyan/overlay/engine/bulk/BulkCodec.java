@@ -16,12 +16,9 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
- * Encodes and decodes the frames of bulk links, the connections that carry a transfer's chunks. Numbers are big-endian.
- * The payload of a chunk or of a <em>digest page</em> (the digests of consecutive chunks, see {@link Pages}) begins
- * with its index as an unsigned 32-bit number, and is relayed unchanged. A <em>control frame</em> carries a protocol
- * message ({@link BulkFrame}) instead of content. Chunk and page indexes and lengths from a peer are validated against
- * the transfer's header. If the source reads the content from a pipe, so that its length is not known in advance, the
- * header states the maximum length.
+ * Encodes and decodes the frames of bulk links. Numbers are big-endian. The payload of a chunk or digest page begins
+ * with its index as an unsigned 32-bit number, and is relayed unchanged. Chunk and page indexes and lengths from a peer
+ * are validated against the transfer's header.
  *
  * <p>Immutable and thread-safe.
  */
@@ -43,18 +40,14 @@ final class BulkCodec {
     static final int HAVE_LIST = FrameTypes.BULK_CONTROL_FIRST + 14;
     static final int CHUNK = FrameTypes.BULK_CHUNK_FIRST;
     /**
-     * The type of a <em>have-map</em>: the bitmaps of the chunks and pages that a node holds. Although it is a control
-     * frame, its type is in the range of chunk frames, because that range allows longer payloads. The largest have-map,
-     * with one page per chunk, takes 256 KiB.
+     * The type of a have-map. Although it is a control frame, its type is in the range of chunk frames, because that
+     * range allows longer payloads. The largest have-map, with one page per chunk, takes 256 KiB.
      */
     static final int HAVE_MAP = FrameTypes.BULK_CHUNK_FIRST + 1;
     /** The type of a chunk that is compressed with zstd; see {@link ChunkCompression}. */
     static final int COMPRESSED_CHUNK = FrameTypes.BULK_CHUNK_FIRST + 2;
 
-    /**
-     * The type of a frame that carries a part of a large chunk. An ordinary chunk frame follows with the remainder; see
-     * {@link ChunkFragments}.
-     */
+    /** The type of a frame that carries a part of a large chunk; see {@link ChunkFragments}. */
     static final int FRAGMENT = FrameTypes.BULK_CHUNK_FIRST + 3;
 
     /** The length of the index that precedes the content of a page or chunk. */
@@ -101,7 +94,6 @@ final class BulkCodec {
         }
     }
 
-    /** Returns the wire type of a control frame. */
     static int typeOf(BulkFrame frame) {
         return frame.accept(TYPE);
     }

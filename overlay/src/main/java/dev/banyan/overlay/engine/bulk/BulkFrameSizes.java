@@ -21,10 +21,7 @@ public final class BulkFrameSizes {
         return bytes;
     }
 
-    /**
-     * The payload size of a digest page (the digests of consecutive chunks) that has {@code contentBytes} of digests
-     * and checksums.
-     */
+    /** The payload size of a digest page that has {@code contentBytes} of digests and checksums. */
     public static int page(int contentBytes) {
         return BulkCodec.INDEX_BYTES + contentBytes + BulkCodec.PAGE_CHECK_BYTES;
     }

@@ -25,25 +25,15 @@ import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The listener and state of one bulk link, a connection that carries the chunks of one transfer. The listener's methods
- * run on the link's event loop, and all others on the transfer's. Each received frame is passed to the transfer's core
- * in a separate task, so that a frame never interrupts the execution of an effect.
+ * The listener and state of one bulk link. The listener's methods run on the link's event loop, and all others on the
+ * transfer's. Each received frame is passed to the transfer's core in a separate task, so that a frame never interrupts
+ * the execution of an effect.
  */
 final class BulkLinkPort implements LinkListener {
-    /**
-     * The properties of a link to a peer in another site (a location, such as a data centre).
-     *
-     * @param site the peer's site
-     * @param limit limits the rate of all chunks that this node sends to other sites. The members of a site share one
-     *     rate limit, so they take turns to send ({@code SiteSlot}). This pacer spreads the chunks over this node's
-     *     turn.
-     */
+    /** The site of a remote peer, and the pacer that spreads all cross-site chunks of this node over its slots. */
     record Remote(Site site, Pacer limit) {}
 
-    /**
-     * The number of bytes that a queued control frame counts towards {@link BulkLinkPorts#inboxLimitBytes}, the limit
-     * on unprocessed received bytes. It is roughly the frame's memory footprint.
-     */
+    /** The approximate memory of a queued control frame, which counts towards {@link BulkLinkPorts#inboxLimitBytes}. */
     private static final int CONTROL_COST_BYTES = 256;
 
     /** From this size, a chunk's encryption costs far more than its hand-off between threads. */
@@ -75,7 +65,6 @@ final class BulkLinkPort implements LinkListener {
     private int number = -1;
     private @Nullable Link link;
 
-    /** @param remote present if the peer is in another site */
     BulkLinkPort(BulkLinkPorts links, TransferParts parts, NodeId peer, LinkRole role, Optional<Remote> remote) {
         TransferRunner.Wiring wiring = parts.wiring();
         this.remote = remote;
@@ -241,7 +230,6 @@ final class BulkLinkPort implements LinkListener {
         return peer;
     }
 
-    /** Whether the peer is in another site. */
     boolean isRemote() {
         return remote.isPresent();
     }
@@ -296,7 +284,7 @@ final class BulkLinkPort implements LinkListener {
         return sending;
     }
 
-    /** Whether the peer can reassemble a chunk that is sent in several frames ({@link ChunkFragments}). */
+    /** Whether the peer can reassemble {@link ChunkFragments}. */
     boolean acceptsFragments() {
         return acceptsFragments;
     }

@@ -17,9 +17,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The open bulk links of one transfer, that is, the connections that carry its chunks. This class numbers the links,
- * and passes their events and received frames to the <em>core</em>, the transfer's state machine ({@link
- * TransferCore}). Used on the transfer's event loop, except where noted.
+ * Numbers the open bulk links of one transfer, and passes their events and frames to the core. Used on the transfer's
+ * event loop, except where noted.
  */
 final class BulkLinkPorts {
     private static final String ENDED = "the transfer has ended on this node";
@@ -33,10 +32,6 @@ final class BulkLinkPorts {
     private final Map<Integer, BulkLinkPort> ports = new LinkedHashMap<>();
     private int lastLinkNumber;
 
-    /**
-     * @param windowBytes the flow-control window: the maximum number of bytes that the core permits its peers to have
-     *     in flight
-     */
     BulkLinkPorts(TransferParts parts, ChunkIntake intake, ChunkSender sender, long windowBytes) {
         this.parts = parts;
         this.driver = parts.driver();
@@ -140,7 +135,6 @@ final class BulkLinkPorts {
         parts.meter().malformed();
     }
 
-    /** Closes a link at the core's request. */
     void close(TransferEffect.CloseLink effect) {
         BulkLinkPort port = ports.remove(effect.link());
         Link link = port == null ? null : port.link();

@@ -5,16 +5,14 @@ import dev.banyan.tree.config.Section;
 import java.time.Duration;
 
 /**
- * The settings of {@code banyan.bulk} for the I/O side of file transfers. A file is sent in chunks, and the receiver
- * verifies each chunk against its digest.
+ * The settings of {@code banyan.bulk} for the I/O side of file transfers.
  *
  * @param hotBytes the size of the node's memory cache for recently verified chunks; 0 to 64 GiB
  * @param snapshotInterval the minimum time between two reports of a transfer's statistics
  * @param inboxBytes the maximum received bytes per link that may wait for the transfer's event loop
  * @param sourceLimitBitsPerSecond the maximum combined send rate of all transfers that originate at this node; 0 for no
  *     limit
- * @param crossSiteLimitBitsPerSecond the maximum rate of file data between the node's site (its location, such as a
- *     data centre) and other sites, in each direction; 0 for no limit
+ * @param crossSiteLimitBitsPerSecond the cross-site limit in each direction; 0 for no limit
  * @param resumeKeep how long a partial copy is kept for resumption after a restart or by a later transfer of the file;
  *     0 to keep none
  * @param checkAtOnceBytes chunks up to this size are verified on the event loop that receives them, see {@link
@@ -36,9 +34,7 @@ public record BulkSettings(
         Duration writeWithin,
         boolean receiveOwners,
         PatchMode patch) {
-    /**
-     * A file is small if its size is below this multiple of {@link #checkAtOnceBytes}. The limit is 80 MiB.
-     */
+    /** A file is small below this multiple of {@link #checkAtOnceBytes}, which is 80 MiB. */
     private static final long SMALL_FILE_CHUNKS = 1280;
 
     private static final int SMALL_FILE_CHUNK_FACTOR = 4;

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reassembles chunks that arrive in fragments on one link. On a slow link, a large chunk would delay the control frames
  * behind it for many seconds. The sender therefore splits such a chunk into {@link BulkCodec#FRAGMENT} frames, followed
- * by an ordinary chunk frame with the remainder. Used on the transfer's event loop only.
+ * by an ordinary chunk frame with the remainder. Used on the link's event loop only.
  */
 final class ChunkFragments {
     static final int FRAGMENT_BYTES = 32 << 10;

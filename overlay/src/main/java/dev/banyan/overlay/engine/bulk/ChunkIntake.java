@@ -11,11 +11,9 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * The receive path of a transfer. It holds received chunks and <em>digest pages</em> (the digests of consecutive
- * chunks, see {@link Pages}) until the <em>core</em>, the transfer's state machine ({@link TransferCore}), decides
- * whether to use them. It then verifies each chunk's digest, and passes valid chunks to {@link ChunkWrites}. A chunk is
- * reported as verified before it is written, so that relaying does not wait for the disk. Used on the transfer's event
- * loop only.
+ * Holds received chunks and digest pages until the core decides whether to use them. It then verifies each chunk's
+ * digest, and passes valid chunks to {@link ChunkWrites}. A chunk is reported as verified before it is written, so that
+ * relaying does not wait for the disk. Used on the transfer's event loop only.
  */
 final class ChunkIntake {
     private final TransferHeader header;
@@ -34,7 +32,6 @@ final class ChunkIntake {
 
     private record Payload(ByteBuf frame, boolean compressed) {}
 
-    /** @param moreToCome whether any chunks have yet to be received */
     ChunkIntake(TransferParts parts, ChunkWrites writes, BooleanSupplier moreToCome, ChunkMemory memory) {
         this.header = parts.driver().header();
         this.disk = parts.disk();
@@ -125,31 +122,28 @@ final class ChunkIntake {
 
     private void checked(int index, Payload payload, ByteBuf frame, boolean right) {
         if (right) {
-            memory.heat(index, frame);
+            memory.cache(index, frame);
             if (payload.compressed()) {
-                memory.heatCompressed(index, payload.frame());
+                memory.cacheCompressed(index, payload.frame());
                 meter.savings()
                         .compressed(frame.readableBytes() - payload.frame().readableBytes());
             }
             meter.verified(nanoClock.getAsLong(), TransferFile.content(frame).readableBytes());
             calls.accept((core, now) -> core.chunkVerified(now, index));
         } else {
-            memory.letGo(index);
+            memory.release(index);
             calls.accept((core, now) -> core.chunkRejected(now, index));
         }
     }
 
-    /** Releases a chunk that was verified but will not be stored. */
     void forget(int index) {
-        memory.letGo(index);
+        memory.release(index);
     }
 
-    /** Records that this node will not complete or read its copy of the file; see {@link ChunkWrites#abandon}. */
     void abandon() {
         writes.abandon();
     }
 
-    /** See {@link ChunkWrites#whenWritten}. */
     void whenWritten(Runnable then) {
         writes.whenWritten(then);
     }

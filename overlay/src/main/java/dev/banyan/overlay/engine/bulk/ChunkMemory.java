@@ -7,50 +7,49 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The in-memory chunks of one transfer, as encoded frames. Chunks that are being verified or written are <em>in
- * hand</em>; the transfer's flow-control window bounds their number. Recently verified chunks are <em>hot</em>: they
- * are cached in {@link HotChunks}, so that relaying them needs no disk read. Used on the transfer's event loop only.
+ * The in-memory chunks of one transfer, as encoded frames. Chunks that are being verified or written are always held;
+ * the window bounds their number. Recently verified chunks are cached in {@link HotChunks}, so that relaying them needs
+ * no disk read. Used on the transfer's event loop only.
  */
 final class ChunkMemory {
-    private final Map<Integer, ByteBuf> inHand = new HashMap<>();
+    private final Map<Integer, ByteBuf> held = new HashMap<>();
     private final HotChunks hot;
 
-    /** @param owed tests, by chunk index, whether a neighbour still needs the chunk from this node */
     ChunkMemory(HotBudget budget, IntPredicate owed) {
         hot = new HotChunks(budget, owed);
     }
 
     /** Takes over the caller's reference to a chunk that is to be verified. */
     void hold(int index, ByteBuf frame) {
-        ByteBuf before = inHand.put(index, frame);
+        ByteBuf before = held.put(index, frame);
         if (before != null) {
             before.release();
             throw new IllegalStateException("chunk " + index + " is already in memory");
         }
     }
 
-    /** Releases a chunk if it is in hand. */
-    void letGo(int index) {
-        ByteBuf frame = inHand.remove(index);
+    /** Releases a chunk if it is held. */
+    void release(int index) {
+        ByteBuf frame = held.remove(index);
         if (frame != null) {
             frame.release();
         }
     }
 
     /** Adds a chunk to the hot cache, if there is room. */
-    void heat(int index, ByteBuf frame) {
+    void cache(int index, ByteBuf frame) {
         hot.put(index, frame);
     }
 
     /** Returns the frame of a verified chunk without retaining it; null if the chunk must be read from the file. */
     @Nullable
     ByteBuf find(int index) {
-        ByteBuf frame = inHand.get(index);
+        ByteBuf frame = held.get(index);
         return frame != null ? frame : hot.get(index);
     }
 
     /** Adds the compressed form to a hot chunk, if there is room. */
-    void heatCompressed(int index, ByteBuf frame) {
+    void cacheCompressed(int index, ByteBuf frame) {
         hot.putCompressed(index, frame);
     }
 
@@ -60,10 +59,7 @@ final class ChunkMemory {
         return hot.getCompressed(index);
     }
 
-    /**
-     * Evicts hot chunks, oldest first. Stops when a neighbour still needs the oldest remaining chunk and this transfer
-     * uses no more than its share of the node's memory for hot chunks.
-     */
+    /** See {@link HotChunks#trim}. */
     void trim() {
         hot.trim();
     }
@@ -72,10 +68,9 @@ final class ChunkMemory {
         return hot.heldBytes();
     }
 
-    /** Releases everything. */
     void close() {
-        inHand.values().forEach(ByteBuf::release);
-        inHand.clear();
+        held.values().forEach(ByteBuf::release);
+        held.clear();
         hot.close();
     }
 }

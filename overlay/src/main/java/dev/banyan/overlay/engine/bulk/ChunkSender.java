@@ -12,16 +12,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the chunks that the <em>core</em>, the transfer's state machine ({@link TransferCore}), assigns to links. A
- * chunk comes from memory if possible, and otherwise from the file. It is read and compressed once for all links that
- * wait for it. A link gets its next chunk only while it is writable. A chunk is reported to the core as sent when its
- * link has become writable again. Used on the transfer's event loop only.
+ * Sends the chunks that the core assigns to links. A chunk comes from memory if possible, and otherwise from the file.
+ * It is read and compressed once for all links that wait for it. A link gets its next chunk only while it is writable.
+ * A chunk is reported to the core as sent when its link has become writable again. Used on the transfer's event loop
+ * only.
  */
 final class ChunkSender {
     /**
-     * A link counts as slow if its previous chunk took longer than this to send, or if it has not sent a chunk yet. On
-     * a slow link, chunks of 64 KiB or more are split into several frames ({@link ChunkFragments}), if the peer
-     * supports that.
+     * A link is slow, and may be sent {@link ChunkFragments}, if its previous chunk took longer, or it has sent none.
      */
     private static final long SLOW_CHUNK_NANOS = 200_000_000;
 
@@ -205,7 +203,7 @@ final class ChunkSender {
         plain.release();
         List<Outgoing> waiting = takeWaiting(compressing, index);
         result.ifPresent(frame -> {
-            memory.heatCompressed(index, frame);
+            memory.cacheCompressed(index, frame);
             waiting.forEach(outgoing -> outgoing.compressed = frame.retain());
             frame.release();
         });
@@ -239,7 +237,7 @@ final class ChunkSender {
 
     private void readDone(int index, ByteBuf frame) {
         try {
-            memory.heat(index, frame);
+            memory.cache(index, frame);
             List<Outgoing> waiting = takeWaiting(reading, index);
             waiting.forEach(outgoing -> outgoing.frame = frame.retain());
             waiting.forEach(outgoing -> pump(outgoing.port));

@@ -7,10 +7,9 @@ import dev.banyan.overlay.engine.bulk.disk.IncomingFile;
  * not send them. {@link Recovery} tries its sources one after another; the time in which a source is active is its
  * <em>turn</em>.
  *
- * <p>During its turn, a source keeps peers from sending the chunks that it may have ({@link Recovery#holdBack}). It
- * verifies each chunk against its digest, stores it and reports it ({@link Recovery#found}). The digests arrive from
- * peers in <em>digest pages</em> ({@link Pages}), each of which covers a range of chunks. If chunks are left for the
- * next source, the source calls {@link Recovery#tryNextSource} once.
+ * <p>During its turn, a source holds back the chunks that it may have ({@link Recovery#holdBack}). It verifies each
+ * chunk against its digest, stores it and reports it ({@link Recovery#found}). If chunks are left for the next source,
+ * the source calls {@link Recovery#tryNextSource} once.
  *
  * <p>All methods are called on the transfer's event loop and must not block. All methods except {@link #begin} may also
  * be called outside the source's turn, and re-entrantly while the source is calling {@link Recovery}.
@@ -25,18 +24,12 @@ interface ChunkSource {
     boolean begin(IncomingFile copy);
 
     /** Called when a digest page has been added to {@link Pages}. */
-    void pageCame(int page);
+    void pageArrived(int page);
 
-    /**
-     * Called when the file's length has become known, if the sending node reads the file from a pipe. {@link
-     * Recovery#header} then has that length.
-     */
+    /** Called when piped input has ended. {@link Recovery#header} then has its length. */
     default void streamEnded() {}
 
-    /**
-     * Called when no chunk is missing any more. Runs the action once this source has completed its writes to the file
-     * that the transfer fills.
-     */
+    /** Called when no chunk is missing any more. Runs the action once this source has completed its writes. */
     void finish(Runnable action);
 
     /**

@@ -26,7 +26,7 @@ final class ChunkWrites {
     private static final long BATCH_BYTES_MAX = 4 << 20;
 
     /** Chunks of this size are written one by one, because joining them for direct I/O would cost a copy. */
-    private static final int ALONE_BYTES = 1 << 20;
+    private static final int SINGLE_WRITE_BYTES = 1 << 20;
 
     /** The file is synced in the background after this many bytes, so that the commit finds little left to sync. */
     private static final long WRITE_BACK_BYTES = 64 << 20;
@@ -89,12 +89,7 @@ final class ChunkWrites {
         this.due = new Alarm(loop, nanoClock, this::flush);
     }
 
-    /**
-     * Queues a chunk.
-     *
-     * @param frame the chunk; this method takes ownership
-     * @param urgent whether to write it as soon as possible, instead of waiting for more chunks
-     */
+    /** Queues a chunk, and takes ownership of its frame. An urgent chunk does not wait for more chunks. */
     void add(int index, ByteBuf frame, boolean urgent) {
         waiting.put(index, frame);
         waitingBytes += TransferFile.content(frame).readableBytes();
@@ -138,7 +133,7 @@ final class ChunkWrites {
                     for (int index : batch.keySet()) {
                         // An abandoned file cannot serve the chunk to peers, so the chunk must stay in memory.
                         if (!abandoned) {
-                            memory.letGo(index);
+                            memory.release(index);
                         }
                         stored.accept(index);
                     }
@@ -148,7 +143,7 @@ final class ChunkWrites {
 
     /** Writes each run of consecutive chunks at once. Runs on the disk pool. */
     private boolean store(NavigableMap<Integer, ByteBuf> batch) throws StoreException {
-        int countMax = header.chunkBytes() >= ALONE_BYTES ? 1 : batch.size();
+        int countMax = header.chunkBytes() >= SINGLE_WRITE_BYTES ? 1 : batch.size();
         for (List<Integer> run : ChunkRuns.of(List.copyOf(batch.keySet()), countMax)) {
             List<ByteBuf> contents =
                     run.stream().map(batch::get).map(TransferFile::content).toList();
@@ -215,10 +210,7 @@ final class ChunkWrites {
         whenWritten(written);
     }
 
-    /**
-     * Marks the file as abandoned: this node will not complete or read it. Written chunks then stay in memory until the
-     * transfer's state machine ({@code TransferCore}) releases them.
-     */
+    /** Marks the file as abandoned. Written chunks then stay in memory until the core releases them. */
     void abandon() {
         abandoned = true;
     }

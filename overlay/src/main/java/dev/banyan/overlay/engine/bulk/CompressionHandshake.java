@@ -5,11 +5,10 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 
 /**
- * Negotiates compression on one link of a transfer. Each end sends a frame that lists the chunks that it holds, and
- * states in that frame whether it accepts compressed chunks. A node that has not loaded the zstd library yet states
- * {@link CompressionSupport#UNKNOWN}. The peer then sends that node a query before the first compressed chunk, and the
- * node tries to load the library before it replies. A recipient therefore loads the library only when it is needed.
- * Used on the transfer's event loop only.
+ * Negotiates compression on one link of a transfer. Each end states in its have-map whether it accepts compressed
+ * chunks. A node that has not loaded the zstd library yet states {@link CompressionSupport#UNKNOWN}. The peer then
+ * sends that node a query before the first compressed chunk, and the node tries to load the library before it replies.
+ * A recipient therefore loads the library only when it is needed. Used on the transfer's event loop only.
  */
 final class CompressionHandshake {
     private final PatchMode mode;

@@ -3,10 +3,7 @@ package dev.banyan.overlay.engine.bulk;
 import java.util.HashSet;
 import java.util.Set;
 
-/**
- * Decides which chunks of one transfer this node compresses before it sends them on its links (connections to peers).
- * Performs no I/O; not thread-safe.
- */
+/** Decides which chunks of one transfer this node compresses. Performs no I/O; not thread-safe. */
 final class CompressionPolicy {
     /**
      * The rate below which links count as slow, so that compression pays off. It is about a quarter of the rate at
@@ -44,12 +41,7 @@ final class CompressionPolicy {
         this.mode = mode;
     }
 
-    /**
-     * Whether compression pays off on a link.
-     *
-     * @param crossSite whether the peer is in another site (a location, such as a data centre)
-     * @param limitBitsPerSecond the link's lowest rate limit; {@link Long#MAX_VALUE} for none
-     */
+    /** Whether compression pays off on a link with this lowest rate limit, which is {@link Long#MAX_VALUE} for none. */
     boolean paysOn(boolean crossSite, long limitBitsPerSecond) {
         return switch (mode) {
             case ALWAYS -> true;

@@ -6,9 +6,7 @@ import java.util.stream.Stream;
 enum CompressionSupport {
     NO(0),
     YES(1),
-    /**
-     * The node has not loaded the zstd library yet. It does so when a peer asks whether it accepts compressed chunks.
-     */
+    /** The node has not loaded the zstd library yet, and does so when a peer asks. */
     UNKNOWN(2);
 
     private final int code;

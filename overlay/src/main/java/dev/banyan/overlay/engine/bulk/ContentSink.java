@@ -4,8 +4,8 @@ import dev.banyan.overlay.engine.bulk.disk.StoreException;
 import dev.banyan.overlay.engine.bulk.disk.VerifiedFile;
 
 /**
- * Receives the content of a transfer as it arrives at this node. For content that the group downloads from an origin
- * server, the sink passes it to the node's clients and to the node's cache. Called on any thread.
+ * Receives the content of a transfer as it arrives at this node. For a download, the sink passes it to the node's
+ * clients and cache. Called on any thread.
  */
 public interface ContentSink {
     /** For transfers whose content no client reads. */

@@ -14,11 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Drives the <em>core</em>, which is the state machine of a transfer ({@link TransferCore}). An <em>input</em> is a
- * call that reports an event to the core, and the core returns <em>effects</em>, the actions to perform. This class
- * passes inputs and timer ticks to the core one at a time, and dispatches the effects. If applying an effect causes
- * another input, that input is queued until the current effects have been applied. Used on the transfer's event loop,
- * except where noted.
+ * Passes inputs and timer ticks to a {@link TransferCore} one at a time, and dispatches its effects. If applying an
+ * effect causes another input, that input is queued until the current effects have been applied. Used on the transfer's
+ * event loop, except where noted.
  */
 final class CoreDriver {
     private static final Logger LOG = LoggerFactory.getLogger(CoreDriver.class);
@@ -52,23 +50,16 @@ final class CoreDriver {
         this.wake = new Alarm(wiring.loop(), wiring.nanoClock(), () -> handle(TransferCore::tick));
     }
 
-    /**
-     * Returns the transfer's current header. If the source reads the content from a pipe, the header is replaced once
-     * the length of the content is known.
-     */
+    /** Returns the transfer's current header, which is replaced when piped input ends. */
     TransferHeader header() {
         return core.header();
     }
 
-    /**
-     * Whether this node is the file's source and has reached the upload limit {@code max-source-copies}; see {@link
-     * TransferCore#isAtCopiesCap}.
-     */
     boolean isAtCopiesCap() {
         return core.isAtCopiesCap();
     }
 
-    /** Whether the transfer has ended on this node. Further inputs are ignored. */
+    /** Whether the transfer has ended on this node, so that further inputs are ignored. */
     boolean isOver() {
         return over;
     }
@@ -91,10 +82,10 @@ final class CoreDriver {
     }
 
     /**
-     * As {@link #execute}, but a task that is submitted on the event loop runs at the end of the loop's current turn
-     * (iteration). It then runs before the received chunks that still wait for verification. Tasks that send chunks
-     * need this priority. A relaying node that is short of CPU time would otherwise send almost nothing until it has
-     * verified all those chunks, and would report that low rate as the capacity of its uplink.
+     * As {@link #execute}, but a task that is submitted on the event loop runs at the end of the loop's current turn.
+     * It then runs before the received chunks that still wait for verification. Tasks that send chunks need this
+     * priority. A relaying node that is short of CPU time would otherwise send almost nothing until it has verified all
+     * those chunks, and would report that low rate as the capacity of its uplink.
      */
     void executeInThisTurn(Runnable task) {
         if (wiring.loop().inEventLoop() && !wiring.loop().isShuttingDown()) {

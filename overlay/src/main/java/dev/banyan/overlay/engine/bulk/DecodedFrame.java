@@ -4,12 +4,10 @@ import dev.banyan.overlay.engine.bulk.transfer.BulkFrame;
 
 /** The result of decoding, with {@link BulkCodec}, a frame that a peer has sent during a file transfer. */
 sealed interface DecodedFrame {
-    /** Calls the visitor's method for this type of frame. */
     void accept(Visitor visitor);
 
     /**
-     * A control frame: a protocol message that carries neither a chunk nor chunk digests. The record holds no reference
-     * to the buffer from which it was decoded.
+     * A control frame. The record holds no reference to the buffer from which it was decoded.
      *
      * @param compression whether the peer accepts compressed chunks. Only a {@link BulkFrame.HaveMap} states this; for
      *     all other frames it is {@link CompressionSupport#UNKNOWN}
@@ -25,10 +23,7 @@ sealed interface DecodedFrame {
         }
     }
 
-    /**
-     * A digest page (the digests of consecutive chunks, see {@link Pages}) with a valid length. Its content starts at
-     * offset {@link BulkCodec#INDEX_BYTES} of the payload.
-     */
+    /** A digest page with a valid length, which starts at offset {@link BulkCodec#INDEX_BYTES} of the payload. */
     record Page(int page, int bytes) implements DecodedFrame {
         @Override
         public void accept(Visitor visitor) {
@@ -71,7 +66,6 @@ sealed interface DecodedFrame {
         }
     }
 
-    /** Has one method for each type of frame. */
     interface Visitor {
         void control(Control incoming);
 

@@ -9,14 +9,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Searches the previous version of a file for chunks of the new version, at any offset. During the search, it <em>holds
- * back</em> the missing chunks, that is, keeps peers from sending them ({@link Recovery#holdBack}).
+ * Searches the previous version of a file for chunks of the new version, at any offset. It holds back the missing
+ * chunks during the search.
  *
- * <p>The search needs the digests of all chunks first. They arrive in <em>pages</em> ({@link Pages}), each of which
- * holds the digests of consecutive chunks. Pages are small compared with the chunks. For a large file, this node first
- * searches for a <em>sample</em>, the first chunks of the new version. If it finds none of them, it gives up instead of
- * waiting for the sender to hash the whole file. Chunks that consist of one repeated byte do not count as found in that
- * test.
+ * <p>The search needs all digest pages first. For a large file, this node first searches for a <em>sample</em>, the
+ * first chunks of the new version. If it finds none of them, it gives up instead of waiting for the sender to hash the
+ * whole file. Chunks that consist of one repeated byte do not count as found in that test.
  *
  * <p>Used only on the transfer's event loop.
  */
@@ -50,7 +48,7 @@ final class DeltaSource implements ChunkSource {
     private boolean foundNothing;
 
     private boolean stopped;
-    private Runnable afterwards = () -> {};
+    private Runnable afterSearch = () -> {};
     private long foundBytes;
 
     DeltaSource(TransferParts parts, Recovery recovery) {
@@ -81,12 +79,12 @@ final class DeltaSource implements ChunkSource {
     }
 
     private void wantPages(int count) {
-        recovery.tell((core, now) -> core.pagesWanted(now, Math.min(count, header.pageCount())));
+        recovery.callCore((core, now) -> core.pagesWanted(now, Math.min(count, header.pageCount())));
         searchIfReady();
     }
 
     @Override
-    public void pageCame(int page) {
+    public void pageArrived(int page) {
         searchIfReady();
     }
 
@@ -120,11 +118,11 @@ final class DeltaSource implements ChunkSource {
         Pages held = pages.snapshot();
         disk.run(
                 () -> PreviousVersion.of(header, file, held, lacking),
-                previous -> previous.ifPresentOrElse(this::goOn, this::end),
+                previous -> previous.ifPresentOrElse(this::continueSearch, this::end),
                 this::failed);
     }
 
-    private void goOn(PreviousVersion previous) {
+    private void continueSearch(PreviousVersion previous) {
         boolean isAlike = stage == Stage.SAMPLE && previous.isAlike();
         if (stopped || previous.isOver() || isAlike) {
             disk.run(previous::close, closed -> searched(isAlike), this::failed);
@@ -133,8 +131,8 @@ final class DeltaSource implements ChunkSource {
         disk.run(
                 previous::next,
                 chunks -> {
-                    took(chunks);
-                    goOn(previous);
+                    report(chunks);
+                    continueSearch(previous);
                 },
                 failure -> {
                     LOG.info("stopped reusing the previous version of {}: {}", header.fileName(), failure.getMessage());
@@ -142,13 +140,12 @@ final class DeltaSource implements ChunkSource {
                 });
     }
 
-    private void took(BitSet chunks) {
+    private void report(BitSet chunks) {
         foundBytes += chunks.stream().mapToLong(header::chunkLength).sum();
         if (!stopped && !chunks.isEmpty()) {
             recovery.found(chunks);
             if (foundNothing) {
-                // The hold-back expires after a time without progress, so it may have expired while the search found
-                // nothing.
+                // The hold-back may have expired while the search found nothing.
                 holdBackMissing();
             }
         }
@@ -181,8 +178,8 @@ final class DeltaSource implements ChunkSource {
                     header.fileName());
             recovery.tryNextSource();
         }
-        Runnable next = afterwards;
-        afterwards = () -> {};
+        Runnable next = afterSearch;
+        afterSearch = () -> {};
         next.run();
     }
 
@@ -195,7 +192,7 @@ final class DeltaSource implements ChunkSource {
     public void finish(Runnable then) {
         stopped = true;
         if (searching) {
-            afterwards = then;
+            afterSearch = then;
         } else {
             then.run();
         }

@@ -15,9 +15,8 @@ import org.slf4j.LoggerFactory;
  * Submits the disk tasks of one file transfer to the node's pool of disk threads, and queues them while the pool is
  * full. Used on the transfer's event loop only, where the callbacks also run.
  *
- * <p>The queue needs no limit of its own, because the transfer bounds the work that it submits. That work concerns the
- * received chunks that fit in the flow-control window, the chunks that have been assigned to a connection for sending,
- * and the computation of chunk digests.
+ * <p>The queue needs no limit of its own, because the transfer bounds the work that it submits. That work is the
+ * received chunks that fit in the window, the chunks assigned to links, and digest pages.
  */
 final class DiskQueue {
     private static final Logger LOG = LoggerFactory.getLogger(DiskQueue.class);
@@ -45,8 +44,8 @@ final class DiskQueue {
     }
 
     /**
-     * Runs {@code work} on the disk pool, and then either {@code done} or {@code failed} on the event loop. If the pool
-     * is closed, runs {@code failed}.
+     * Runs {@code work} on the disk pool, and then {@code done} or {@code failed} on the event loop; {@code failed} if
+     * the pool is closed.
      */
     <T> void run(Work<T> work, Consumer<T> done, Consumer<StoreException> failed) {
         waiting.add(new Task<>(work, done, failed));
@@ -69,7 +68,7 @@ final class DiskQueue {
      */
     void whenIdle(Runnable callback) {
         whenIdle = callback;
-        tellIfIdle();
+        notifyIfIdle();
     }
 
     private void handOver() {
@@ -82,7 +81,7 @@ final class DiskQueue {
                 waiting.remove();
                 running++;
                 StoreException stopping = new StoreException(StoreException.Kind.IO, "the node is stopping");
-                onLoop(() -> back(() -> task.failed.accept(stopping)));
+                onLoop(() -> complete(() -> task.failed.accept(stopping)));
             } else {
                 retryLater();
                 return;
@@ -116,14 +115,11 @@ final class DiskQueue {
             StoreException failure = new StoreException(StoreException.Kind.IO, "disk task failed: " + e, e);
             result = () -> task.failed.accept(failure);
         }
-        Runnable told = result;
-        onLoop(() -> back(told));
+        Runnable callback = result;
+        onLoop(() -> complete(callback));
     }
 
-    /**
-     * Posts a result to the event loop. If the loop has shut down, the node has stopped and the result is no longer
-     * needed.
-     */
+    /** Posts a result to the event loop. If the loop has shut down, the result is no longer needed. */
     private void onLoop(Runnable task) {
         try {
             loop.execute(task);
@@ -132,7 +128,7 @@ final class DiskQueue {
         }
     }
 
-    private void back(Runnable result) {
+    private void complete(Runnable result) {
         running--;
         try {
             result.run();
@@ -140,11 +136,11 @@ final class DiskQueue {
             onFault.accept(e);
         } finally {
             handOver();
-            tellIfIdle();
+            notifyIfIdle();
         }
     }
 
-    private void tellIfIdle() {
+    private void notifyIfIdle() {
         if (pending() == 0) {
             Runnable callback = whenIdle;
             whenIdle = () -> {};

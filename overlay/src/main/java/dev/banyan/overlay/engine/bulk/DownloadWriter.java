@@ -17,12 +17,12 @@ import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes content to disk while this node downloads it from an <em>origin</em>, a server outside the group. Other
- * members receive the written chunks during the download. The writer works sequentially. If an earlier download has
- * left a partial copy, the writer resumes after the prefix that it can verify.
+ * Writes content to disk while this node downloads it from an origin. Other members receive the written chunks during
+ * the download. The writer works sequentially. If an earlier download has left a partial copy, the writer resumes after
+ * the prefix that it can verify.
  *
- * <p>The <em>cache key</em> identifies the content in the members' caches. If it is a SHA-256 digest ({@value
- * Digests#KEY} and 64 hexadecimal digits), the last chunk is made available only if the content matches that digest.
+ * <p>If the cache key is a SHA-256 digest ({@value Digests#KEY} and 64 hexadecimal digits), the last chunk is made
+ * available only if the content matches that digest.
  *
  * <p>The methods block. Only one thread at a time may call them.
  */
@@ -41,9 +41,7 @@ public final class DownloadWriter {
         void finished();
 
         /**
-         * Called when the download has failed.
-         *
-         * @param keepsCopy whether a later download may resume the partial copy
+         * Called when the download has failed; {@code keepsCopy} is whether a later one may resume the partial copy.
          */
         void failed(String reason, boolean keepsCopy);
     }
@@ -79,7 +77,7 @@ public final class DownloadWriter {
         this.verified = file.verified(index -> chunkDigests[index]);
     }
 
-    /** Whether the content's digest differs from its cache key. In that case, the copy has been discarded. */
+    /** Whether the content's digest differs from its cache key, so that the copy has been discarded. */
     public boolean isWrong() {
         return wrong;
     }
@@ -88,7 +86,6 @@ public final class DownloadWriter {
         return header.kind().cacheKey().orElseThrow();
     }
 
-    /** The header of the transfer that distributes the content. */
     public TransferHeader header() {
         return header;
     }
@@ -103,7 +100,7 @@ public final class DownloadWriter {
         PartialCopy earlier = file.open().earlier().orElse(null);
         if (earlier != null) {
             int index = 0;
-            while (index < header.chunkCount() && takeUp(index, earlier)) {
+            while (index < header.chunkCount() && verifyStored(index, earlier)) {
                 index++;
             }
         }
@@ -111,7 +108,7 @@ public final class DownloadWriter {
         return position;
     }
 
-    private boolean takeUp(int index, PartialCopy earlier) throws StoreException {
+    private boolean verifyStored(int index, PartialCopy earlier) throws StoreException {
         byte[] digests = earlier.pages().get(index);
         if (digests == null || !earlier.claimed().get(index)) {
             return false;
@@ -215,9 +212,7 @@ public final class DownloadWriter {
         listener.finished();
     }
 
-    /**
-     * Reports that the download has failed. A later download can resume the partial copy, unless the digest was wrong.
-     */
+    /** Reports that the download has failed. A later one can resume the partial copy, unless the digest was wrong. */
     public void fail(String reason) {
         listener.failed(reason, !wrong);
     }

@@ -13,11 +13,9 @@ import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes how many bytes of a file's new version this node would have to receive if it reused its previous version.
- * This serves a <em>dry run</em>, a transfer that only reports what would be sent. The comparison looks for the new
- * version's chunks in the previous version, first at the same offsets and then at any offset, and writes nothing.
- * Chunks are recognised by their digests, which the sender supplies in lists called <em>digest pages</em> ({@link
- * Pages}).
+ * Computes, for a dry run, how many bytes this node would have to receive if it reused its previous version. The
+ * comparison looks for the new version's chunks in the previous version, first at the same offsets and then at any
+ * offset, and writes nothing.
  *
  * <p>The methods block, and only one thread may call them at a time.
  */
@@ -61,7 +59,7 @@ final class DryRunComparison {
     /**
      * Performs the next bounded step of the comparison, and returns whether more steps remain. If no chunk has matched
      * at all, the search at any offset gives up once it has covered the number of bytes that {@link
-     * PreviousVersion#isInVain} specifies.
+     * PreviousVersion#shouldGiveUp} specifies.
      */
     boolean compareNext() throws StoreException {
         SourceContent content = previous;
@@ -96,7 +94,7 @@ final class DryRunComparison {
                     }
                 });
         boolean foundNone = lacking.cardinality() == header.chunkCount();
-        if (more && !(foundNone && PreviousVersion.isInVain(present.searchedBytes(), content.sizeBytes()))) {
+        if (more && !(foundNone && PreviousVersion.shouldGiveUp(present.searchedBytes(), content.sizeBytes()))) {
             return true;
         }
         compareEnd(content);

@@ -10,10 +10,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * A recipient of a <em>dry run</em>, a transfer that only determines how much data each recipient would need. It
- * receives and relays all <em>digest pages</em> (the digests of the chunks, see {@link Pages}), but no chunks. It
- * compares the digests with its previous version of the file, and reports how many bytes a real transfer would have to
- * send it. Used only on the transfer's event loop.
+ * The recipient of a dry run, which receives and relays all digest pages, but no chunks. It compares the digests with
+ * its previous version of the file, and reports how many bytes a real transfer would have to send it. Used only on the
+ * transfer's event loop.
  */
 final class DryRunReceiver {
     private final TransferHeader header;
@@ -21,40 +20,36 @@ final class DryRunReceiver {
     private final DiskQueue disk;
     private final Pages pages;
     private final Consumer<TransferCore.Call> calls;
-    private final Consumer<MemberState> told;
+    private final Consumer<MemberState> onResult;
     private boolean comparing;
     private boolean cancelled;
 
-    /** @param told receives the result */
     DryRunReceiver(
             TransferHeader header,
             Destination destination,
             DiskQueue disk,
             Pages pages,
             Consumer<TransferCore.Call> calls,
-            Consumer<MemberState> told) {
+            Consumer<MemberState> onResult) {
         this.header = header;
         this.destination = destination;
         this.disk = disk;
         this.pages = pages;
         this.calls = calls;
-        this.told = told;
+        this.onResult = onResult;
     }
 
     void begin() {
-        // Declaring that every chunk may already be on this node keeps the transfer's state machine from requesting
-        // any.
+        // Declaring that every chunk may already be on this node keeps the core from requesting any.
         calls.accept((core, now) -> core.mayHave(now, Bitmap.all(header.chunkCount())));
         calls.accept((core, now) -> core.pagesWanted(now, header.pageCount()));
         calls.accept(
                 (core, now) -> core.recovered(now, Bitmap.none(header.chunkCount()), Bitmap.none(header.pageCount())));
-        pageCame();
+        pageArrived();
     }
 
-    /**
-     * Starts the comparison once all digest pages have arrived. Called whenever a page has been added to {@link Pages}.
-     */
-    void pageCame() {
+    /** Starts the comparison once all digest pages have arrived. */
+    void pageArrived() {
         if (!comparing && pages.areAllHeld()) {
             comparing = true;
             Pages held = pages.snapshot();
@@ -69,21 +64,21 @@ final class DryRunReceiver {
                     if (more && !cancelled) {
                         compare(copy);
                     } else {
-                        disk.run(copy::close, this::tell, this::failed);
+                        disk.run(copy::close, this::report, this::failed);
                     }
                 },
                 failure -> disk.run(copy::close, bytes -> failed(failure), again -> failed(failure)));
     }
 
-    private void tell(long lackingBytes) {
+    private void report(long lackingBytes) {
         if (!cancelled) {
-            told.accept(new MemberState.Verified(Optional.empty(), Optional.of(lackingBytes), Optional.empty()));
+            onResult.accept(new MemberState.Verified(Optional.empty(), Optional.of(lackingBytes), Optional.empty()));
         }
     }
 
     private void failed(StoreException failure) {
         if (!cancelled) {
-            told.accept(new MemberState.Failed(String.valueOf(failure.getMessage())));
+            onResult.accept(new MemberState.Failed(String.valueOf(failure.getMessage())));
         }
     }
 

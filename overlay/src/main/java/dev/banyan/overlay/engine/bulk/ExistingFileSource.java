@@ -7,10 +7,9 @@ import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link ChunkSource} (a local supply of chunks that peers then need not send) for the file that already exists at
- * the transfer's target path. It compares that file with the incoming content, chunk by chunk. If they are identical,
- * nothing is written. At the first difference, the next chunk source takes over, and the chunks that matched are copied
- * into the new file that will replace the existing one.
+ * Supplies chunks from the file that already exists at the transfer's target path. It compares that file with the
+ * incoming content, chunk by chunk. If they are identical, nothing is written. At the first difference, the next chunk
+ * source takes over, and the chunks that matched are copied into the new file that will replace the existing one.
  */
 final class ExistingFileSource extends InPlaceSource {
     private @Nullable ExistingFile existing;
@@ -43,9 +42,8 @@ final class ExistingFileSource extends InPlaceSource {
     }
 
     /**
-     * Compares the length of the incoming content with that of the existing file. This is for content that the sender
-     * reads from a pipe, whose length is known only when it ends. Matching chunks alone do not prove that the content
-     * and the file are identical, because one may be a prefix of the other.
+     * Compares the length of piped input, once it has ended, with that of the existing file. Matching chunks alone do
+     * not prove that the content and the file are identical, because one may be a prefix of the other.
      */
     private void compareLength() {
         if (streamEnded && existing != null) {

@@ -6,10 +6,9 @@ import dev.banyan.overlay.engine.bulk.transfer.MemberState;
 import java.util.function.BiConsumer;
 
 /**
- * Supplies the <em>digest pages</em> (the digests of the chunks, see {@link Pages}) on a source that is still
- * downloading the transfer's content or reading it from a pipe. Each page covers one chunk, and becomes available when
- * that chunk has been read. The listeners that this class creates may be called from any thread; everything else runs
- * on the transfer's event loop.
+ * Supplies the digest pages on a source that is still downloading the content or reading it from a pipe. Each page
+ * covers one chunk, and becomes available when that chunk has been read. The listeners that this class creates may be
+ * called from any thread; everything else runs on the transfer's event loop.
  */
 final class GrowingContent {
     private static final int NONE = -1;
@@ -25,10 +24,7 @@ final class GrowingContent {
         this.progress = progress;
     }
 
-    /**
-     * Notifies the transfer's state machine (the <em>core</em>, see {@link CoreDriver}) as soon as the page is
-     * available.
-     */
+    /** Notifies the core as soon as the page is available. */
     void await(int page) {
         awaitedPage = page;
         notifyIfReady();

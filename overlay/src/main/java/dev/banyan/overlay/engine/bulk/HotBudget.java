@@ -23,7 +23,6 @@ public final class HotBudget {
         this.maxBytes = maxBytes;
     }
 
-    /** The size of the budget in bytes. */
     public long maxBytes() {
         return maxBytes;
     }
@@ -57,7 +56,7 @@ public final class HotBudget {
         return true;
     }
 
-    void giveBack(long bytes) {
+    void release(long bytes) {
         long after = used.addAndGet(-bytes);
         if (after < 0) {
             throw new IllegalStateException("more hot bytes released than reserved: " + after);

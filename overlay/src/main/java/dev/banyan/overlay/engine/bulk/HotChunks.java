@@ -26,8 +26,7 @@ final class HotChunks {
     private boolean closed;
 
     /**
-     * @param budget the node's memory for such caches, of which each transfer may use an equal share
-     * @param owed tests, by chunk index, whether a neighbour still needs the chunk from this node
+     * Creates a cache; {@code owed} tests, by chunk index, whether a neighbour still needs the chunk from this node.
      */
     HotChunks(HotBudget budget, IntPredicate owed) {
         this.budget = budget;
@@ -128,7 +127,7 @@ final class HotChunks {
         }
         int bytes = frame.readableBytes();
         heldBytes -= bytes;
-        budget.giveBack(bytes);
+        budget.release(bytes);
         frame.release();
     }
 }

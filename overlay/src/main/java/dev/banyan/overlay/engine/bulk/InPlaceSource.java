@@ -8,9 +8,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A {@link ChunkSource} for chunks that may already be on disk at their final offsets (<em>candidates</em>). Each
- * candidate is read and verified when its digest is available. The digests arrive from peers in <em>pages</em> ({@link
- * Pages}), each of which covers a range of chunks. One disk task runs at a time, so that other transfers get their
- * share of the disk pool.
+ * candidate is read and verified when its digest is available. One disk task runs at a time, so that other transfers
+ * get their share of the disk pool.
  */
 abstract class InPlaceSource implements ChunkSource {
     private static final Logger LOG = LoggerFactory.getLogger(InPlaceSource.class);
@@ -33,16 +32,14 @@ abstract class InPlaceSource implements ChunkSource {
         this.recovery = recovery;
     }
 
-    /**
-     * Called when a disk task has read {@code count} candidates. {@code valid} holds those that match their digests.
-     */
+    /** Called when a disk task has read {@code count} candidates, of which {@code valid} match their digests. */
     abstract void checked(int count, BitSet valid);
 
     /** Called when every candidate whose page is available has been checked. */
     abstract void caughtUp();
 
     @Override
-    public final void pageCame(int page) {
+    public final void pageArrived(int page) {
         if (release(page) && !checking) {
             checkNext();
         }
@@ -84,10 +81,7 @@ abstract class InPlaceSource implements ChunkSource {
         return !waiting.isEmpty();
     }
 
-    /**
-     * Clears the chunks beyond the end of the content. Content of unknown length, such as input from a pipe, may turn
-     * out to be shorter than the data on disk.
-     */
+    /** Clears the chunks beyond the end of piped input, which may turn out to be shorter than the data on disk. */
     final void clearBeyondEnd(BitSet chunks) {
         int end = recovery.header().chunkCount();
         chunks.clear(end, Math.max(end, chunks.length()));
@@ -119,7 +113,7 @@ abstract class InPlaceSource implements ChunkSource {
         }
         parts.disk()
                 .run(
-                        () -> parts.file().takeUp(piece, parts.pages()),
+                        () -> parts.file().verifyStored(piece, parts.pages()),
                         valid -> {
                             checked(piece.size(), valid);
                             checkNext();

@@ -7,7 +7,7 @@ import io.netty.buffer.ByteBuf;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Reads the source's content, and knows which part of it another program may have changed since it was read.
+ * Reads the source's content, and tracks which part of it another program may have changed since it was read.
  *
  * <p>A file's times do not show every change: a store through a memory mapping updates them only if its page is clean.
  * So all bytes that were read before the content was {@linkplain SourceContent#flush flushed} are in doubt, and the

@@ -14,16 +14,13 @@ import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The digest pages that this node holds, in their wire format. A <em>digest page</em> lets a node verify a range of
- * consecutive chunks. <em>Piped input</em> is content whose length is unknown when its transfer starts. A page consists
- * of:
+ * The digest pages that this node holds, in their wire format. A page consists of:
  *
  * <ul>
  *   <li>its {@code u32} index;
  *   <li>the digests of its chunks;
  *   <li>the file's digest, only in the last page and not for piped input;
- *   <li>the checksums ({@link ChunkSums}) with which a recipient searches its previous version of the file for each
- *       chunk, only if the sender has the whole content when the transfer starts;
+ *   <li>the checksums ({@link ChunkSums}) for a delta transfer, only if the source has the whole content at the start;
  *   <li>a checksum of the page.
  * </ul>
  *
@@ -32,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Pages {
     /** The initial capacity. Piped input may have a million pages, but usually has few. */
-    private static final int PAGES_AT_FIRST = 1024;
+    private static final int INITIAL_PAGES = 1024;
 
     private TransferHeader header;
     private volatile byte[] @Nullable [] frames;
@@ -42,7 +39,7 @@ final class Pages {
 
     Pages(TransferHeader header) {
         this.header = header;
-        this.frames = new byte[Math.min(header.pageCount(), PAGES_AT_FIRST)][];
+        this.frames = new byte[Math.min(header.pageCount(), INITIAL_PAGES)][];
     }
 
     /** Records the final header and the file's digest when piped input has ended. */
@@ -123,7 +120,6 @@ final class Pages {
         return Math.min(header.pageCount(), frames.length);
     }
 
-    /** Whether all pages are held. */
     boolean areAllHeld() {
         return heldCount == header.pageCount();
     }
@@ -160,7 +156,7 @@ final class Pages {
         return Arrays.copyOfRange(frame(header.pageOf(index)), from, from + Digests.DIGEST_BYTES);
     }
 
-    /** Returns a verifier for one chunk, which may run on any thread. The chunk's page must be held. */
+    /** Returns a verifier, which may run on any thread, for a chunk whose page is held. */
     ChunkCheck checkOf(int index) {
         byte[] frame = frame(header.pageOf(index));
         return chunk -> isRight(index, frame, TransferFile.content(chunk));
@@ -206,9 +202,9 @@ final class Pages {
 
     /** The file's digest as stated by the last page, or by the end-of-stream frame for piped input. */
     byte[] claimedFileDigest() {
-        byte[] told = streamDigest;
-        if (told != null) {
-            return told;
+        byte[] stated = streamDigest;
+        if (stated != null) {
+            return stated;
         }
         byte[] last = digests(header.pageCount() - 1);
         return Arrays.copyOfRange(last, last.length - Digests.DIGEST_BYTES, last.length);

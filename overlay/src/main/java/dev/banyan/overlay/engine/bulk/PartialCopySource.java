@@ -10,13 +10,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Supplies the chunks of a partial copy, which an interrupted transfer has left on disk together with a state file that
- * lists them. Chunks are verified against <em>digest pages</em> ({@link Pages}), each of which holds the digests of a
- * range of chunks.
+ * Supplies the chunks of a partial copy.
  *
  * <p>If the same transfer continues after a restart, the state file also has its digest pages. {@link #resume} then
- * verifies the chunks before the node announces to its peers which chunks it holds. If the copy is from an earlier
- * transfer of the file, its chunks are verified after {@link #begin}, as the new transfer's pages arrive.
+ * verifies the chunks before the node sends its have-map. If the copy is from an earlier transfer of the file, its
+ * chunks are verified after {@link #begin}, as the new transfer's pages arrive.
  */
 final class PartialCopySource extends InPlaceSource {
     private static final Logger LOG = LoggerFactory.getLogger(PartialCopySource.class);
@@ -33,10 +31,7 @@ final class PartialCopySource extends InPlaceSource {
         super(parts, recovery);
     }
 
-    /**
-     * Verifies the chunks whose digest pages are in the state file. Then runs the action, unless this source has been
-     * cancelled.
-     */
+    /** Verifies the chunks whose pages are in the state file, and then runs the action unless cancelled. */
     void resume(IncomingFile copy, Runnable action) {
         afterResume = action;
         copy.earlier().ifPresent(this::load);
@@ -61,8 +56,8 @@ final class PartialCopySource extends InPlaceSource {
     }
 
     /**
-     * Passes the result of {@link #resume} to the transfer's state machine. A stored page that matches none of its
-     * chunks may be corrupt, so it is discarded and requested again.
+     * Passes the result of {@link #resume} to the core. A stored page that matches none of its chunks may be corrupt,
+     * so it is discarded and requested again.
      */
     void reportResumed() {
         TransferHeader header = recovery.header();
@@ -89,7 +84,7 @@ final class PartialCopySource extends InPlaceSource {
                     checkedChunks - resumed.cardinality());
         }
         Bitmap chunks = Bitmap.of(header.chunkCount(), resumed);
-        recovery.tell((core, now) -> core.recovered(now, chunks, Bitmap.of(header.pageCount(), held)));
+        recovery.callCore((core, now) -> core.recovered(now, chunks, Bitmap.of(header.pageCount(), held)));
     }
 
     @Override

@@ -20,14 +20,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Restores the chunks of a transfer by applying a patch to an earlier version of the content on this node, the
- * <em>base</em>. Meanwhile this class <em>holds back</em> the chunks: it keeps peers from sending them. A hold-back
- * expires if, for the duration of the setting {@code compare-patience}, it is not renewed and this node obtains no
- * chunks or chunk digests.
+ * Restores the chunks of a transfer by applying a patch to its base, and holds them back meanwhile.
  *
- * <p>Each restored chunk is verified against its digest, so a wrong base or patch only leaves chunks missing. The
- * digests arrive from peers in <em>pages</em> ({@link Pages}), each of which covers a range of chunks. Used on the
- * transfer's event loop, except where noted.
+ * <p>Each restored chunk is verified against its digest, so a wrong base or patch only leaves chunks missing. Used on
+ * the transfer's event loop, except where noted.
  */
 final class PatchSource implements ChunkSource {
     private static final Logger LOG = LoggerFactory.getLogger(PatchSource.class);
@@ -39,8 +35,7 @@ final class PatchSource implements ChunkSource {
     private static final long RENEWAL_NANOS = 500_000_000;
 
     /**
-     * If the content is a download from an external server, such as a container registry, the hold-back shrinks after
-     * each such interval: one more chunk at the start of the content is left to the peers. The reason is that container
+     * In a download, one more chunk at the start is left to the peers after each such interval, because container
      * runtimes read the download while it arrives, and give up after 30 s without a byte.
      */
     private static final long TRICKLE_NANOS = 8_000_000_000L;
@@ -94,7 +89,7 @@ final class PatchSource implements ChunkSource {
      */
     private void holdBack() {
         if (stage == Stage.AWAITING_PATCH || stage == Stage.RESTORING) {
-            recovery.tell((core, now) -> core.mayHave(now, heldBack(now)));
+            recovery.callCore((core, now) -> core.mayHave(now, heldBack(now)));
             renewal.at(parts.wiring().nanoClock().getAsLong() + RENEWAL_NANOS);
         }
     }
@@ -107,7 +102,7 @@ final class PatchSource implements ChunkSource {
     }
 
     @Override
-    public void pageCame(int page) {
+    public void pageArrived(int page) {
         restoreIfReady();
     }
 
@@ -168,10 +163,7 @@ final class PatchSource implements ChunkSource {
         }
     }
 
-    /**
-     * Runs a task on the event loop, but only if the stage is still {@code required} by then. May be called on any
-     * thread.
-     */
+    /** Runs a task on the event loop, but only if the stage is still {@code required} by then. Any thread. */
     private void during(Stage required, Runnable task) {
         parts.driver().execute(() -> {
             if (stage == required) {
@@ -183,7 +175,9 @@ final class PatchSource implements ChunkSource {
     private final class Progress implements PatchSupplier.Listener {
         @Override
         public void expected() {
-            during(Stage.AWAITING_PATCH, () -> recovery.tell((core, now) -> core.pagesWanted(now, header.pageCount())));
+            during(
+                    Stage.AWAITING_PATCH,
+                    () -> recovery.callCore((core, now) -> core.pagesWanted(now, header.pageCount())));
         }
 
         @Override

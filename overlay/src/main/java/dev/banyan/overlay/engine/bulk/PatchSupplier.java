@@ -4,15 +4,12 @@ import java.io.OutputStream;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/**
- * Obtains the <em>patch</em> for one incoming transfer: the data that turns an earlier version of the file into the new
- * version. The methods may be called from any thread, and do not block.
- */
+/** Obtains the patch for one incoming transfer. The methods may be called from any thread, and do not block. */
 public interface PatchSupplier {
     /** The supplier for a transfer for which no patch is expected. */
     PatchSupplier NONE = none("");
 
-    /** A patch together with its <em>base</em>, the earlier version on this node to which it applies. */
+    /** A patch together with its base on this node. */
     interface Patch {
         long sizeBytes();
 
@@ -25,10 +22,7 @@ public interface PatchSupplier {
 
     /** Receives the progress of a request. Called on any thread. */
     interface Listener {
-        /**
-         * Called when this node has been found to have a base, and now waits for the patch that turns this base into
-         * the new version.
-         */
+        /** Called when this node has been found to have a base, and now waits for the patch. */
         void expected();
 
         void arrived(Patch patch);

@@ -16,9 +16,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Searches the previous version of a file for chunks of the incoming version, and writes the chunks that it finds to
- * the new copy. A directory is searched as one byte sequence: the list of its entries, followed by the contents of its
- * files. Checksums ({@link ChunkSums}) locate the candidates, and each chunk's digest confirms the match. The methods
- * block, and only one thread may call them at a time.
+ * the new copy. A directory is searched as one byte sequence: its manifest, followed by the contents of its files.
+ * Checksums ({@link ChunkSums}) locate the candidates, and each chunk's digest confirms the match. The methods block,
+ * and only one thread may call them at a time.
  */
 final class PreviousVersion {
     private static final Logger LOG = LoggerFactory.getLogger(PreviousVersion.class);
@@ -28,9 +28,9 @@ final class PreviousVersion {
      * eighth of the previous version if that is more. The versions then probably have nothing in common, as is usual
      * for compressed archives.
      */
-    private static final long IN_VAIN_BYTES = 64L << 20;
+    private static final long GIVE_UP_BYTES = 64L << 20;
 
-    private static final int IN_VAIN_PART = 8;
+    private static final int GIVE_UP_DIVISOR = 8;
     /** The bytes of duplicate chunks that one call of {@link #next} copies, unless a single chunk is larger. */
     private static final long COPY_BYTES = 1 << 20;
     /**
@@ -82,8 +82,8 @@ final class PreviousVersion {
     }
 
     /** Whether a search without any match has covered enough bytes to give up. */
-    static boolean isInVain(long searchedBytes, long versionBytes) {
-        return searchedBytes >= Math.max(IN_VAIN_BYTES, versionBytes / IN_VAIN_PART);
+    static boolean shouldGiveUp(long searchedBytes, long versionBytes) {
+        return searchedBytes >= Math.max(GIVE_UP_BYTES, versionBytes / GIVE_UP_DIVISOR);
     }
 
     /**
@@ -130,7 +130,7 @@ final class PreviousVersion {
         boolean more = search.next(this::read, new ChunkSearch.Hit<StoreException>() {
             @Override
             public boolean isRight(int chunk, byte[] bytes, int from, int length) throws StoreException {
-                boolean right = isTaken(chunk, Unpooled.wrappedBuffer(bytes, from, length));
+                boolean right = storeIfValid(chunk, Unpooled.wrappedBuffer(bytes, from, length));
                 if (right) {
                     found.set(chunk);
                     alike |= Arrays.mismatch(bytes, from, from + length - 1, bytes, from + 1, from + length) >= 0;
@@ -143,10 +143,10 @@ final class PreviousVersion {
                 copies.add(new Copy(right, other));
             }
         });
-        boolean inVain = !alike && isInVain(search.searchedBytes(), file.sizeBytes());
-        searched = !more || inVain || unreadable >= UNREADABLE_MAX;
+        boolean givesUp = !alike && shouldGiveUp(search.searchedBytes(), file.sizeBytes());
+        searched = !more || givesUp || unreadable >= UNREADABLE_MAX;
         if (searched && alike && shorter >= 0) {
-            lookAtTheEnd(found);
+            compareEnd(found);
         }
     }
 
@@ -160,14 +160,14 @@ final class PreviousVersion {
                 copy.open().read(header.chunkOffset(next.found()), header.chunkBytes(), content.clear());
                 held = next.found();
             }
-            if (isTaken(next.other(), content)) {
+            if (storeIfValid(next.other(), content)) {
                 found.set(next.other());
             }
             room -= header.chunkBytes();
         }
     }
 
-    private boolean isTaken(int index, ByteBuf content) throws StoreException {
+    private boolean storeIfValid(int index, ByteBuf content) throws StoreException {
         if (!pages.isRight(index, content)) {
             return false;
         }
@@ -179,12 +179,12 @@ final class PreviousVersion {
      * Compares the short last chunk with the end of the previous version, because the search itself finds only
      * full-size chunks. Called when the search ends, and only if {@link #isAlike} is true.
      */
-    private void lookAtTheEnd(BitSet found) throws StoreException {
+    private void compareEnd(BitSet found) throws StoreException {
         int length = header.chunkLength(shorter);
         if (length <= file.sizeBytes()) {
             ByteBuf content = Unpooled.buffer(length, length);
             file.read(file.sizeBytes() - length, length, content);
-            found.set(shorter, isTaken(shorter, content));
+            found.set(shorter, storeIfValid(shorter, content));
         }
     }
 
@@ -209,9 +209,7 @@ final class PreviousVersion {
         }
     }
 
-    /**
-     * Closes the previous version. Always returns true, because a task on the disk thread pool must return a result.
-     */
+    /** Closes the previous version. Always returns true, because a disk task must return a result. */
     boolean close() throws StoreException {
         file.close();
         return true;

@@ -9,10 +9,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports the progress of one transfer. It passes statistics ({@link TransferSnapshot}s) to the transfer's listener. If
- * the group downloads the content from an external server, local clients read the content while it arrives. This class
- * then also tells the {@link ContentSink}, which serves these clients, how many bytes are readable. Used on the
- * transfer's event loop, except where noted.
+ * Reports the statistics of one transfer to its listener, and the readable bytes of a download to its
+ * {@link ContentSink}. Used on the transfer's event loop, except where noted.
  */
 final class ProgressPublisher {
     private final TransferRunner.Wiring wiring;
@@ -31,7 +29,6 @@ final class ProgressPublisher {
     private @Nullable MemberState unreported;
     private volatile TransferSnapshot published;
 
-    /** @param knownBytes the size of the content, as far as it is known */
     ProgressPublisher(
             TransferParts parts, TransferCore core, BulkLinkPorts links, ChunkMemory memory, LongSupplier knownBytes) {
         this.wiring = parts.wiring();
@@ -65,7 +62,9 @@ final class ProgressPublisher {
                 + wiring.settings().snapshotInterval().toNanos());
     }
 
-    /** Reports this node's state. Mere progress waits for the next snapshot, because each report runs the group's coordinator. */
+    /**
+     * Reports this node's state. Mere progress waits for the next snapshot, because each report runs the coordinator.
+     */
     void stateChanged(MemberState state) {
         boolean wasReceiving = receiving;
         receiving = state instanceof MemberState.Receiving;
@@ -91,7 +90,6 @@ final class ProgressPublisher {
         }
     }
 
-    /** Publishes a snapshot now. */
     void publish() {
         published = snapshot();
         wiring.listener().snapshot(published);
@@ -121,7 +119,6 @@ final class ProgressPublisher {
                 memory.hotBytes());
     }
 
-    /** Cancels the scheduled snapshot. */
     void cancel() {
         snapshots.cancel();
     }

@@ -14,12 +14,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens the <em>copy</em>, the file in which a recipient stores an incoming transfer. It then fills the copy from local
- * data, so that peers need to send only the remaining chunks. It tries an ordered list of {@link ChunkSource}s
- * (<em>sources</em> in this class), and reports the chunks that they supply to the <em>core</em>, the transfer's state
- * machine ({@link TransferCore}). Used on the transfer's event loop only.
- *
- * <p><em>Piped input</em> is content that the sender reads from a pipe, so its length is unknown until it ends.
+ * Opens a recipient's copy, and fills it from an ordered list of {@link ChunkSource}s, so that peers need to send only
+ * the remaining chunks. Used on the transfer's event loop only.
  */
 final class Recovery {
     private final TransferParts parts;
@@ -34,7 +30,6 @@ final class Recovery {
     private long foundBytes;
     private boolean cancelled;
 
-    /** @param coreLacks tests, by chunk index, whether the core still waits for the chunk */
     Recovery(TransferParts parts, IntPredicate coreLacks) {
         this.parts = parts;
         this.coreLacks = coreLacks;
@@ -57,18 +52,15 @@ final class Recovery {
         parts.disk().run(parts.file()::open, this::opened, this::failed);
     }
 
-    /**
-     * Replaces {@link #begin} for a small file whose content arrived in the message that announced the transfer. Writes
-     * that content to the copy, and tries no source.
-     */
+    /** Replaces {@link #begin} for an inline file: writes its content to the copy, and tries no source. */
     void fill(InlineContent content) {
         parts.disk().run(() -> parts.file().fill(content.bytes(), parts.pages()), this::filled, this::failed);
     }
 
     private void filled(byte[] page) {
         parts.pages().keep(0, page);
-        parts.meter().came(header.fileBytes(), header.chunkCount());
-        tell((core, now) -> core.recovered(now, Bitmap.all(header.chunkCount()), Bitmap.all(header.pageCount())));
+        parts.meter().addVerified(header.fileBytes(), header.chunkCount());
+        callCore((core, now) -> core.recovered(now, Bitmap.all(header.chunkCount()), Bitmap.all(header.pageCount())));
     }
 
     private void opened(IncomingFile opened) {
@@ -81,18 +73,17 @@ final class Recovery {
         });
     }
 
-    /** Notifies the sources that piped input has ended. {@code exact} is the header with the final length. */
+    /** Notifies the sources that piped input has ended, with the length in {@code exact}. */
     void endsAt(TransferHeader exact) {
         header = exact;
         sources.forEach(ChunkSource::streamEnded);
     }
 
-    /** Notifies the sources that a digest page (the digests of consecutive chunks) has been added to {@link Pages}. */
-    void pageCame(int page) {
-        // An indexed loop avoids allocating an iterator. Piped input and content that the sender is downloading have
-        // one page per chunk, so this method then runs for every chunk.
+    /** Notifies the sources that a digest page has been added to {@link Pages}. */
+    void pageArrived(int page) {
+        // Piped input and downloads call this method for every chunk, so avoid allocating an iterator.
         for (int i = 0; i < sources.size(); i++) {
-            sources.get(i).pageCame(page);
+            sources.get(i).pageArrived(page);
         }
     }
 
@@ -150,10 +141,10 @@ final class Recovery {
      */
     void holdBack(BitSet chunks) {
         Bitmap held = Bitmap.of(header.chunkCount(), chunks);
-        tell((core, now) -> core.mayHave(now, held));
+        callCore((core, now) -> core.mayHave(now, held));
     }
 
-    /** Reports verified chunks that can now be read from the copy. Those that a peer has delivered meanwhile are ignored. */
+    /** Reports verified chunks that can now be read from the copy, except those that a peer has delivered meanwhile. */
     void found(BitSet found) {
         BitSet lacking = new BitSet();
         found.stream().filter(coreLacks).forEach(lacking::set);
@@ -162,7 +153,7 @@ final class Recovery {
             foundBytes += bytes;
             parts.meter().resumed(bytes, lacking.cardinality());
             Bitmap chunks = Bitmap.of(header.chunkCount(), lacking);
-            tell((core, now) -> core.chunksFound(now, chunks));
+            callCore((core, now) -> core.chunksFound(now, chunks));
         }
     }
 
@@ -180,15 +171,13 @@ final class Recovery {
         return chunks.stream().mapToLong(header::chunkLength).sum();
     }
 
-    /**
-     * Reports that the copy is unusable. The transfer fails on this member, which continues to relay chunks to others.
-     */
+    /** Reports that the copy is unusable, which makes this node a pure relay. */
     void failed(StoreException failure) {
-        tell((core, now) -> core.storeFailed(now, String.valueOf(failure.getMessage())));
+        callCore((core, now) -> core.storeFailed(now, String.valueOf(failure.getMessage())));
     }
 
     /** Makes the given call on the core, unless {@link #cancel} has been called. */
-    void tell(TransferCore.Call call) {
+    void callCore(TransferCore.Call call) {
         if (!cancelled) {
             parts.driver().handle(call);
         }

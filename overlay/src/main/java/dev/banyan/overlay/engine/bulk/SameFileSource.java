@@ -15,10 +15,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Looks for the content of an incoming file among the node's stored files of the same length, whatever their names. The
- * stored files are checked against the first <em>digest page</em> ({@link Pages}), which holds the digests of the
- * incoming file's first chunks. Unlike other {@link ChunkSource}s, this class supplies no chunk itself. It marks a
- * matching file as the previous version of the incoming file, and {@link DeltaSource} then copies the chunks from that
- * file. Used on the transfer's event loop, except where noted.
+ * stored files are checked against the first digest page. Unlike other {@link ChunkSource}s, this class supplies no
+ * chunk itself. It marks a matching file as the previous version of the incoming file, and {@link DeltaSource} then
+ * copies the chunks from that file. Used on the transfer's event loop, except where noted.
  */
 final class SameFileSource implements ChunkSource {
     private static final Logger LOG = LoggerFactory.getLogger(SameFileSource.class);
@@ -45,13 +44,13 @@ final class SameFileSource implements ChunkSource {
         }
         candidates = copy.sameLength();
         recovery.holdBack(recovery.lacking(0, header.chunkCount()));
-        recovery.tell((core, now) -> core.pagesWanted(now, 1));
-        pageCame(0);
+        recovery.callCore((core, now) -> core.pagesWanted(now, 1));
+        pageArrived(0);
         return true;
     }
 
     @Override
-    public void pageCame(int page) {
+    public void pageArrived(int page) {
         if (stopped || candidates.isEmpty() || !parts.pages().has(0)) {
             return;
         }

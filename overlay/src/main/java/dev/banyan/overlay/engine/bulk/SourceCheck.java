@@ -4,10 +4,7 @@ import dev.banyan.overlay.engine.bulk.disk.StoreException;
 import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
 import java.util.concurrent.CompletableFuture;
 
-/**
- * Decides whether the complete content of one transfer is authentic, that is, comes from its stated source. Only
- * authentic content may be <em>committed</em> (given its final name) on this node.
- */
+/** Decides whether the complete content of a transfer comes from its stated source, and so may be committed. */
 public interface SourceCheck {
     /** Accepts everything. */
     SourceCheck NONE = (exact, digest, step) -> step.run();

@@ -11,10 +11,7 @@ import io.netty.buffer.ByteBuf;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Executes the {@link TransferEffect}s that a transfer's state machine, the {@link TransferCore}, returns. Used on the
- * transfer's event loop only.
- */
+/** Executes the effects of a {@link TransferCore}. Used on the transfer's event loop only. */
 final class TransferEffectRunner implements TransferEffect.Visitor {
     private final TransferRunner runner;
     private final TransferRunner.Wiring wiring;
@@ -107,7 +104,7 @@ final class TransferEffectRunner implements TransferEffect.Visitor {
     @Override
     public void keepPage(TransferEffect.KeepPage effect) {
         intake.keepPage(effect.page(), effect.handle());
-        runner.pageCame(effect.page());
+        runner.pageArrived(effect.page());
     }
 
     @Override
@@ -131,7 +128,8 @@ final class TransferEffectRunner implements TransferEffect.Visitor {
             driver.handle((core, now) -> core.pageReady(now, page));
             return;
         }
-        // No recipient can commit without the last page. Any later change contradicts the digests.
+        // Check the original before the last page, without which no recipient commits. A later change contradicts the
+        // digests.
         disk.run(
                 () -> {
                     file.checkOriginal(pages);
@@ -176,9 +174,7 @@ final class TransferEffectRunner implements TransferEffect.Visitor {
                 },
                 done -> driver.handle(TransferCore::finished),
                 e -> driver.handle((core, now) -> e.kind() == StoreException.Kind.COPY_DAMAGED
-                        // This member's copy of the file is damaged, but other members may still depend on this member
-                        // as a relay. The transfer therefore keeps running here, and relays chunks from memory instead
-                        // of from the copy.
+                        // Other members may depend on this one, so it continues as a pure relay.
                         ? core.storeFailed(now, String.valueOf(e.getMessage()))
                         : core.finishFailed(now, String.valueOf(e.getMessage()))));
     }

@@ -41,11 +41,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Chunk-level access to the file of one transfer on one node. The file is either the <em>original</em> on the node that
- * sends it (the <em>source</em>), or a recipient's <em>copy</em>. A copy is written to a temporary file, and is finally
- * committed to its <em>target</em> path. A <em>frame</em> is a chunk's index followed by its content. A <em>page</em>
- * ({@link Pages}) holds the digests of consecutive chunks. An <em>origin</em> is a server outside the group from which
- * the source downloads the content.
+ * Chunk-level access to the file of one transfer on one node. The file is either the <em>original</em> at the source,
+ * or a recipient's copy. A copy is written to a temporary file, and is finally committed to its target path. A
+ * <em>frame</em> is a chunk's index followed by its content.
  *
  * <p>Except where noted, methods that access the file are blocking, and must run on the pool of disk threads. Several
  * of these threads may call them concurrently.
@@ -59,15 +57,11 @@ final class TransferFile {
         void read(long position, int length, ByteBuf into) throws StoreException;
     }
 
-    /**
-     * The transfer's header. If the source reads the content from a pipe, the length is unknown at first. The header is
-     * then replaced by one with the exact length when the content ends.
-     */
+    /** The transfer's header, which is replaced when piped input ends. */
     private volatile TransferHeader header;
 
     private final ByteBufAllocator allocator;
     private final @Nullable ChunkFile source;
-    /** Whether this node is the source, and receives the content from a pipe or an origin during the transfer. */
     private final boolean grows;
 
     private final @Nullable Path directory;
@@ -77,9 +71,7 @@ final class TransferFile {
     private final ChunkChecksums checksums = new ChunkChecksums();
     private volatile CommitGuard admission = CommitGuard.ALWAYS;
     private volatile DiskBudget budget = DiskBudget.plain();
-    /**
-     * Whether the copy serves only to relay chunks to other nodes, and is never committed. Set before the first use.
-     */
+    /** Whether the copy is only relayed, and is never committed. Set before the first use. */
     private boolean unnamed;
 
     private @Nullable IncomingFile copy;
@@ -165,18 +157,12 @@ final class TransferFile {
         budget = node;
     }
 
-    /**
-     * Replaces the header by one with the exact length, once content from a pipe has ended. May be called on any
-     * thread.
-     */
+    /** Applies the exact length of piped input. May be called on any thread. */
     void endsAt(TransferHeader exact) {
         header = exact;
     }
 
-    /**
-     * Whether this node is the source, and receives the content from a pipe or an origin during the transfer. The
-     * result stays true after the content has ended. The pages of such content come from {@link GrowingContent}.
-     */
+    /** Whether this node is the source of piped input or of a download, even after the content has ended. */
     boolean grows() {
         return grows;
     }
@@ -314,8 +300,7 @@ final class TransferFile {
     }
 
     /**
-     * Writes a small file whose content arrived inside the message that announced the transfer. Writes nothing if the
-     * file at the target is identical.
+     * Writes an inline file. Writes nothing if the file at the target is identical.
      *
      * @param pages used to build the file's only digest page
      * @return that page, which has not yet been added to {@code pages}
@@ -349,7 +334,7 @@ final class TransferFile {
      * @param pages must hold the pages of all these chunks
      * @return the valid chunks
      */
-    BitSet takeUp(Map<Integer, Pages.ChunkCheck> chunks, Pages pages) throws StoreException {
+    BitSet verifyStored(Map<Integer, Pages.ChunkCheck> chunks, Pages pages) throws StoreException {
         IncomingFile store = open();
         BitSet right = new BitSet();
         Optional<ExistingFile> existing = store.existing();

@@ -12,11 +12,8 @@ import dev.banyan.tree.protocol.NodeId;
 import java.nio.file.Path;
 
 /**
- * Receives the events of a {@link TransferRunner}, which performs one file transfer on this node. Except where noted,
- * calls run on the transfer's event loop and must not block; {@link #ended} is the last.
- *
- * <p>A <em>bulk link</em> is a connection that carries the transfer's chunks. The <em>source</em> is the member that
- * sends the content. To <em>commit</em> received content is to give it its final name.
+ * Receives the events of a {@link TransferRunner}. Except where noted, calls run on the transfer's event loop and must
+ * not block; {@link #ended} is the last.
  */
 public interface TransferListener {
     /** Reports this member's progress or result. A final result is reported immediately. */
@@ -25,11 +22,7 @@ public interface TransferListener {
     /** Reports this node's download and upload rates over the last measurement window, which lasts at least a second. */
     void measured(AccessRate rate);
 
-    /**
-     * Requests a {@link SiteSlot}, a period in which the transfer may send to other sites (locations, such as data
-     * centres) or receive from them. The members of a site take turns in this way, because they share one rate limit.
-     * The response is {@link TransferRunner#slotGranted}.
-     */
+    /** Requests a slot under the cross-site limit. The response is {@link TransferRunner#slotGranted}. */
     void slotWanted(SiteSlot.Request request);
 
     /**
@@ -38,18 +31,12 @@ public interface TransferListener {
      */
     void snapshot(TransferSnapshot snapshot);
 
-    /**
-     * Returns the sink that receives the content as it arrives, if the group downloads the content from an external
-     * server.
-     */
+    /** Returns the sink that receives the content of a download as it arrives. */
     default ContentSink sink() {
         return ContentSink.NONE;
     }
 
-    /**
-     * Returns the supplier of a patch that converts an earlier version on this node into the transfer's content. Called
-     * once, by the thread that creates the runner.
-     */
+    /** Returns the supplier of the transfer's patch. Called once, by the thread that creates the runner. */
     default PatchSupplier patches() {
         return PatchSupplier.NONE;
     }
@@ -79,7 +66,7 @@ public interface TransferListener {
      */
     default void digested(TransferHeader exact, byte[] digest) {}
 
-    /** Called when this node has learnt the final length of content that the source reads from a pipe. */
+    /** Called when this node has learnt the final length of piped input. */
     default void streamEnded() {}
 
     /** Called when a bulk link to a peer has opened, regardless of which end dialled it. */
@@ -98,16 +85,10 @@ public interface TransferListener {
      */
     void linkDone(NodeId peer);
 
-    /**
-     * Requests links to peers that can supply chunks. Called when this node can no longer store the file but still
-     * relays it, and lacks chunks that it must forward.
-     */
+    /** Requests links to peers that can supply chunks, because this pure relay lacks chunks that it must forward. */
     void linksWanted();
 
-    /**
-     * Requests links to additional members, because this node has begun to <em>pull</em> chunks, that is, to request
-     * them one by one from any peer that holds them.
-     */
+    /** Requests links to the pull peers, because this node has begun to pull. */
     default void peersWanted() {}
 
     /** Requests parallel links to this peer, because packet loss limits the rate of a single link. */

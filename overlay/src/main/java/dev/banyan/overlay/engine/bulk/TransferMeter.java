@@ -44,14 +44,11 @@ final class TransferMeter {
         savings.found(bytes);
         resumedBytes += bytes;
         resumedChunks += chunks;
-        came(bytes, chunks);
+        addVerified(bytes, chunks);
     }
 
-    /**
-     * Counts chunks that did not arrive on the transfer's links, such as those of a small file that was sent inside the
-     * transfer's announcement.
-     */
-    synchronized void came(long bytes, int chunks) {
+    /** Counts chunks that did not arrive on the transfer's links, such as those of an inline file. */
+    synchronized void addVerified(long bytes, int chunks) {
         verifiedBytes += bytes;
         verifiedChunks += chunks;
     }

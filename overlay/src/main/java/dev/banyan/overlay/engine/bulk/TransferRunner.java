@@ -33,17 +33,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs one transfer on one node. It connects the transfer's state machine (the <em>core</em>, {@link TransferCore}) to
- * the links to peers, the file and the chunks in memory. It also accepts commands, and releases these resources at the
- * end.
+ * Runs one transfer on one node. It connects the {@link TransferCore} to the links, the file and the chunks in memory.
+ * It also accepts commands, and releases these resources at the end.
  *
  * <p>The public methods may be called from any thread and do not block. Everything else runs on one event loop, except
  * for file I/O and hashing, which run on the disk pool. The loop and the disk pool must keep running until the runner
  * has called {@link TransferListener#ended}.
  *
- * <p>The runner ends when it is cancelled or suspended, or after an internal error. On the <em>source</em>, the node at
- * which the transfer starts, it also ends if the content cannot be read or has changed. A complete file does not end
- * the runner, which continues to serve the file to its peers.
+ * <p>The runner ends when it is cancelled or suspended, or after an internal error. On the source, it also ends if the
+ * content cannot be read or has changed. A complete file does not end the runner, which continues to serve the file to
+ * its peers.
  */
 public final class TransferRunner {
     private static final Logger LOG = LoggerFactory.getLogger(TransferRunner.class);
@@ -80,11 +79,7 @@ public final class TransferRunner {
             DirectoryStore directories,
             TransferListener listener) {}
 
-    /**
-     * The size of a batch of disk writes is at most the flow-control window divided by this number. The window bounds
-     * the bytes that are received but not yet stored, so chunks that wait for a batch must not fill it and stall a
-     * sending peer.
-     */
+    /** A batch of disk writes is at most the window divided by this number, so that it cannot stall a sending peer. */
     private static final int WINDOW_PARTS = 16;
 
     private final Wiring wiring;
@@ -101,9 +96,7 @@ public final class TransferRunner {
     private final Recovery recovery;
     private final TransferSampler sampler;
     private final TransferEffectRunner effects;
-    /**
-     * Handles a dry run, in which this node compares digests instead of receiving the file; null in other transfers.
-     */
+    /** Null unless the transfer is a dry run. */
     private @Nullable DryRunReceiver dryRun;
 
     private boolean keepsCopy;
@@ -186,7 +179,7 @@ public final class TransferRunner {
      * @param core a recipient's core that does not yet know which chunks are stored
      * @param directory the target directory; if the file cannot be stored there, the transfer fails for this member,
      *     which still relays chunks to others
-     * @param content the whole file, if the message that announced the transfer contained it
+     * @param content the whole file, if it was sent inline
      * @param left completes, on any thread, once earlier transfers have closed their partial copies in the directory;
      *     the runner opens its own copy only then, and links that open earlier wait
      */
@@ -202,8 +195,8 @@ public final class TransferRunner {
     }
 
     /**
-     * Sends content while this node downloads it from an origin, such as a web server, starting with the first chunk.
-     * The download can resume from a partial copy.
+     * Sends content while this node downloads it from an origin, starting with the first chunk. The download can resume
+     * from a partial copy.
      *
      * @param core the source's core
      * @param directory the target directory
@@ -275,8 +268,7 @@ public final class TransferRunner {
     }
 
     /**
-     * Takes part in a transfer without storing the file. The transfer fails for this member with the given reason, but
-     * the member still relays chunks to others.
+     * Takes part in a transfer as a pure relay, which fails for this member with the given reason.
      *
      * @param core a recipient's core that does not yet know which chunks are stored
      */
@@ -303,64 +295,36 @@ public final class TransferRunner {
         return runner;
     }
 
-    /** The header of the transfer. */
     public TransferHeader header() {
         return driver.header();
     }
 
-    /**
-     * Creates the listener for dialling or accepting one bulk link, a connection that carries the transfer's chunks.
-     * Each link needs its own listener.
-     *
-     * @param peer the node at the other end
-     * @param role the peer's relation to this node in the tree
-     */
+    /** Creates the listener for dialling or accepting one bulk link to a peer with the given role in the tree. */
     public LinkListener linkListener(NodeId peer, LinkRole role) {
         return links.newPort(peer, role, Optional.empty());
     }
 
-    /**
-     * As {@link #linkListener}, for a peer in another site (a location, such as a data centre).
-     *
-     * @param site the peer's site
-     * @param limit limits the combined rate of all chunks that this node sends to other sites
-     */
+    /** As {@link #linkListener}, for a peer in another site; {@code limit} paces all cross-site chunks of this node. */
     public LinkListener crossSiteListener(NodeId peer, LinkRole role, Site site, Pacer limit) {
         return links.newPort(peer, role, Optional.of(new BulkLinkPort.Remote(site, limit)));
     }
 
-    /**
-     * Applies the distribution plan from the root of the group's tree. The chunks are divided round-robin into
-     * <em>stripes</em>, and the plan names the parent that pushes each stripe to this node.
-     *
-     * @param parents one entry per stripe; empty where the plan names no parent
-     */
+    /** Applies the planned parent of each stripe; empty where the plan names none. */
     public void planned(List<Optional<NodeId>> parents) {
         driver.submit((core, now) -> core.planned(now, parents));
     }
 
-    /**
-     * Changes this node's send limit for the transfer.
-     *
-     * @param bitsPerSecond 0 for no limit
-     */
+    /** Changes this node's send limit for the transfer; 0 for no limit. */
     public void limit(long bitsPerSecond) {
         wiring.limit().rate(bitsPerSecond);
     }
 
-    /**
-     * Sets the cross-site limit, which caps the total rate between this node's site and other sites; see {@link
-     * TransferCore#crossSiteLimited}.
-     */
+    /** Sets the cross-site limit; see {@link TransferCore#crossSiteLimited}. */
     public void crossSiteLimited(long bitsPerSecond) {
         driver.submit((core, now) -> core.crossSiteLimited(now, bitsPerSecond));
     }
 
-    /**
-     * Grants the transfer a slot, a period in which it may receive from other sites ({@code inbound}) or send to them.
-     * The members of a site take turns in this way, because they share one rate limit. This is the response to {@link
-     * TransferListener#slotWanted}.
-     */
+    /** Grants the transfer a slot, in response to {@link TransferListener#slotWanted}. */
     public void slotGranted(boolean inbound, SiteSlot slot) {
         driver.submit((core, now) -> core.slotGranted(now, inbound, slot));
         driver.execute(() -> sampler.slotGranted(inbound, slot));
@@ -379,7 +343,6 @@ public final class TransferRunner {
         return progress.recount();
     }
 
-    /** Closes the open links to a peer. */
     public void closeLinks(NodeId peer, String reason) {
         driver.execute(() -> links.closeTo(peer, reason));
     }
@@ -419,11 +382,10 @@ public final class TransferRunner {
         progress.publishSoon();
     }
 
-    /** Handles a digest page (the digests of consecutive chunks) that has been added to {@link Pages}. */
-    void pageCame(int page) {
-        recovery.pageCame(page);
+    void pageArrived(int page) {
+        recovery.pageArrived(page);
         if (dryRun != null) {
-            dryRun.pageCame();
+            dryRun.pageArrived();
         }
     }
 
@@ -435,8 +397,8 @@ public final class TransferRunner {
         driver.handle((core, now) -> core.storeFailed(now, reason));
     }
 
-    private void downloadFailed(String reason, boolean keeps) {
-        keepsCopy = keeps;
+    private void downloadFailed(String reason, boolean keepsPartial) {
+        keepsCopy = keepsPartial;
         driver.handle((core, now) -> core.sourceFailed(now, reason));
     }
 
@@ -472,10 +434,10 @@ public final class TransferRunner {
      * download that can be resumed.
      */
     void closeFile() {
-        boolean keeps = keepsCopy;
+        boolean keepsPartial = keepsCopy;
         disk.run(
                 () -> {
-                    if (keeps) {
+                    if (keepsPartial) {
                         file.keep();
                     } else {
                         file.close();

@@ -26,10 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class TransferSampler {
     private static final long WINDOW_NANOS = 1_000_000_000;
 
-    /**
-     * The polling interval. It is a prime number, so that polls do not synchronise with the periodic timers of the rate
-     * limiters.
-     */
+    /** The polling interval; a prime, so that polls do not synchronise with the timers of the rate limiters. */
     private static final long POLL_MILLIS = 23;
 
     /**
@@ -61,11 +58,7 @@ final class TransferSampler {
         this.snapshots = snapshots;
     }
 
-    /**
-     * Records when a granted {@link SiteSlot} ends. The members of a site (a location, such as a data centre) share one
-     * rate limit on their traffic with other sites, and a slot is this transfer's turn to send or receive. Until the
-     * slot ends, polls count the transfer as throttled by that limit in the slot's direction.
-     */
+    /** Records when a granted slot ends. Until then, the transfer counts as throttled in the slot's direction. */
     void slotGranted(boolean inbound, SiteSlot slot) {
         long endNanos = nowNanos() + slot.delayNanos() + slot.durationNanos();
         if (inbound) {
@@ -188,8 +181,7 @@ final class TransferSampler {
             peers.sort(Comparator.comparingLong(TransferSample.Peer::receivedBytesPerSecond)
                     .thenComparing(TransferSample.Peer::backlogged)
                     .reversed());
-            // The node that sends the file counts as holding all of it, unless that node is downloading the file from a
-            // server for an open transfer (one that any member can join). In that case, only the verified chunks count.
+            // The source holds the whole file, except in a download, where only the verified chunks count.
             boolean holdsAll = parts.file().isOriginal()
                     && !(parts.driver().header().isOpen() && parts.file().grows());
             return new TransferSample(

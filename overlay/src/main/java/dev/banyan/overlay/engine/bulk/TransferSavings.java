@@ -3,9 +3,8 @@ package dev.banyan.overlay.engine.bulk;
 import dev.banyan.overlay.engine.bulk.transfer.SavedBytes;
 
 /**
- * Counts the bytes of one transfer that this node did not have to receive. Bytes are saved by compression, by reusing
- * chunks from local data, and by restoring chunks from a <em>patch</em>, which encodes the differences from the
- * previous version of the content. Used on the transfer's event loop only.
+ * Counts the bytes of one transfer that compression, local data and a patch have saved this node. Used on the
+ * transfer's event loop only.
  */
 final class TransferSavings {
     private long compression;

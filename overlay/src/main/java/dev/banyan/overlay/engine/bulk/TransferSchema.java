@@ -8,10 +8,7 @@ import dev.banyan.tree.actor.MessageSchema;
 import dev.banyan.tree.actor.MessageSchema.Kind;
 import java.util.List;
 
-/**
- * The wire names of the messages and member states of file transfers. These messages travel on tree links, the
- * connections between parents and children in a group's tree.
- */
+/** The wire names of the messages and member states of transfers, which travel on tree links. */
 public final class TransferSchema {
     private static final MessageSchema SCHEMA = new MessageSchema(
             List.of(

@@ -11,9 +11,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The statistics of one file transfer on one node at one instant. The <em>source</em> is the member that sends the
- * file. A chunk is <em>verified</em> once it has matched its digest. A <em>link</em> is a connection to a peer, and a
- * <em>site</em> is a location, such as a data centre. "As compressed" means the size on the wire, after any
+ * The statistics of one file transfer on one node at one instant. "As compressed" means the size on the wire, after any
  * compression.
  *
  * @param state this member's progress or result
@@ -75,13 +73,8 @@ public record TransferSnapshot(
         }
     }
 
-    /**
-     * The payload received from one peer.
-     *
-     * @param crossSite whether the peer was in another site
-     */
+    /** The payload received from one peer, and whether that peer was in another site. */
     public record Received(long bytes, boolean crossSite) {
-        /** Returns the sum of this payload and the other. */
         public Received plus(Received other) {
             return new Received(bytes + other.bytes, crossSite || other.crossSite);
         }

@@ -17,17 +17,11 @@ import org.jspecify.annotations.Nullable;
  * A {@link TransferHeader} on the wire: an array of these components, in this order. The wire has no field for the
  * {@link TransferKind}, so this class derives the kind from the optional fields.
  *
- * <p>The <em>source</em> is the member that sends the content. The content of a directory begins with a
- * <em>manifest</em>, the list of its files. A <em>rollback</em> activates a directory version that is already stored. A
- * <em>dry run</em> sends only the digests of the chunks, so that each recipient can report how many bytes it would
- * need.
- *
  * @param recipients empty if all members are recipients
- * @param origin set for content that the source downloads from an external server, such as a web server or a registry
+ * @param origin set for a download
  * @param directory set for a {@link TransferKind.Release}, {@link TransferKind.Supply}, {@link TransferKind.Rollback}
  *     or {@link TransferKind.DryRun}
- * @param pipedBytesMax the maximum length of content that the source sends while it still reads it from a pipe; empty
- *     for other content
+ * @param pipedBytesMax the maximum length of piped input; empty for other content
  * @param sentMillis the source's timestamp, which orders the transfers of one name. Only a single file or piped content
  *     uses this field
  */
@@ -44,10 +38,7 @@ record WireHeader(
         Optional<DirectoryFields> directory,
         Optional<Long> pipedBytesMax,
         Optional<Long> sentMillis) {
-    /**
-     * Added to the manifest's format number in a {@link TransferKind.Supply}, which delivers a directory version that
-     * is stored but not activated.
-     */
+    /** Added to the manifest's format number in a supply. */
     private static final int SUPPLY_OFFSET = 500;
 
     /** Added to the manifest's format number in a dry run. */

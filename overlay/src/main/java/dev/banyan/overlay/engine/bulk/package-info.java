@@ -1,20 +1,56 @@
 /**
- * The I/O side of a file transfer. Decisions are made by the <em>core</em>, a pure state machine ({@code
- * TransferCore}). The <em>runner</em>, {@link dev.banyan.overlay.engine.bulk.TransferRunner}, executes the core's effects (the
- * actions that it requests) on links, files and memory. The package also holds the codecs of bulk links (the
- * connections that carry chunks) and of transfer messages.
+ * The engine that transfers files and directories to the members of a group. Its decisions are made by two cores:
+ * {@code transfer} exchanges the chunks of one transfer, and {@code coordinator} announces transfers and collects their
+ * results.
  *
- * <p>{@code CoreDriver} passes events to the core one at a time. They come from the links ({@code BulkLinkPorts}), from
- * content that is still being downloaded or read from a pipe ({@code GrowingContent}), from the reuse of local data
- * ({@code Recovery}), and from the disk. {@code TransferEffectRunner} dispatches the effects, and {@code
- * ProgressPublisher} reports progress.
+ * <p>This package is the shell of the first. A {@link dev.banyan.overlay.engine.bulk.TransferRunner} is given links,
+ * and the content to send or the directory to receive into. It sends frames and reports progress, but does not choose
+ * chunks or peers, maintain the tree or use actors. Each transfer runs on one event loop and needs no locks. Blocking
+ * work runs on the disk pool, which posts its results to that loop.
  *
- * <p>A runner is given its links, and the content to send or the directory to receive into. It sends frames, and
- * reports progress and the state of this member. It does not choose chunks or peers, maintain the tree or use actors.
- * It runs all blocking work on a thread pool for disk tasks.
+ * <p>All subpackages use these terms:
  *
- * <p>Each transfer runs on one event loop, together with its links, and needs no locks. Disk tasks post their results
- * to that loop.
+ * <dl>
+ *   <dt>Core, shell<dd>A core is a pure state machine: it takes inputs with the current time, and returns effects. Its
+ *       shell executes the effects, and performs all I/O.
+ *   <dt>Source<dd>The member that sends a transfer. Its neighbours in the group's tree pass the transfer's header on in
+ *       an announcement, which contains the whole content of a small, inline file.
+ *   <dt>Result<dd>A member's progress or final state. It is settled once it is final and the member's hook, the program
+ *       that it runs for a received file, has ended. All results together form the outcome.
+ *   <dt>Offer<dd>A transfer that members can still join, especially a finished one. To withdraw it is to end it early.
+ *   <dt>Selection<dd>A set of recipients that is too large for the announcement, which carries only its size and
+ *       selector.
+ *   <dt>Piped input<dd>Content that the source sends while it still reads it from a pipe. Until it ends, the header
+ *       states an upper bound of its length.
+ *   <dt>Download<dd>A transfer of content that the source obtains from an origin, a server outside the group. A cache
+ *       key identifies the content. The transfer is open: any member can join it. A preload also names recipients.
+ *   <dt>Manifest<dd>The list of a directory's entries, with which the directory's content begins.
+ *   <dt>Supply<dd>A transfer of a stored version of a directory to members that have requested it.
+ *   <dt>Dry run<dd>A transfer of digests only, in which each recipient reports how many bytes it would need.
+ *   <dt>Bulk link<dd>A connection that carries the chunks of one transfer.
+ *   <dt>Digest page<dd>The SHA-256 digests of consecutive chunks, which are sent ahead of those chunks.
+ *   <dt>Have-map<dd>The list of the chunks and digest pages that a member has.
+ *   <dt>Stripe<dd>Every n-th chunk of the content. Each stripe is distributed along its own tree.
+ *   <dt>Roster<dd>The root's list of the members in the group's tree.
+ *   <dt>Plan<dd>The trees of all stripes, which the root computes from the roster. A member's seat in the plan names
+ *       its parent in each stripe, and a backup replaces a lost parent. A route is one member's part of a plan.
+ *   <dt>Relay<dd>A member that forwards chunks. An extra relay is not a recipient. A pure relay cannot store the file,
+ *       and only forwards chunks from memory.
+ *   <dt>Upstream, push<dd>A stripe's upstream is the peer that pushes its chunks to this node, without a request for
+ *       each. This node is then that peer's downstream.
+ *   <dt>Pull<dd>A low-priority request for a chunk. Pull peers are additional members that a node dials for pulls.
+ *   <dt>Window, credit<dd>The window bounds the bytes that are received but not yet stored. A node divides it among its
+ *       links as credit, the bytes that a peer may send. Pulled chunks need no credit.
+ *   <dt>Site<dd>A set of members that share a fast network, such as a data centre. A remote peer is in another site.
+ *   <dt>Slot<dd>A period in which one transfer on one node may use the whole cross-site limit of its site, in one
+ *       direction.
+ *   <dt>Partial copy<dd>The temporary file of an unfinished transfer, with a state file that lists its chunks. The
+ *       commit gives a complete copy its final path, the target.
+ *   <dt>Hold-back<dd>Keeping peers from sending chunks that local data may supply. It expires after
+ *       {@code compare-patience} without progress.
+ *   <dt>Delta, patch<dd>A delta transfer searches a previous version for whole chunks. A patch encodes the differences
+ *       from a previous version, its base.
+ * </dl>
  */
 @NullMarked
 package dev.banyan.overlay.engine.bulk;

@@ -28,9 +28,6 @@ final class AccessEstimate {
     private long downNanos;
     private long upLimit;
 
-    /**
-     * Sets the upload limit in bits per second; 0 for none. While a limit is set, it replaces the measured upload rate.
-     */
     void limited(long newUpLimit) {
         upLimit = newUpLimit;
     }

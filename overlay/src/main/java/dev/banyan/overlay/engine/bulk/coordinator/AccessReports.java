@@ -4,9 +4,8 @@ import dev.banyan.overlay.engine.bulk.transfer.AccessRate;
 import dev.banyan.tree.protocol.NodeId;
 
 /**
- * Reports the members' download and upload rates, and their failed dials (attempts to connect to a peer), to the root
- * of the tree while transfers are active. The root uses the reports to plan which members relay a transfer to which
- * others.
+ * Reports the members' download and upload rates, and their failed dials, to the root while transfers are active, as
+ * input for its plans.
  */
 final class AccessReports {
     /** The smallest relative change of a rate that is reported. A smaller one would not change the plan. */
@@ -16,7 +15,7 @@ final class AccessReports {
     private final Neighbourhood neighbourhood;
     private final KnownTransfers transfers;
     private final MemberTracker roster;
-    private AccessRate told = AccessRate.UNKNOWN;
+    private AccessRate reported = AccessRate.UNKNOWN;
 
     AccessReports(Neighbourhood neighbourhood, KnownTransfers transfers, MemberTracker roster) {
         this.neighbourhood = neighbourhood;
@@ -24,16 +23,15 @@ final class AccessReports {
         this.roster = roster;
     }
 
-    /** Sets this node's upload limit, where 0 means no limit, and then calls {@link #tellOwn}. */
+    /** Sets this node's upload limit (0 for none), and reports its rates. */
     void limited(long upBitsPerSecond, long nowNanos) {
         estimate.limited(upBitsPerSecond);
-        tellOwn(nowNanos);
+        reportOwnRates(nowNanos);
     }
 
     /**
-     * Records the rates of one transfer in one measurement window, a period of {@link AccessRate#WINDOW_NANOS}. Ignores
-     * the transfer's first window, because the transfer was active for only a part of it. Also ignores transfers that
-     * have their own rate limit.
+     * Records the rates of one transfer in one measurement window. Ignores the transfer's first window, because the
+     * transfer was active for only a part of it. Also ignores transfers that have their own rate limit.
      *
      * @param busy whether the transfer had to wait for a CPU during the window
      */
@@ -53,26 +51,25 @@ final class AccessReports {
             up += other.measured.up() * overlap;
         }
         if (busy) {
-            // The CPU may have limited these rates. They are only a lower bound of the network's rates, so they are
-            // recorded but trigger no report.
+            // The CPU may have limited these rates, so they are recorded as a lower bound, and trigger no report.
             estimate.add(new AccessRate((long) down, (long) up, false), nowNanos);
             return;
         }
         estimate.add(new AccessRate((long) down, (long) up, window.upFull(), window.onlyTo()), nowNanos);
         AccessRate best = estimate.best(nowNanos);
-        boolean otherwiseFull = best.upFull() != told.upFull() || !best.onlyTo().equals(told.onlyTo());
-        if (otherwiseFull || differ(best.up(), told.up()) || differ(best.down(), told.down())) {
-            tellOwn(nowNanos);
+        boolean saturationChanged =
+                best.upFull() != reported.upFull() || !best.onlyTo().equals(reported.onlyTo());
+        if (saturationChanged || differ(best.up(), reported.up()) || differ(best.down(), reported.down())) {
+            reportOwnRates(nowNanos);
         }
     }
 
-    /** Returns this node's best recent rates. */
     AccessRate own(long nowNanos) {
         return estimate.best(nowNanos);
     }
 
-    private static boolean differ(long rate, long told) {
-        return Math.abs(rate - told) > CHANGE_SHARE * told;
+    private static boolean differ(long rate, long reported) {
+        return Math.abs(rate - reported) > CHANGE_SHARE * reported;
     }
 
     /**
@@ -87,22 +84,21 @@ final class AccessReports {
      * Reports this node's rates to the root if a transfer is active. Unknown rates are reported only if the previous
      * report had known rates.
      */
-    void tellOwn(long nowNanos) {
+    void reportOwnRates(long nowNanos) {
         AccessRate best = estimate.best(nowNanos);
-        boolean silent = told.equals(AccessRate.UNKNOWN) && best.equals(AccessRate.UNKNOWN);
+        boolean silent = reported.equals(AccessRate.UNKNOWN) && best.equals(AccessRate.UNKNOWN);
         if (!silent && !transfers.view().isEmpty()) {
-            told = best;
-            tell(neighbourhood.self, best, nowNanos);
+            reported = best;
+            report(neighbourhood.self, best, nowNanos);
         }
     }
 
     /**
-     * Passes the outcome of a dial toward the root. If the report of a failure is lost, the member that dialled reports
-     * it again after further failed dials.
+     * Passes the outcome of a dial toward the root. A lost report of a failure is repeated after further failed dials.
      */
-    void tell(TransferMessage.Reachability report) {
-        if (!roster.told(report)) {
-            neighbourhood.tellParent(report);
+    void report(TransferMessage.Reachability report) {
+        if (!roster.recordReport(report)) {
+            neighbourhood.sendToParent(report);
         }
     }
 
@@ -110,9 +106,9 @@ final class AccessReports {
      * Passes a member's rates toward the root. The report is dropped if this node has no parent and is not the root.
      * The member reports its rates again when its next transfer begins or when it gets a new parent.
      */
-    void tell(NodeId member, AccessRate rate, long nowNanos) {
-        if (!roster.told(member, rate)) {
-            neighbourhood.tellParent(new TransferMessage.AccessTold(member, rate));
+    void report(NodeId member, AccessRate rate, long nowNanos) {
+        if (!roster.recordReport(member, rate)) {
+            neighbourhood.sendToParent(new TransferMessage.AccessTold(member, rate));
         }
     }
 }

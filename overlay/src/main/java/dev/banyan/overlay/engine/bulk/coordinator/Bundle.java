@@ -13,13 +13,11 @@ import java.util.regex.Pattern;
 
 /**
  * A set of small blobs, such as image layers, that the members of a group look up, download and distribute as one unit.
- * The content of a bundle is the concatenation of its blobs, which are called its <em>parts</em>. Its cache key lists
- * the parts, so that a member needs no image manifest to serve the bundle: {@code bundle SCOPE DIGEST:LENGTH ...}, with
- * digests in URL-safe Base64.
+ * Its content is the concatenation of these parts. Its cache key lists the parts, so that a member needs no image
+ * manifest to serve the bundle: {@code bundle SCOPE DIGEST:LENGTH ...}, with digests in URL-safe Base64.
  *
- * @param scope identifies the site (a location, such as a data centre) whose members may serve the bundle. A bundle
- *     stays within its site because different bundles can contain the same blob, which would otherwise be sent between
- *     two sites more than once
+ * @param scope identifies the site whose members may serve the bundle. A bundle stays within its site because different
+ *     bundles can contain the same blob, which would otherwise cross between sites more than once
  */
 public record Bundle(String scope, List<Part> parts) {
     /** The maximum number of blobs, which keeps the cache key within its limit of 1,024 bytes. */
@@ -41,23 +39,17 @@ public record Bundle(String scope, List<Part> parts) {
     private static final int SCOPE_CHARS = 16;
     private static final Pattern PART = Pattern.compile("([\\w-]{43}):([1-9]\\d{0,6})");
 
-    /**
-     * A blob of a bundle.
-     *
-     * @param key {@code sha256:} and 64 lower-case hexadecimal digits
-     */
+    /** A blob of a bundle, whose key is {@code sha256:} and 64 lower-case hexadecimal digits. */
     public record Part(String key, int bytes) {}
 
     public Bundle {
         parts = List.copyOf(parts);
     }
 
-    /** Returns the scope of the bundles of a site. */
     public static String scopeOf(Site site) {
         return Sha256.hex(site.path()).substring(0, SCOPE_CHARS);
     }
 
-    /** Returns whether a cache key has the prefix of bundles. */
     public static boolean isKey(String key) {
         return key.startsWith(PREFIX);
     }
@@ -87,7 +79,6 @@ public record Bundle(String scope, List<Part> parts) {
                 .orElse(List.of());
     }
 
-    /** Returns the bundle's cache key. */
     public String key() {
         StringBuilder key = new StringBuilder(PREFIX).append(scope);
         for (Part part : parts) {
@@ -98,7 +89,6 @@ public record Bundle(String scope, List<Part> parts) {
         return key.toString();
     }
 
-    /** Returns the total length of the parts. */
     public long bytes() {
         return parts.stream().mapToLong(Part::bytes).sum();
     }

@@ -11,10 +11,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The tree root's record of <em>holders</em>. A holder is a member whose cache contains some downloaded content, which
- * a <em>cache key</em> identifies. This class keeps one holder per cache key and site (a location, such as a data
- * centre), from the latest {@link CacheLookup}. If another member of that site requests the content, the holder is
- * added to the transfer so that it can serve its site.
+ * The root's record of one holder per cache key and site, from the latest {@link CacheLookup}. If another member of
+ * that site requests the content, the holder is added to the transfer so that it can serve its site.
  */
 final class CacheHolders {
     /** Equals the number of downloads that one node may have in progress ({@code FetchCore.INCOMPLETE_MAX}). */

@@ -17,13 +17,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the cached copy of some content that is nearest to a <em>claimant</em>, a member that has asked for the lease
- * (the exclusive right) to download that content ({@link FetchLeases}). A <em>holder</em> ({@code keeper} in
- * identifiers) is a member that has the content in its cache. A <em>key</em> identifies the content.
+ * Finds the holder of some content that is nearest to its claimant.
  *
  * <p>The query travels down the group's tree. Each member at once reports to its parent the first holder that it learns
- * of in each site (a location, such as a data centre). It sends its parent a <em>final response</em> when it and each
- * of its children have finished searching or have missed their deadline.
+ * of in each site. It sends its parent a <em>final response</em> when it and each of its children have finished
+ * searching or have missed their deadline.
  *
  * <p>Later lookups do not wait for a child that has missed a deadline, until that child responds again. A lookup that
  * has returned no holder can therefore still choose a holder that is reported later.
@@ -39,12 +37,11 @@ final class CacheLookup {
      * How long a lookup waits for a holder in the claimant's site once a holder in another site is known. It allows for
      * a round trip to another continent.
      */
-    private static final Duration NEARER_KEEPER_TIMEOUT = Duration.ofMillis(750);
+    private static final Duration NEARER_HOLDER_TIMEOUT = Duration.ofMillis(750);
 
     /**
-     * The time after which a lookup for a {@link Bundle} returns a result without a holder. A bundle is a set of small
-     * blobs (its parts) that are downloaded together. It may be downloaded only if every member has responded that it
-     * has none of the parts.
+     * The time after which a lookup for a bundle returns a result without a holder. It may be downloaded only if every
+     * member has responded that it has none of the parts.
      */
     private static final Duration BUNDLE_TIMEOUT = Duration.ofSeconds(1);
 
@@ -60,14 +57,10 @@ final class CacheLookup {
      *
      * @param lacksAllParts for a bundle, whether all members have confirmed that they have none of its parts
      */
-    record Result(String key, Optional<NodeId> keeper, boolean lacksAllParts) {}
+    record Result(String key, Optional<NodeId> holder, boolean lacksAllParts) {}
 
-    /**
-     * A cache holder.
-     *
-     * @param via the child that reported the holder; null if the holder is this node
-     */
-    private record Keeper(NodeId member, @Nullable NodeId via) {}
+    /** A holder, and the child that reported it; {@code via} is null if the holder is this node. */
+    private record Holder(NodeId member, @Nullable NodeId via) {}
 
     private static final class Lookup {
         /** 0 if this node has seen only a holder, and not the query. */
@@ -77,7 +70,7 @@ final class CacheLookup {
         /** The deadline for each outstanding response, by the node that owes it: a child, or this node itself. */
         final Map<NodeId, Long> awaited = new TreeMap<>();
 
-        final Map<Site, Keeper> keepers = new TreeMap<>();
+        final Map<Site, Holder> holders = new TreeMap<>();
         /**
          * For a bundle: the nodes (children, and this node itself) that have not confirmed that they have none of its
          * parts. A child confirms this for its whole subtree.
@@ -89,7 +82,7 @@ final class CacheLookup {
         /** When a result without a holder is due, even if responses are outstanding. */
         long earlyResultNanos = TreeProtocol.NEVER;
 
-        /** The claimant's site. It is null unless this node began the lookup and may still choose a holder. */
+        /** The claimant's site; null unless this node began the lookup and may still choose a holder. */
         @Nullable
         Site target;
 
@@ -125,17 +118,17 @@ final class CacheLookup {
     /**
      * Starts a lookup on behalf of a claimant in the target site. {@link #update} returns the result.
      *
-     * @param expectsKeeper whether a member probably has the content, so that it is worth waiting for distant and busy
+     * @param expectsHolder whether a member probably has the content, so that it is worth waiting for distant and busy
      *     members
      */
-    void begin(TransferMessage.ClaimFetch claim, Site target, boolean expectsKeeper, long nowNanos) {
+    void begin(TransferMessage.ClaimFetch claim, Site target, boolean expectsHolder, long nowNanos) {
         String key = claim.key();
         lastNumber++;
         Lookup lookup = new Lookup(lastNumber, null);
         lookup.target = target;
-        lookup.earlyResultNanos = expectsKeeper ? TreeProtocol.NEVER : nowNanos + NEW_CONTENT_TIMEOUT.toNanos();
-        // Nothing tells the root that a layer is in a member's containerd store, so a holder is always possible.
-        if (Bundle.isKey(key) || (!expectsKeeper && claim.authorized().isPresent())) {
+        lookup.earlyResultNanos = expectsHolder ? TreeProtocol.NEVER : nowNanos + NEW_CONTENT_TIMEOUT.toNanos();
+        // The root does not know which layers are in a member's containerd store, so a holder is always possible.
+        if (Bundle.isKey(key) || (!expectsHolder && claim.authorized().isPresent())) {
             lookup.earlyResultNanos = nowNanos + BUNDLE_TIMEOUT.toNanos();
         }
         query(new TransferMessage.ContentSought(key, lookup.number, claim.authorized()), lookup, nowNanos);
@@ -157,7 +150,7 @@ final class CacheLookup {
         Stream.concat(Stream.of(neighbourhood.self), neighbourhood.children())
                 .filter(node -> !node.equals(lookup.askedBy) && !overdue.contains(node))
                 .forEach(node -> lookup.awaited.put(node, nowNanos + timeout().toNanos()));
-        neighbourhood.passOn(message, lookup.askedBy);
+        neighbourhood.flood(message, lookup.askedBy);
         effects.accept(
                 new CoordinatorEffect.LookInStore(key, message.authorized().orElse(false)));
     }
@@ -188,7 +181,7 @@ final class CacheLookup {
     /**
      * Makes the result that was returned for the key final: a holder that is reported later causes no second result.
      */
-    void ignoreLateKeepers(String key) {
+    void ignoreLateHolders(String key) {
         Optional.ofNullable(lookups.get(key)).ifPresent(lookup -> lookup.target = null);
     }
 
@@ -236,18 +229,18 @@ final class CacheLookup {
             lookup = new Lookup(0, null);
             remember(message.key(), lookup);
         }
-        Keeper keeper = new Keeper(message.member(), via);
-        if (lookup.keepers.size() >= SITES_MAX
-                || lookup.keepers.putIfAbsent(message.site().orElse(Site.NONE), keeper) != null) {
+        Holder holder = new Holder(message.member(), via);
+        if (lookup.holders.size() >= SITES_MAX
+                || lookup.holders.putIfAbsent(message.site().orElse(Site.NONE), holder) != null) {
             return false;
         }
-        neighbourhood.tellParent(message);
+        neighbourhood.sendToParent(message);
         Site target = lookup.target;
         if (target != null && target.distanceTo(site) < lookup.distance) {
             lookup.nearest = Optional.of(message.member());
             lookup.earlyResultNanos = TreeProtocol.NEVER;
             lookup.distance = target.distanceTo(site);
-            long waitNanos = lookup.distance == 0 ? 0 : NEARER_KEEPER_TIMEOUT.toNanos();
+            long waitNanos = lookup.distance == 0 ? 0 : NEARER_HOLDER_TIMEOUT.toNanos();
             lookup.choiceNanos = Math.min(lookup.choiceNanos, nowNanos + waitNanos);
             open.put(message.key(), lookup);
         }
@@ -283,7 +276,7 @@ final class CacheLookup {
             report(key, lookup, results);
         } else if (neighbourhood.role(askedBy) != null) {
             Optional<Boolean> lacksAllParts = lookup.mayHaveParts.isEmpty() ? Optional.of(true) : Optional.empty();
-            neighbourhood.tell(askedBy, new TransferMessage.CachesSearched(key, lookup.number, lacksAllParts));
+            neighbourhood.send(askedBy, new TransferMessage.CachesSearched(key, lookup.number, lacksAllParts));
         }
     }
 
@@ -305,7 +298,6 @@ final class CacheLookup {
                 : lookup.awaited.values().stream().reduce(lookup.choiceNanos, Math::min);
     }
 
-    /** When {@link #update} has something to do, or {@link TreeProtocol#NEVER}. */
     long nextWakeNanos(long nowNanos) {
         long next = TreeProtocol.NEVER;
         for (Lookup lookup : open.values()) {
@@ -316,20 +308,20 @@ final class CacheLookup {
 
     /** Whether this node has reported itself as a holder. */
     boolean isKeptHere(String key) {
-        return keepersOf(key).anyMatch(keeper -> keeper.via() == null);
+        return holdersOf(key).anyMatch(holder -> holder.via() == null);
     }
 
     /** Returns the child on the path to a holder; null if the holder is unknown or is this node. */
     @Nullable
-    NodeId wayTo(String key, NodeId member) {
-        return keepersOf(key)
-                .filter(keeper -> keeper.member().equals(member))
+    NodeId childTowards(String key, NodeId member) {
+        return holdersOf(key)
+                .filter(holder -> holder.member().equals(member))
                 .findFirst()
-                .map(Keeper::via)
+                .map(Holder::via)
                 .orElse(null);
     }
 
-    private Stream<Keeper> keepersOf(String key) {
-        return Stream.ofNullable(lookups.get(key)).flatMap(lookup -> lookup.keepers.values().stream());
+    private Stream<Holder> holdersOf(String key) {
+        return Stream.ofNullable(lookups.get(key)).flatMap(lookup -> lookup.holders.values().stream());
     }
 }

@@ -10,26 +10,10 @@ import dev.banyan.tree.protocol.NodeId;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * An action that a {@link TransferCoordinator} requests from its shell, the code that drives it and performs all I/O.
- * Effects run in order.
- *
- * <p>A transfer delivers a file from one member, its <em>source</em>, to its recipients. Neighbours in the group's tree
- * tell each other of a transfer with an <em>announcement</em>. A member's <em>result</em> is its progress or final
- * state in the transfer.
- *
- * <p>A transfer's chunks travel on <em>bulk links</em>, which are separate from the links of the group's tree. The
- * chunks are divided round-robin into <em>stripes</em>. The root of the tree computes a <em>plan</em>, which names the
- * parent from which each member receives each stripe. The <em>cross-site limit</em> caps the traffic between one site
- * (a location, such as a data centre) and the others.
- */
+/** An action that a {@link TransferCoordinator} requests from its shell. Effects run in order. */
 public sealed interface CoordinatorEffect {
-    /**
-     * Calls the visitor's method for this type of effect. A new type does not compile until every visitor handles it.
-     */
     void accept(Visitor visitor);
 
-    /** Sends a message over the tree link to the peer. */
     record SendMessage(NodeId peer, TransferMessage message) implements CoordinatorEffect {
         @Override
         public void accept(Visitor visitor) {
@@ -38,8 +22,7 @@ public sealed interface CoordinatorEffect {
     }
 
     /**
-     * Creates the {@link TransferCore}, the state machine that exchanges chunks, for a transfer in which this node now
-     * takes part.
+     * Creates the {@code TransferCore} for a transfer in which this node now takes part.
      *
      * @param learntFrom the neighbour that announced the transfer; empty at the source
      * @param content the whole file, if the announcement carried it
@@ -48,7 +31,6 @@ public sealed interface CoordinatorEffect {
     record Start(
             TransferHeader header, Optional<NodeId> learntFrom, Optional<InlineContent> content, Optional<String> trace)
             implements CoordinatorEffect {
-        /** Creates the effect for a transfer that is not traced. */
         public Start(TransferHeader header, Optional<NodeId> learntFrom, Optional<InlineContent> content) {
             this(header, learntFrom, content, Optional.empty());
         }
@@ -59,10 +41,7 @@ public sealed interface CoordinatorEffect {
         }
     }
 
-    /**
-     * Reports that the coordinator has rejected something because it is invalid or exceeds a limit. This may be a
-     * peer's message about the transfer, or a local request such as a cancellation.
-     */
+    /** Reports that a peer's message or a local request was rejected, because it is invalid or exceeds a limit. */
     record Refused(TransferId id, String reason) implements CoordinatorEffect {
         @Override
         public void accept(Visitor visitor) {
@@ -103,11 +82,7 @@ public sealed interface CoordinatorEffect {
         }
     }
 
-    /**
-     * Passes to {@link TransferCore#planned} the peer from which this node should receive each stripe.
-     *
-     * @param parents one peer for each stripe; empty where the plan names none
-     */
+    /** Passes each stripe's parent to {@code TransferCore#planned}; empty where the plan names none. */
     record Planned(TransferId id, List<Optional<NodeId>> parents) implements CoordinatorEffect {
         public Planned {
             parents = List.copyOf(parents);
@@ -119,11 +94,7 @@ public sealed interface CoordinatorEffect {
         }
     }
 
-    /**
-     * Sets the rate at which this node may send the transfer, summed over all its links.
-     *
-     * @param bitsPerSecond 0 for no limit
-     */
+    /** Sets the rate at which this node may send the transfer, summed over all its links; 0 for no limit. */
     record Limited(TransferId id, long bitsPerSecond) implements CoordinatorEffect {
         @Override
         public void accept(Visitor visitor) {
@@ -139,11 +110,7 @@ public sealed interface CoordinatorEffect {
         }
     }
 
-    /**
-     * Passes a slot to {@link TransferCore#slotGranted}. The members of a site share the cross-site limit by taking
-     * turns, and a slot is this transfer's turn to receive ({@code inbound}) or send. It is the response to {@link
-     * TransferCoordinator#slotWanted}.
-     */
+    /** Passes a slot to {@code TransferCore#slotGranted}, in response to {@link TransferCoordinator#slotWanted}. */
     record SlotGranted(TransferId id, boolean inbound, SiteSlot slot) implements CoordinatorEffect {
         @Override
         public void accept(Visitor visitor) {
@@ -165,15 +132,11 @@ public sealed interface CoordinatorEffect {
      * @param mayReturn whether to keep the partial copy, because the transfer may resume
      */
     record End(TransferId id, String reason, boolean mayReturn, Optional<String> cause) implements CoordinatorEffect {
-        /** Creates the effect without a {@link TransferEndCause}. */
         public End(TransferId id, String reason, boolean mayReturn) {
             this(id, reason, mayReturn, Optional.empty());
         }
 
-        /**
-         * Whether the transfer ended because the downloaded content does not match the cache key under which it was
-         * requested. A partial copy is then worthless.
-         */
+        /** Whether the downloaded content does not match its cache key, so that a partial copy is worthless. */
         public boolean isWrongContent() {
             return cause.filter(TransferEndCause.WRONG_CONTENT::equals).isPresent();
         }
@@ -209,18 +172,13 @@ public sealed interface CoordinatorEffect {
     }
 
     /**
-     * Grants this node the lease, the exclusive right to obtain some content for the group, unless {@code
-     * mayDownloadParts} is false. The shell downloads the content from its origin (a server outside the group), unless
-     * it is cached, and {@linkplain TransferCoordinator#send sends} it to the group as it arrives. The shell reports
-     * progress with {@link TransferCoordinator#fetching}.
+     * Grants this node a lease, unless {@code mayDownloadParts} is false. The shell downloads the content from its
+     * origin, unless it is cached, and {@linkplain TransferCoordinator#send sends} it to the group as it arrives. The
+     * shell reports progress with {@link TransferCoordinator#fetching}.
      *
-     * @param key the cache key that identifies the content
-     * @param grant a number that increases with each lease of the key; it goes into the {@link
-     *     dev.banyan.overlay.engine.bulk.transfer.OriginFetch} of the transfer's header
-     * @param mayDownloadParts present only for a {@link Bundle} (a set of small blobs) that no member has cached as a
-     *     whole. It is true if all members have confirmed that they have none of the blobs, and none of the blobs has
-     *     already been requested or leased. This node may then download them. False denies the lease, so that the blobs
-     *     must be requested separately
+     * @param grant the epoch of the lease, for the transfer's header
+     * @param mayDownloadParts present only for a bundle that no member has cached as a whole. True if no member has,
+     *     claims or downloads any part. False denies the lease, so that the parts must be requested separately
      * @param probeBytes if positive, the lease is only offered. The shell calls {@link TransferCoordinator#takeOver} if
      *     it obtains this many bytes from the origin within a second, and otherwise does nothing
      */
@@ -245,7 +203,6 @@ public sealed interface CoordinatorEffect {
         }
     }
 
-    /** Has one method for each type of effect. */
     interface Visitor {
         void sendMessage(SendMessage effect);
 

@@ -5,11 +5,9 @@ import dev.banyan.tree.config.Section;
 import java.time.Duration;
 
 /**
- * Settings for announcing a group's transfers and collecting their results, from {@code banyan.bulk}. The
- * <em>roster</em> is the list of members that the root of the group's tree keeps.
+ * Settings for announcing a group's transfers and collecting their results, from {@code banyan.bulk}.
  *
- * @param transfersMax maximum number of concurrent transfers on a node, not counting content that one member downloads
- *     from an origin server for the group; 1..10000
+ * @param transfersMax maximum number of concurrent transfers on a node, not counting downloads; 1..10000
  * @param membersMax maximum number of members whose results are kept per transfer; 1..1000000
  * @param endedMax number of ended transfers that are remembered, so that a late announcement does not restart them
  * @param keep how long a finished transfer stays available to members that join later; not negative
@@ -22,11 +20,9 @@ import java.time.Duration;
  * @param resultInterval how long results are batched before they are forwarded; positive
  * @param progressInterval how often a node reports its progress; positive
  * @param resultsPerMessage maximum number of results in one message
- * @param redialMin delay before the first redial of a bulk link (a connection that carries chunks); doubled for each
- *     further redial
+ * @param redialMin delay before the first redial of a bulk link; doubled for each further redial
  * @param redialMax maximum delay before a redial
- * @param planInterval minimum time between two plans of one transfer; a plan assigns the members that relay the chunks;
- *     positive
+ * @param planInterval minimum time between two plans of one transfer; positive
  * @param inlineMax maximum size in bytes of a file that is sent inside its announcement; 0..32768, 0 for never
  * @param inlineBytesPerSecond maximum bytes of such files per second on each tree link; 0..8388608
  * @param leaveTimeout how long a leaving node waits for the sources of its transfers to acknowledge the results that it

@@ -7,13 +7,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Reports to the root of the tree which peers this node cannot dial. The root plans the links over which each transfer
- * is relayed, and its next plan avoids the reported ones. Also remembers these peers for display to operators.
+ * Reports to the root which peers this node cannot dial, so that the next plan avoids those links. Also remembers these
+ * peers for display to operators.
  */
 final class DialReports {
     /**
-     * A report is repeated after this many failed dials, because the report may have been lost, or the root may have
-     * been replaced by one that never received it.
+     * A report is repeated after this many failed dials, because it may have been lost, or the root may have changed.
      */
     private static final int FAILURES_PER_REPORT = 3;
 
@@ -38,7 +37,7 @@ final class DialReports {
     void failed(TransferRecord transfer, NodeId peer, long nowNanos) {
         int count = transfer.failedDials.merge(peer, 1, Integer::sum);
         if ((count == 1 && !transfer.reachedPeers.contains(peer)) || count % FAILURES_PER_REPORT == 0) {
-            access.tell(new TransferMessage.Reachability(
+            access.report(new TransferMessage.Reachability(
                     neighbourhood.self, peer, false, Optional.of(isIsolated(transfer))));
             reportedNanos.remove(peer);
             reportedNanos.put(peer, nowNanos);
@@ -48,7 +47,6 @@ final class DialReports {
         }
     }
 
-    /** See {@link TransferMessage.Reachability#isolated}. */
     boolean isIsolated(TransferRecord transfer) {
         return neighbourhood.peers().containsAll(transfer.reachedPeers);
     }
@@ -56,7 +54,7 @@ final class DialReports {
     void succeeded(TransferRecord transfer, NodeId peer) {
         transfer.failedDials.remove(peer);
         if (reportedNanos.remove(peer) != null) {
-            access.tell(new TransferMessage.Reachability(neighbourhood.self, peer, true, Optional.empty()));
+            access.report(new TransferMessage.Reachability(neighbourhood.self, peer, true, Optional.empty()));
         }
     }
 

@@ -12,16 +12,15 @@ import java.util.TreeSet;
 
 /**
  * The tree root's list of members that have lost their path to the root, but are not known to have stopped. A member
- * that does not reattach before its timeout counts as gone. The list holds members of the <em>roster</em>, which is the
- * root's member list. It also holds recipients of file transfers that are not in the roster, for example because they
- * were disconnected when the previous root failed.
+ * that does not reattach before its timeout counts as gone. The list also holds recipients that are not in the roster,
+ * for example because they were disconnected when the previous root failed.
  *
  * <p>Most disconnected members reattach within seconds and keep receiving files meanwhile. They therefore stay in the
- * roster and in each transfer's <em>plan</em>, which says who relays the file to whom. Removing them and adding them
- * again would cause two new plans, and each plan replaces connections between the other members.
+ * roster and in each transfer's plan. Removing them and adding them again would cause two new plans, and each plan
+ * replaces connections between the other members.
  */
 final class DisconnectedMembers {
-    private final long patienceNanos;
+    private final long timeoutNanos;
     /** The deadline of each member, in the order of disconnection. */
     private final LinkedHashMap<NodeId, Long> untilNanos = new LinkedHashMap<>();
 
@@ -34,8 +33,8 @@ final class DisconnectedMembers {
     private long missedUntilNanos;
     private long grewNanos;
 
-    DisconnectedMembers(long patienceNanos) {
-        this.patienceNanos = patienceNanos;
+    DisconnectedMembers(long timeoutNanos) {
+        this.timeoutNanos = timeoutNanos;
     }
 
     /**
@@ -48,17 +47,16 @@ final class DisconnectedMembers {
 
     void lost(NodeId member, long nowNanos) {
         remove(member);
-        untilNanos.put(member, nowNanos + patienceNanos);
+        untilNanos.put(member, nowNanos + timeoutNanos);
     }
 
     /**
-     * Adds a member that is not in the roster. Called when the node that sends a file has received no report from that
-     * member for at least {@link CoordinatorSettings#lostPatience}. The member's timeout counts from the last call of
-     * {@link #rosterGrew}, so it may expire immediately.
+     * Adds a member that is not in the roster, and from which a source has had no report for {@code lost-patience}. The
+     * member's timeout counts from the last call of {@link #rosterGrew}, so it may expire immediately.
      */
     void missed(NodeId member, long nowNanos) {
         if (!untilNanos.containsKey(member) && missed.add(member)) {
-            missedUntilNanos = Math.max(nowNanos, grewNanos + patienceNanos);
+            missedUntilNanos = Math.max(nowNanos, grewNanos + timeoutNanos);
         }
     }
 

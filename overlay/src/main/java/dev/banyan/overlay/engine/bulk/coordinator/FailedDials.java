@@ -14,15 +14,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
-/**
- * The tree root's record of the dials (connection attempts) that members have reported as failed. The root avoids these
- * connections when it plans which members relay a transfer to which others.
- */
+/** The root's record of the failed dials that members have reported. Plans avoid these connections. */
 final class FailedDials {
-    /**
-     * How long a failed dial between two sites (locations, such as data centres) is remembered. After this time, the
-     * next transfer tries the direct connection again.
-     */
+    /** How long a failed dial between two sites is remembered. The next transfer then tries the connection again. */
     static final Duration KEEP = Duration.ofHours(1);
 
     /**
@@ -31,9 +25,7 @@ final class FailedDials {
      */
     private static final Duration KEEP_INSIDE_SITE = Duration.ofMinutes(10);
 
-    /**
-     * The expiry time of each failure, by dialling member and then by peer. Each member's oldest failure comes first.
-     */
+    /** The expiry time of each failure, by dialling member and then by peer, oldest first. */
     private final Map<NodeId, Map<NodeId, Long>> failures = new TreeMap<>();
 
     /** The members whose latest failure was {@linkplain TransferMessage.Reachability#isolated isolated}. */
@@ -69,15 +61,12 @@ final class FailedDials {
         failures.values().forEach(own -> own.values().removeIf(endsNanos -> endsNanos <= nowNanos));
     }
 
-    /**
-     * Forgets the failed dials from and to the given members, which have lost their connection to the tree. The outage
-     * of these members explains the failures.
-     */
+    /** Forgets the failed dials from and to members that have lost the tree, because that outage explains them. */
     void forget(Set<NodeId> members) {
         retain(node -> !members.contains(node));
     }
 
-    /** Returns which pairs of the given members can connect. Also forgets the dials from and to all other members. */
+    /** Returns which pairs of the given members can connect, and forgets the dials from and to all others. */
     PairReachability among(Map<NodeId, RosterMember> roster) {
         retain(roster::containsKey);
         List<FailedDial> dials = new ArrayList<>();

@@ -3,7 +3,6 @@ package dev.banyan.overlay.engine.bulk.coordinator;
 import dev.banyan.overlay.engine.bulk.transfer.OriginFetch;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.Site;
-import dev.banyan.tree.protocol.TreeProtocol;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -15,24 +14,20 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the one member that downloads some content from its origin server for the group. The content is identified by
- * its cache key.
+ * Chooses the one member that downloads some content from its origin for the group.
  *
- * <p>A member that needs content and knows of no download that makes progress sends a <em>claim</em>, a request for the
- * download lease, up the tree. It repeats the claim while it waits. For each key, a member forwards the claims of only
- * the first claimant, so that the root is not flooded. The root grants the lease to a <em>cache holder</em> ({@code
- * keeper} in identifiers), a member that has the content cached ({@link CacheLookup}), or else to one claimant. The
- * leaseholder announces a transfer of the content (an <em>offer</em>), from which the other members receive it. The
- * leases of a key have increasing numbers, their <em>epochs</em> ({@code grant} in identifiers).
+ * <p>A member that needs content and knows of no download that makes progress sends a claim up the tree. It repeats the
+ * claim while it waits. For each key, a member forwards the claims of only the first claimant, so that the root is not
+ * flooded. The root grants the lease to a holder ({@link CacheLookup}), or else to one claimant. The leaseholder
+ * announces a transfer of the content (an offer), from which the other members receive it.
  *
  * <p>An incomplete download that reports no progress for {@link #STALL} loses its lease. The next claimant gets the
  * lease and resumes from its own partial copy. A member that has lost its parent grants leases for its subtree, when
  * {@link LeaseAuthority} permits it. A leaseholder that is merely slow offers its lease to a recipient ({@link
  * Handovers}).
  *
- * <p>A {@link Bundle} is a set of small blobs, its <em>parts</em>, that are downloaded together. A lease to download a
- * bundle covers its parts, so it is granted only if no member has, claims or downloads any of them. While that lease
- * lasts, claims for a part wait.
+ * <p>A lease to download a bundle covers its parts, so it is granted only if no member has, claims or downloads any of
+ * them. While that lease lasts, claims for a part wait.
  *
  * <p>On busy machines the tree can fall apart for seconds, so that progress reports do not reach the root. Granting
  * another lease would then end a working download and add to the load. A root therefore waits longer for reports while
@@ -80,19 +75,19 @@ final class FetchLeases {
      * gets the lease itself, so that a holder whose offers always fail cannot keep it from the origin server. If the
      * holder of the latest lease has not reported the content as complete, the limit is one lease instead.
      */
-    static final int KEEPER_LEASES_MAX = 4;
+    static final int HOLDER_LEASES_MAX = 4;
 
-    /** Like {@link #KEEPER_LEASES_MAX}, for all claimants of a key together. */
-    private static final int KEEPER_LEASES_PER_KEY_MAX = 256;
+    /** Like {@link #HOLDER_LEASES_MAX}, for all claimants of a key together. */
+    private static final int HOLDER_LEASES_PER_KEY_MAX = 256;
 
     private static final long NEVER_YET = Long.MIN_VALUE / 2;
 
-    /** This node's demand for one key. The local callers that request content are called <em>clients</em>. */
+    /** The demand of this node's clients for one key. */
     private static final class Want {
         /** When the content last made progress; initially when the first client requested it. */
-        long heardNanos;
+        long receivedNanos;
         /** When this node last sent a claim or a progress report. */
-        long saidNanos = NEVER_YET;
+        long sentNanos = NEVER_YET;
         /** The epoch of this node's lease; 0 if it has none. */
         long grant;
         /** The epoch of this node's last lease that stalled. */
@@ -110,7 +105,7 @@ final class FetchLeases {
         Optional<Boolean> authorized = Optional.empty();
 
         Want(long nowNanos) {
-            heardNanos = nowNanos;
+            receivedNanos = nowNanos;
         }
     }
 
@@ -121,7 +116,7 @@ final class FetchLeases {
      * @param sinceNanos when the member first made the claim that it is repeating
      */
     private record Claim(
-            TransferMessage.ClaimFetch message, @Nullable NodeId via, long sinceNanos, long heardNanos) {
+            TransferMessage.ClaimFetch message, @Nullable NodeId via, long sinceNanos, long receivedNanos) {
         NodeId member() {
             return message.member();
         }
@@ -130,13 +125,13 @@ final class FetchLeases {
     /**
      * A leased download.
      *
-     * @param keeperLeases one entry for each of the latest consecutive leases that went to cache holders: the claimant
+     * @param holderLeases one entry for each of the latest consecutive leases that went to cache holders: the claimant
      *     on whose behalf that lease was granted
      */
-    private record Fetch(NodeId member, long grant, boolean whole, List<NodeId> keeperLeases, long heardNanos) {
-        boolean haveKeepersFailed(NodeId claimant) {
-            return keeperLeases.size() >= (whole ? KEEPER_LEASES_PER_KEY_MAX : 1)
-                    || Collections.frequency(keeperLeases, claimant) >= KEEPER_LEASES_MAX;
+    private record Fetch(NodeId member, long grant, boolean whole, List<NodeId> holderLeases, long receivedNanos) {
+        boolean haveHoldersFailed(NodeId claimant) {
+            return holderLeases.size() >= (whole ? HOLDER_LEASES_PER_KEY_MAX : 1)
+                    || Collections.frequency(holderLeases, claimant) >= HOLDER_LEASES_MAX;
         }
     }
 
@@ -190,7 +185,6 @@ final class FetchLeases {
         wanted(key, nowNanos).mayFetch |= mayFetch;
     }
 
-    /** See {@link TransferCoordinator#authorize}. */
     void authorize(String key, long nowNanos) {
         wanted(key, nowNanos).authorized = Optional.of(true);
     }
@@ -205,10 +199,6 @@ final class FetchLeases {
         return wants.computeIfAbsent(OriginFetch.requireKey(key), wanted -> new Want(nowNanos));
     }
 
-    /**
-     * Like {@link #want}, but if this node downloads the content, it also sends it to members that have not requested
-     * it.
-     */
     void preload(String key, long nowNanos) {
         Want want = wanted(key, nowNanos);
         want.mayFetch = true;
@@ -247,22 +237,22 @@ final class FetchLeases {
      * node. Called when data has arrived from the group or the origin server, and while this node's download is still
      * waiting for its first byte.
      */
-    void came(String key, long nowNanos) {
+    void progressSeen(String key, long nowNanos) {
         Want want = wants.get(key);
         if (want != null) {
-            want.heardNanos = nowNanos;
+            want.receivedNanos = nowNanos;
         }
     }
 
     /**
-     * Like {@link #came}, for this node's own download or a patch that it awaits.
+     * Like {@link #progressSeen}, for this node's own download or a patch that it awaits.
      *
      * @param downloadedBytes the position of the download; 0 if there is none or it is unknown
      */
     void alive(String key, long downloadedBytes, long nowNanos) {
         Want want = wants.get(key);
         if (want != null) {
-            want.heardNanos = nowNanos;
+            want.receivedNanos = nowNanos;
             want.aliveNanos = nowNanos;
             if (downloadedBytes > 0 && want.grant > 0) {
                 handovers.downloading(key, want.grant, downloadedBytes);
@@ -277,7 +267,7 @@ final class FetchLeases {
         leases.values().removeIf(claim -> isStale(claim, nowNanos));
         if (nowNanos - sweptNanos >= REPEAT.toNanos()) {
             sweptNanos = nowNanos;
-            fetches.values().removeIf(fetch -> nowNanos - fetch.heardNanos() >= REMEMBERED.toNanos());
+            fetches.values().removeIf(fetch -> nowNanos - fetch.receivedNanos() >= REMEMBERED.toNanos());
             bundleOfPart.values().removeIf(bundle -> !fetches.containsKey(bundle));
         }
     }
@@ -286,30 +276,30 @@ final class FetchLeases {
         TransferRecord offer = transfers.fetched(key);
         boolean isOwn = offer != null && offer.isSource;
         if (want.grant > 0 && !isOwn && isStalled(want, nowNanos)) {
-            // This node has a lease, but has made no progress and is not the source of an offer. Give up the lease.
+            // Give up a lease that has made no progress and has no offer.
             want.lastGrant = want.grant;
             want.grant = 0;
         }
         if (want.grant > 0 && (offer == null || isOwn || grantOf(offer) < want.grant)) {
             if (!isStalled(want, nowNanos) && isDue(want, nowNanos)) {
-                want.saidNanos = nowNanos;
+                want.sentNanos = nowNanos;
                 progressed(new TransferMessage.FetchProgressed(key, neighbourhood.self, want.grant, false), nowNanos);
             }
             return;
         }
         if (want.grant > 0 && handovers.hasOffered(key, want.grant)) {
             // The first member to join relays all stripes, and this one has just proved to be slow.
-            want.heardNanos = nowNanos;
+            want.receivedNanos = nowNanos;
             want.joinNanos = nowNanos + QUIET.toNanos();
         }
         want.grant = 0;
         if (offer != null && !offer.takesPart && nowNanos >= want.joinNanos) {
-            want.heardNanos = nowNanos;
+            want.receivedNanos = nowNanos;
             lifecycle.take(offer);
             planning.taken(offer, nowNanos);
         }
         if (want.mayFetch && (offer == null || isStalled(want, nowNanos)) && isDue(want, nowNanos)) {
-            want.saidNanos = nowNanos;
+            want.sentNanos = nowNanos;
             long stalled = Math.max(want.lastGrant, offer == null ? 0 : grantOf(offer));
             claimed(
                     new TransferMessage.ClaimFetch(key, neighbourhood.self, stalled, want.preloads, want.authorized),
@@ -319,11 +309,11 @@ final class FetchLeases {
     }
 
     private static boolean isStalled(Want want, long nowNanos) {
-        return nowNanos - want.heardNanos >= (want.grant > 0 ? STALL : QUIET).toNanos();
+        return nowNanos - want.receivedNanos >= (want.grant > 0 ? STALL : QUIET).toNanos();
     }
 
     private static boolean isDue(Want want, long nowNanos) {
-        return nowNanos - want.saidNanos >= REPEAT.toNanos();
+        return nowNanos - want.sentNanos >= REPEAT.toNanos();
     }
 
     private static long grantOf(TransferRecord offer) {
@@ -337,7 +327,6 @@ final class FetchLeases {
         return Math.max(offer == null ? 0 : grantOf(offer), fetch == null ? 0 : fetch.grant());
     }
 
-    /** When {@link #update} has something to do, or {@link TreeProtocol#NEVER}. */
     long nextWakeNanos(long nowNanos) {
         long next = cacheLookup.nextWakeNanos(nowNanos);
         for (Map.Entry<String, Want> entry : wants.entrySet()) {
@@ -347,9 +336,9 @@ final class FetchLeases {
                 continue;
             }
             if (want.grant == 0 && !stalled && transfers.fetched(entry.getKey()) != null) {
-                next = Math.min(next, want.heardNanos + QUIET.toNanos());
+                next = Math.min(next, want.receivedNanos + QUIET.toNanos());
             } else if (want.grant == 0 || !stalled || !isFetchedHere(entry.getKey())) {
-                next = Math.min(next, Math.max(nowNanos, want.saidNanos + REPEAT.toNanos()));
+                next = Math.min(next, Math.max(nowNanos, want.sentNanos + REPEAT.toNanos()));
             }
         }
         return next;
@@ -380,7 +369,7 @@ final class FetchLeases {
         long since = first == null || isStale || !isRepeated ? nowNanos : first.sinceNanos();
         leases.put(claim.key(), new Claim(claim, via, since, nowNanos));
         if (neighbourhood.hasParent()) {
-            neighbourhood.tellParent(claim);
+            neighbourhood.sendToParent(claim);
         } else if (mayDecide(claim.key(), since, nowNanos)) {
             decide(claim, nowNanos - since, nowNanos);
         }
@@ -401,19 +390,15 @@ final class FetchLeases {
     }
 
     private boolean isSilent(Fetch fetch, long nowNanos) {
-        return isOver(nowNanos - fetch.heardNanos(), STALL, nowNanos);
+        return isOver(nowNanos - fetch.receivedNanos(), STALL, nowNanos);
     }
 
-    /** Whether the claim has expired. A member that still waits would have repeated it. */
+    /** Whether the claim has expired; a member that still waits would have repeated it. */
     private static boolean isStale(Claim claim, long nowNanos) {
-        return nowNanos - claim.heardNanos() >= 3 * REPEAT.toNanos();
+        return nowNanos - claim.receivedNanos() >= 3 * REPEAT.toNanos();
     }
 
-    /**
-     * Grants a lease, starts a cache lookup, or leaves the claim pending.
-     *
-     * @param claimedNanos how long the claim has been pending
-     */
+    /** Grants a lease, starts a cache lookup, or leaves the claim pending, as it has been for {@code claimedNanos}. */
     private void decide(TransferMessage.ClaimFetch claim, long claimedNanos, long nowNanos) {
         String key = claim.key();
         Fetch fetch = fetches.get(key);
@@ -432,8 +417,8 @@ final class FetchLeases {
             return;
         }
         TransferRecord offer = transfers.fetched(key);
-        boolean hasSource = offer != null && !roster.isStruck(offer.header.source());
-        if (hasSource || (fetch != null && fetch.haveKeepersFailed(claim.member()))) {
+        boolean hasSource = offer != null && !roster.isEvicted(offer.header.source());
+        if (hasSource || (fetch != null && fetch.haveHoldersFailed(claim.member()))) {
             grant(key, claim.member(), nextGrant(claim), List.of(), nowNanos);
             return;
         }
@@ -441,8 +426,8 @@ final class FetchLeases {
         // If the claim has been pending for at least REPEAT, the tree may have been split and have just merged. A
         // member of the other tree may then have the content although this node knows no offer, because this node
         // learns of new members before it learns of their offers.
-        boolean expectsKeeper = transfers.mayHaveBeenOffered(key) || claimedNanos >= REPEAT.toNanos();
-        cacheLookup.begin(claim, roster.siteOf(claim.member()), expectsKeeper, nowNanos);
+        boolean expectsHolder = transfers.mayHaveBeenOffered(key) || claimedNanos >= REPEAT.toNanos();
+        cacheLookup.begin(claim, roster.siteOf(claim.member()), expectsHolder, nowNanos);
     }
 
     /** Whether the claimant can expect the content without a new lease. */
@@ -450,9 +435,9 @@ final class FetchLeases {
         String key = claim.key();
         Fetch fetch = fetches.get(key);
         boolean isWithdrawn = fetch != null && fetch.whole() && transfers.fetched(key) == null;
-        boolean goesOn =
-                fetch != null && !isWithdrawn && !isSilent(fetch, nowNanos) && !roster.isStruck(fetch.member());
-        return goesOn
+        boolean isRunning =
+                fetch != null && !isWithdrawn && !isSilent(fetch, nowNanos) && !roster.isEvicted(fetch.member());
+        return isRunning
                 || isInLeasedBundle(key, nowNanos)
                 || (isInGroup(key, claim, fetch, nowNanos) && !isOver(claimedNanos, SLOW_GROUP, nowNanos));
     }
@@ -460,7 +445,7 @@ final class FetchLeases {
     private boolean isInLeasedBundle(String key, long nowNanos) {
         String bundle = bundleOfPart.get(key);
         Fetch fetch = bundle == null ? null : fetches.get(bundle);
-        return fetch != null && !fetch.whole() && !isSilent(fetch, nowNanos) && !roster.isStruck(fetch.member());
+        return fetch != null && !fetch.whole() && !isSilent(fetch, nowNanos) && !roster.isEvicted(fetch.member());
     }
 
     /** Grants or denies the lease of a bundle that no member has cached. */
@@ -477,7 +462,7 @@ final class FetchLeases {
             fetches.put(key, new Fetch(claim.member(), grant, false, List.of(), nowNanos));
             coverParts(key);
         }
-        cacheLookup.ignoreLateKeepers(key);
+        cacheLookup.ignoreLateHolders(key);
         granted(new TransferMessage.FetchGranted(key, claim.member(), grant, Optional.of(mayDownload)), nowNanos);
     }
 
@@ -492,7 +477,7 @@ final class FetchLeases {
      */
     private void denied(TransferMessage.FetchGranted denial) {
         leases.remove(denial.key());
-        neighbourhood.children().forEach(child -> neighbourhood.tell(child, denial));
+        neighbourhood.children().forEach(child -> neighbourhood.send(child, denial));
         if (wants.containsKey(denial.key())) {
             effects.accept(
                     new CoordinatorEffect.FetchOrigin(denial.key(), denial.grant(), denial.mayDownloadParts(), 0));
@@ -510,37 +495,37 @@ final class FetchLeases {
         String key = result.key();
         Claim claim = leases.get(key);
         Fetch fetch = fetches.get(key);
-        Optional<NodeId> keeper = result.keeper();
+        Optional<NodeId> holder = result.holder();
 
         if (claim != null && !isSupplied(claim.message(), nowNanos - claim.sinceNanos(), nowNanos)) {
-            if (keeper.isEmpty() && !mayDecide(key, claim.sinceNanos(), nowNanos)) {
+            if (holder.isEmpty() && !mayDecide(key, claim.sinceNanos(), nowNanos)) {
                 // This node has lost the right to grant leases, because the tree split during the lookup. The claimant
                 // will repeat its claim, which starts another lookup.
                 return;
             }
-            if (keeper.isEmpty() && Bundle.isKey(key)) {
+            if (holder.isEmpty() && Bundle.isKey(key)) {
                 decideBundle(claim.message(), result.lacksAllParts(), nowNanos);
                 return;
             }
-            List<NodeId> keeperLeases = keeper.isEmpty() ? List.of() : withKeeperLease(fetch, claim.member());
+            List<NodeId> holderLeases = holder.isEmpty() ? List.of() : withHolderLease(fetch, claim.member());
             if (claim.message().preloads()) {
                 // Ignore cache holders that respond to the lookup late, so that none of them takes over the lease. A
                 // cache holder would send the content only to members that request it, not to all recipients of the
                 // preload.
-                cacheLookup.ignoreLateKeepers(key);
+                cacheLookup.ignoreLateHolders(key);
             }
-            grant(key, keeper.orElse(claim.member()), nextGrant(claim.message()), keeperLeases, nowNanos);
-        } else if (keeper.isPresent()
+            grant(key, holder.orElse(claim.member()), nextGrant(claim.message()), holderLeases, nowNanos);
+        } else if (holder.isPresent()
                 && fetch != null
                 && !fetch.whole()
-                && !fetch.member().equals(keeper.get())) {
-            // The cache holder takes over the running download. Recipients keep the bytes that they have received.
-            grant(key, keeper.get(), fetch.grant() + 1, withKeeperLease(fetch, fetch.member()), nowNanos);
+                && !fetch.member().equals(holder.get())) {
+            // The holder takes over the running download. Recipients keep the bytes that they have received.
+            grant(key, holder.get(), fetch.grant() + 1, withHolderLease(fetch, fetch.member()), nowNanos);
         }
     }
 
-    private static List<NodeId> withKeeperLease(@Nullable Fetch previous, NodeId claimant) {
-        List<NodeId> claimants = new ArrayList<>(previous == null ? List.of() : previous.keeperLeases());
+    private static List<NodeId> withHolderLease(@Nullable Fetch previous, NodeId claimant) {
+        List<NodeId> claimants = new ArrayList<>(previous == null ? List.of() : previous.holderLeases());
         claimants.add(claimant);
         return claimants;
     }
@@ -567,12 +552,12 @@ final class FetchLeases {
         if (grantOf(offer) > claim.stalledGrant()) {
             return true;
         }
-        boolean brokeOff = fetch != null && !fetch.whole() && isSilent(fetch, nowNanos);
-        return !brokeOff && !roster.isStruck(offer.header.source());
+        boolean hasStalled = fetch != null && !fetch.whole() && isSilent(fetch, nowNanos);
+        return !hasStalled && !roster.isEvicted(offer.header.source());
     }
 
-    private void grant(String key, NodeId member, long grant, List<NodeId> keeperLeases, long nowNanos) {
-        fetches.put(key, new Fetch(member, grant, false, keeperLeases, nowNanos));
+    private void grant(String key, NodeId member, long grant, List<NodeId> holderLeases, long nowNanos) {
+        fetches.put(key, new Fetch(member, grant, false, holderLeases, nowNanos));
         granted(new TransferMessage.FetchGranted(key, member, grant), nowNanos);
     }
 
@@ -587,12 +572,12 @@ final class FetchLeases {
         }
         if (message.member().equals(neighbourhood.self)) {
             Want want = wants.get(message.key());
-            boolean isNews = want != null && want.grant < message.grant();
-            if (want != null && isNews) {
+            boolean isNewer = want != null && want.grant < message.grant();
+            if (want != null && isNewer) {
                 want.grant = message.grant();
-                want.heardNanos = nowNanos;
+                want.receivedNanos = nowNanos;
             }
-            if (isNews || (want == null && cacheLookup.isKeptHere(message.key()))) {
+            if (isNewer || (want == null && cacheLookup.isKeptHere(message.key()))) {
                 effects.accept(new CoordinatorEffect.FetchOrigin(
                         message.key(), message.grant(), message.mayDownloadParts(), 0));
             } else if (message.mayDownloadParts().isPresent()) {
@@ -602,9 +587,9 @@ final class FetchLeases {
         }
         Claim claim = leases.get(message.key());
         NodeId claimed = claim != null && claim.member().equals(message.member()) ? claim.via() : null;
-        NodeId way = claimed != null ? claimed : cacheLookup.wayTo(message.key(), message.member());
-        if (way != null) {
-            neighbourhood.tell(way, message);
+        NodeId nextHop = claimed != null ? claimed : cacheLookup.childTowards(message.key(), message.member());
+        if (nextHop != null) {
+            neighbourhood.send(nextHop, message);
         }
     }
 
@@ -627,9 +612,9 @@ final class FetchLeases {
                         offer.key(), offer.grant(), Optional.empty(), offer.probeBytes()));
             }
         } else if (child.isPresent()) {
-            neighbourhood.tell(child.get(), offer);
+            neighbourhood.send(child.get(), offer);
         } else if (mayAscend) {
-            neighbourhood.tellParent(offer);
+            neighbourhood.sendToParent(offer);
         }
     }
 
@@ -650,16 +635,16 @@ final class FetchLeases {
         Fetch known = fetches.get(message.key());
         boolean isNewest = known == null || message.grant() >= known.grant();
         if (isNewest && (known != null || fetches.size() < KEYS_MAX)) {
-            List<NodeId> keeperLeases = known == null ? List.of() : known.keeperLeases();
+            List<NodeId> holderLeases = known == null ? List.of() : known.holderLeases();
             fetches.put(
                     message.key(),
-                    new Fetch(message.member(), message.grant(), message.whole(), keeperLeases, nowNanos));
+                    new Fetch(message.member(), message.grant(), message.whole(), holderLeases, nowNanos));
             if (known == null && !message.whole() && Bundle.isKey(message.key())) {
                 // This node did not grant the bundle's lease, but may have replaced the root that did. Record the
                 // bundle's parts, so that claims for them wait here too.
                 coverParts(message.key());
             }
         }
-        neighbourhood.tellParent(message);
+        neighbourhood.sendToParent(message);
     }
 }

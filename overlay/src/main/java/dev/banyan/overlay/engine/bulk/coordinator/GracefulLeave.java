@@ -5,10 +5,7 @@ import dev.banyan.tree.protocol.TreeProtocol;
 import java.util.List;
 import java.util.function.Consumer;
 
-/**
- * Delays this node's departure from the group until the source of each transfer has acknowledged this node's
- * <em>result</em> (its state in that transfer, such as verified or failed), or a timeout expires.
- */
+/** Delays this node's departure until each transfer's source has acknowledged its result, or a timeout expires. */
 final class GracefulLeave {
     private final KnownTransfers transfers;
     private final long timeoutNanos;
@@ -48,7 +45,6 @@ final class GracefulLeave {
         }
     }
 
-    /** When the timeout expires, or {@link TreeProtocol#NEVER}. */
     long nextWakeNanos() {
         return untilNanos;
     }

@@ -6,11 +6,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Answers a {@link TransferCoordinator}'s queries about its group, whose members are connected in a tree. The
- * coordinator calls it while one of its own methods is running.
- *
- * <p>A <em>core node</em> is a node that has joined the Pekko cluster. The <em>cluster's membership list</em> names the
- * core nodes that are in the group. The other members of a group are edge nodes, which run without Pekko Cluster.
+ * Answers a {@link TransferCoordinator}'s queries about its group, while one of the coordinator's methods is running.
  */
 public interface GroupView {
 
@@ -24,8 +20,8 @@ public interface GroupView {
     int missingCount();
 
     /**
-     * Returns a member's site (its location, such as a data centre); empty if the site is unknown. Members that run an
-     * earlier Banyan release report no site, so theirs is taken from their configured node labels.
+     * Returns a member's site; empty if it is unknown. Members that run an earlier Banyan release report no site, so
+     * theirs is taken from their configured node labels.
      */
     Optional<Site> siteOf(NodeId member);
 
@@ -36,7 +32,6 @@ public interface GroupView {
      */
     List<NodeId> recentMembers();
 
-    /** Returns the membership state of a core node. */
     Presence presenceOf(NodeId member);
 
     /**

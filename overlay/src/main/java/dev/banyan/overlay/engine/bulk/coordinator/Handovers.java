@@ -43,7 +43,7 @@ final class Handovers {
 
     /** The start of a period: the node's sent bytes, and the verified bytes of the most advanced recipient. */
     private record Sample(long nanos, long sentBytes, long verifiedBytes) {
-        /** Recipients advance faster than this node sends if they find chunks in a previous version. Positive. */
+        /** Returns a positive rate. Recipients advance faster than this node sends if they reuse a previous version. */
         long rateSince(Sample start) {
             double bytes = Math.max(sentBytes - start.sentBytes, verifiedBytes - start.verifiedBytes);
             return 1 + (long) (bytes * SECOND_NANOS / (nanos - start.nanos));
@@ -57,11 +57,11 @@ final class Handovers {
         final TreeMap<NodeId, Long> asked = new TreeMap<>();
 
         int probeCount;
-        /** The reliable windows of the period, minus the others. */
+        /** The number of reliable measurement windows in the period, minus the number of unreliable ones. */
         int reliability;
         /** The rate of the member that handed the lease over; 0 if the root granted it. */
         long formerRate;
-        /** See {@link #downloading}. */
+
         long downloadedBytes;
 
         Optional<Sample> start = Optional.empty();
@@ -73,10 +73,10 @@ final class Handovers {
 
     private final KnownTransfers transfers;
     private final AccessReports access;
-    /** By cache key; at most one for each known download. */
+    /** This node's leases, by cache key; at most one for each known download. */
     private final TreeMap<String, Lease> leases = new TreeMap<>();
 
-    /** For all transfers together, because they share the uplink. */
+    /** The bytes sent for all transfers together, because they share the uplink. */
     private long sentBytes;
 
     private long nextOfferNanos = Long.MIN_VALUE;
@@ -127,8 +127,8 @@ final class Handovers {
                 .max()
                 .orElse(0);
         Sample end = new Sample(nowNanos, sentBytes, verified);
-        // A successor would end a preload for those who have not requested it. A complete recipient can supply the
-        // others.
+        // A successor would end a preload for members that have not requested it, and a complete recipient can supply
+        // the others.
         boolean mayOffer = !fetch.preloaded() && transfer.limit.bitsPerSecond() == 0 && outcome.verifiedCount() == 0;
         long rateMax = lease.reliability > 0 ? SLOW_RATE : BUSY_SLOW_RATE;
         lease.start = Optional.of(end);

@@ -7,14 +7,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A FIFO queue of actions that are applied to many members. Each turn (iteration) of the event loop runs a bounded
- * number of the actions. Running them all at once would block the event loop, which also serves streams and links.
+ * A FIFO queue of actions that are applied to many members. Each turn of the event loop runs a bounded number of the
+ * actions. Running them all at once would block the event loop, which also serves streams and links.
  */
 final class IncrementalWork {
-    /**
-     * The number of table updates per turn. A table update is one change to the member list or to a transfer's results,
-     * for example. This many updates take about a millisecond.
-     */
+    /** The number of changes to the roster or to results per turn, which take about a millisecond. */
     static final int CHANGES_PER_TURN = 250;
 
     private record Task<T>(Iterable<T> items, Consumer<T> action) {
@@ -56,7 +53,7 @@ final class IncrementalWork {
      *
      * @param changesPerStep the number of table updates that the action for one item makes; at least 1
      */
-    void go(int changesPerStep) {
+    void runTurn(int changesPerStep) {
         for (int changes = 0; changes < CHANGES_PER_TURN; changes += changesPerStep) {
             while (current == null || !current.hasNext()) {
                 Task<?> next = waiting.poll();

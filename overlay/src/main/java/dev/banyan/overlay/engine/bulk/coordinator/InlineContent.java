@@ -2,12 +2,7 @@ package dev.banyan.overlay.engine.bulk.coordinator;
 
 import java.util.Arrays;
 
-/**
- * The content of a small file, which is sent inside the message that announces its transfer, and so needs no separate
- * connection for chunks. The transfer coordination in this package inspects only the content's length.
- *
- * @param bytes not empty; must not be modified
- */
+/** The content of an inline file. The array is not empty, and must not be modified. */
 @SuppressWarnings("ArrayRecordComponent") // The wire form is a byte string; equals and hashCode compare the bytes.
 public record InlineContent(byte[] bytes) {
     public InlineContent {

@@ -29,8 +29,8 @@ final class JoiningMembers {
      */
     private static final Duration FOR_NAMED = Duration.ofSeconds(2);
 
-    private final long patienceNanos;
-    /** For each transfer that lists its recipients by name, the time until which it waits for them to attach. */
+    private final long timeoutNanos;
+    /** The deadline until which each transfer with named recipients waits for them to attach. */
     private final TreeMap<TransferId, Long> namedUntilNanos = new TreeMap<>();
     /** For each transfer that found this node alone in its tree, the time until which it waits for other members. */
     private final TreeMap<TransferId, Long> aloneUntilNanos = new TreeMap<>();
@@ -48,13 +48,11 @@ final class JoiningMembers {
 
     private boolean heldBack;
 
-    JoiningMembers(Duration patience) {
-        this.patienceNanos = patience.toNanos();
+    JoiningMembers(Duration timeout) {
+        this.timeoutNanos = timeout.toNanos();
     }
 
-    /**
-     * Sets the members that the membership service lists. They may include dead members that it has not detected yet.
-     */
+    /** Sets the members that the membership service lists, which may include dead ones. */
     void group(List<NodeId> members) {
         group = members;
         missing = null;
@@ -62,12 +60,12 @@ final class JoiningMembers {
 
     /** Starts the wait of a node that has just become the root. */
     void begin(long nowNanos) {
-        rootUntilNanos = nowNanos + Math.min(patienceNanos, AFTER_CHANGE_OF_ROOT.toNanos());
+        rootUntilNanos = nowNanos + Math.min(timeoutNanos, AFTER_CHANGE_OF_ROOT.toNanos());
     }
 
     /** Starts the wait for the recipients of a new transfer that lists its recipients by name. */
     void named(TransferId id, long nowNanos) {
-        namedUntilNanos.put(id, nowNanos + Math.min(patienceNanos, FOR_NAMED.toNanos()));
+        namedUntilNanos.put(id, nowNanos + Math.min(timeoutNanos, FOR_NAMED.toNanos()));
     }
 
     /** Returns whether a transfer still waits for one of the named members to attach. */
@@ -92,7 +90,7 @@ final class JoiningMembers {
      */
     boolean areAwaited(TransferId id, Set<NodeId> arrived, long nowNanos) {
         if (arrived.size() == 1 && group.size() > 1) {
-            return nowNanos < aloneUntilNanos.computeIfAbsent(id, begun -> nowNanos + patienceNanos);
+            return nowNanos < aloneUntilNanos.computeIfAbsent(id, begun -> nowNanos + timeoutNanos);
         }
         aloneUntilNanos.remove(id);
         boolean awaited = nowNanos < rootUntilNanos && isAnyMissing(arrived);
@@ -144,7 +142,6 @@ final class JoiningMembers {
         return missing != null;
     }
 
-    /** When the next wait ends, or {@link TreeProtocol#NEVER}. */
     long nextWakeNanos() {
         long next = heldBack ? rootUntilNanos : TreeProtocol.NEVER;
         for (long until : aloneUntilNanos.values()) {
@@ -157,7 +154,7 @@ final class JoiningMembers {
     }
 
     /** Discards the expired waits. Call after all transfers have been checked. */
-    void looked(long nowNanos) {
+    void discardExpired(long nowNanos) {
         heldBack &= nowNanos < rootUntilNanos;
         aloneUntilNanos.values().removeIf(until -> until <= nowNanos);
         namedUntilNanos.values().removeIf(until -> until <= nowNanos);

@@ -20,22 +20,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * The active transfers that a node knows, and the most recently ended ones. Ended transfers are remembered so that a
  * delayed announcement does not restart them.
- *
- * <p>A <em>download</em> is a transfer of content that one member obtains from an origin server for the group; a cache
- * key identifies that content. All other transfers are <em>sends</em>. The source of a send gives it a timestamp, which
- * orders the sends of the same file name. <em>Piped input</em> is a send of a file that the source is still reading
- * from a pipe. A transfer's <em>outcome</em> is the source's summary of all members' results.
  */
 final class KnownTransfers {
-    /**
-     * The limit on the downloads that a node tracks. A node tracks every announced download, even if it does not
-     * receive the content.
-     */
+    /** A node tracks every announced download, even if it does not receive the content. */
     private static final Quota DOWNLOADS = new Quota(256, "the limit for downloads");
 
     /**
-     * {@link #takeChanged} returns an unfinished transfer at most once per pause. The pause is this long for every
-     * {@link #MEMBERS_PER_PAUSE} members of the transfer.
+     * {@link #takeChanged} returns an unfinished transfer at most once in this time per {@link #MEMBERS_PER_PAUSE}
+     * members.
      */
     private static final Duration OUTCOME_PAUSE = Duration.ofMillis(10);
 
@@ -44,7 +36,7 @@ final class KnownTransfers {
     /** The size of {@link #offeredKeys}: 128 KiB, with 10 % false positives after 100,000 keys. */
     private static final int OFFERED_KEYS_BITS = 1 << 20;
 
-    private static final int FORGOTTEN_SLOTS = 4096;
+    private static final int FORGOTTEN_BUCKETS = 4096;
 
     /**
      * A timestamp above this value, about 1,000 years after 1970, can only come from a faulty clock. It is not recorded
@@ -54,9 +46,8 @@ final class KnownTransfers {
     private static final long READING_MILLIS_MAX = 365_000L * 24 * 60 * 60 * 1000;
 
     /**
-     * A limit on concurrent transfers. Downloads have a separate quota, so that they cannot crowd out sends.
-     *
-     * @param name identifies the limit in messages
+     * A limit on concurrent transfers, with its name for messages. Downloads have their own, so that they cannot crowd
+     * out sends.
      */
     record Quota(int max, String name) {}
 
@@ -69,24 +60,18 @@ final class KnownTransfers {
     private final LinkedHashMap<TransferId, TransferRecord> downloads = new LinkedHashMap<>();
 
     private final TreeMap<String, List<TransferRecord>> byKey = new TreeMap<>();
-    private final LinkedHashMap<TransferId, Past> ended = new LinkedHashMap<>();
+    private final LinkedHashMap<TransferId, EndedTransfer> ended = new LinkedHashMap<>();
     private final TreeSet<TransferId> changed = new TreeSet<>();
 
     /** A Bloom filter, with one hash function, of the keys of all downloads that were ever announced here. */
     private final BitSet offeredKeys = new BitSet();
 
-    /**
-     * The highest timestamp of the files that were evicted from {@link #ended}, by the hash bucket of the file name
-     * ({@link #slotOf}).
-     */
+    /** The highest timestamp of the files that were evicted from {@link #ended}, by the hash bucket of their name. */
     private final TreeMap<Integer, Long> forgottenMillis = new TreeMap<>();
 
-    /**
-     * An ended transfer.
-     *
-     * @param file its header, if it was a single file with a timestamp
-     */
-    private record Past(TransferMessage.Ended word, Optional<TransferOutcome> outcome, Optional<TransferHeader> file) {}
+    /** An ended transfer, with its header if it was a single file with a timestamp. */
+    private record EndedTransfer(
+            TransferMessage.Ended message, Optional<TransferOutcome> outcome, Optional<TransferHeader> file) {}
 
     KnownTransfers(Neighbourhood neighbourhood, CoordinatorSettings settings) {
         this.neighbourhood = neighbourhood;
@@ -108,8 +93,8 @@ final class KnownTransfers {
     }
 
     /**
-     * Returns all records and marks them dirty (in need of an update), because the caller may change them. {@link #get}
-     * and {@link #fetched} also mark the record that they return.
+     * Returns all records and marks them dirty, because the caller may change them. {@link #get} and {@link #fetched}
+     * also mark the record that they return.
      */
     Collection<TransferRecord> all() {
         markAllDirty();
@@ -121,9 +106,8 @@ final class KnownTransfers {
     }
 
     /**
-     * Returns the records that are dirty or have reached a deadline. The others need no update. After a container image
-     * has been pulled, for example, most records are finished downloads that are only kept for members that request
-     * them later.
+     * Returns the records that are dirty or have reached a deadline. After a container image has been pulled, for
+     * example, most records are finished downloads that are only kept for members that request them later.
      */
     List<TransferRecord> due(long nowNanos) {
         List<TransferRecord> due = new ArrayList<>();
@@ -154,7 +138,7 @@ final class KnownTransfers {
                 .orElse(null);
     }
 
-    /** Returns the newest transfer of the downloaded content with this cache key; null if there is none. */
+    /** Returns the newest download with this cache key; null if there is none. */
     @Nullable
     TransferRecord fetched(String key) {
         TransferRecord newest = null;
@@ -167,17 +151,13 @@ final class KnownTransfers {
     }
 
     /**
-     * Returns whether a download with this key may have been announced since this node joined the group. False
-     * positives are possible.
+     * Whether a download with this key may have been announced since this node joined; false positives are possible.
      */
     boolean mayHaveBeenOffered(String key) {
         return offeredKeys.get(bitOf(key));
     }
 
-    /**
-     * Records in {@link #offeredKeys} that some member may have the content with this cache key. If the key is that of
-     * a {@link Bundle} (a set of small blobs), the key of each blob is recorded too.
-     */
+    /** Records in {@link #offeredKeys} that some member may have the content and, for a bundle, its parts. */
     void markOffered(String key) {
         offeredKeys.set(bitOf(key));
         Bundle.partKeys(key).forEach(part -> offeredKeys.set(bitOf(part)));
@@ -195,7 +175,6 @@ final class KnownTransfers {
         return header.isOpen() ? DOWNLOADS : sends;
     }
 
-    /** The number of transfers that count against a quota. */
     int count(Quota quota) {
         return quota.equals(DOWNLOADS) ? downloads.size() : active.size() - downloads.size();
     }
@@ -244,40 +223,36 @@ final class KnownTransfers {
     }
 
     /** Returns the message that ended a transfer; null if none is remembered. */
-    TransferMessage.@Nullable Ended lastWord(TransferId id) {
-        Past past = ended.get(id);
-        return past == null ? null : past.word();
+    TransferMessage.@Nullable Ended endMessage(TransferId id) {
+        EndedTransfer past = ended.get(id);
+        return past == null ? null : past.message();
     }
 
-    /**
-     * Records the end of a transfer, even if this node did not know the transfer.
-     *
-     * @return its record; null if it was not active
-     */
+    /** Records the end of a transfer, even an unknown one. Returns its record; null if it was not active. */
     @Nullable
-    TransferRecord end(TransferMessage.Ended word) {
-        Optional<TransferOutcome> outcome = outcome(word.id());
-        Optional<TransferHeader> file = Optional.ofNullable(active.get(word.id()))
+    TransferRecord end(TransferMessage.Ended message) {
+        Optional<TransferOutcome> outcome = outcome(message.id());
+        Optional<TransferHeader> file = Optional.ofNullable(active.get(message.id()))
                 .map(transfer -> transfer.header)
                 .filter(header -> header.stamp().isKnown() && !header.kind().isDirectory())
-                .or(() -> Optional.ofNullable(ended.get(word.id())).flatMap(Past::file));
-        ended.put(word.id(), new Past(word, outcome, file));
+                .or(() -> Optional.ofNullable(ended.get(message.id())).flatMap(EndedTransfer::file));
+        ended.put(message.id(), new EndedTransfer(message, outcome, file));
         if (ended.size() > settings.endedMax()) {
-            Past oldest = ended.values().iterator().next();
-            ended.remove(oldest.word().id());
+            EndedTransfer oldest = ended.values().iterator().next();
+            ended.remove(oldest.message().id());
             oldest.file()
                     .filter(header -> header.kind().sentMillis() <= READING_MILLIS_MAX)
-                    .ifPresent(header ->
-                            forgottenMillis.merge(slotOf(header), header.kind().sentMillis(), Math::max));
+                    .ifPresent(header -> forgottenMillis.merge(
+                            bucketOf(header), header.kind().sentMillis(), Math::max));
         }
-        TransferRecord download = downloads.remove(word.id());
+        TransferRecord download = downloads.remove(message.id());
         if (download != null) {
             byKey.computeIfPresent(download.header.kind().cacheKey().orElseThrow(), (key, known) -> {
                 known.remove(download);
                 return known.isEmpty() ? null : known;
             });
         }
-        return active.remove(word.id());
+        return active.remove(message.id());
     }
 
     /**
@@ -299,18 +274,17 @@ final class KnownTransfers {
                 .findFirst();
     }
 
-    /** Whether {@link #endedLaterThan} may miss a file that is no longer remembered. False positives are possible. */
+    /** Whether {@link #endedLaterThan} may miss a file that is no longer remembered; false positives are possible. */
     boolean mayHaveForgottenLaterThan(TransferHeader own) {
         return !own.kind().announcesLength()
                 && own.stamp().isKnown()
-                && forgottenMillis.getOrDefault(slotOf(own), 0L) >= own.kind().sentMillis();
+                && forgottenMillis.getOrDefault(bucketOf(own), 0L) >= own.kind().sentMillis();
     }
 
-    private static int slotOf(TransferHeader header) {
-        return Math.floorMod(header.fileName().hashCode(), FORGOTTEN_SLOTS);
+    private static int bucketOf(TransferHeader header) {
+        return Math.floorMod(header.fileName().hashCode(), FORGOTTEN_BUCKETS);
     }
 
-    /** Forgets the end of a transfer, so that it can start again. */
     void forgetEnd(TransferId id) {
         ended.remove(id);
     }
@@ -321,7 +295,7 @@ final class KnownTransfers {
         if (transfer != null) {
             return transfer.isSource ? Optional.of(transfer.results.outcome()) : Optional.empty();
         }
-        Past past = ended.get(id);
+        EndedTransfer past = ended.get(id);
         return past == null ? Optional.empty() : past.outcome();
     }
 

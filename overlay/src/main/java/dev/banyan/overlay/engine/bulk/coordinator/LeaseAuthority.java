@@ -4,8 +4,7 @@ import dev.banyan.tree.protocol.TreeProtocol;
 import java.time.Duration;
 
 /**
- * Decides whether this node may grant download leases. A lease makes one member the group's only downloader of some
- * content, and is granted by a node that has no parent in the tree.
+ * Decides whether this node may grant leases, which only a node without a parent does.
  *
  * <p>A short stall of the root can split the tree, and each part would then grant its own lease for the same content. A
  * part without a majority of the members therefore waits for the split to end. The wait is limited, so that clients
@@ -28,7 +27,7 @@ final class LeaseAuthority {
 
     private final Neighbourhood neighbourhood;
     private final MemberTracker roster;
-    private final long patienceNanos;
+    private final long timeoutNanos;
 
     private long parentlessSinceNanos = TreeProtocol.NEVER;
     /**
@@ -38,31 +37,27 @@ final class LeaseAuthority {
     private long extendedUntilNanos = Long.MIN_VALUE;
 
     /**
-     * Creates the authority of one node.
-     *
-     * @param patience how long a part of the tree without a majority waits; not negative
+     * Creates the authority of a node that waits for {@code timeout}, which is not negative, while it has no majority.
      */
-    LeaseAuthority(Neighbourhood neighbourhood, MemberTracker roster, Duration patience) {
+    LeaseAuthority(Neighbourhood neighbourhood, MemberTracker roster, Duration timeout) {
         this.neighbourhood = neighbourhood;
         this.roster = roster;
-        this.patienceNanos = patience.toNanos();
+        this.timeoutNanos = timeout.toNanos();
     }
 
     /**
-     * Records whether this node has a parent and whether it is short of CPU time. Must be called after every event that
-     * the {@link TransferCoordinator} handles.
+     * Records whether this node has a parent and is short of CPU time. Call it after every input of the coordinator.
      */
     void update(long nowNanos) {
         parentlessSinceNanos =
                 neighbourhood.hasParent() ? TreeProtocol.NEVER : Math.min(parentlessSinceNanos, nowNanos);
         if (neighbourhood.starved) {
-            extendedUntilNanos = nowNanos + STARVED_FACTOR * patienceNanos;
+            extendedUntilNanos = nowNanos + STARVED_FACTOR * timeoutNanos;
         }
     }
 
     /**
-     * Returns whether this node may decide a claim (a request for a lease) that has been pending since {@code
-     * claimedSinceNanos}.
+     * Returns whether this node may decide a claim that has been pending since {@code claimedSinceNanos}.
      *
      * @param isNewContent whether no member is known to have the content or to be downloading it. A root that is
      *     disconnected from exactly half of its members decides a claim for such content without waiting for the split
@@ -72,15 +67,14 @@ final class LeaseAuthority {
         if (nowNanos - WITHOUT_PARENT.toNanos() < parentlessSinceNanos) {
             return false;
         }
-        long waitNanos = nowNanos < extendedUntilNanos ? STARVED_FACTOR * patienceNanos : patienceNanos;
+        long waitNanos = nowNanos < extendedUntilNanos ? STARVED_FACTOR * timeoutNanos : timeoutNanos;
         if (nowNanos - parentlessSinceNanos < waitNanos && !roster.hasMajorityAttached()) {
             return false;
         }
         if (roster.size() == 0 || nowNanos - claimedSinceNanos >= waitNanos) {
             return true;
         }
-        // A node without any neighbour is disconnected from all other members, even if its member list (the roster)
-        // does not reflect the closed links yet.
+        // A node without neighbours is disconnected from all others, even if its roster does not reflect that yet.
         int disconnected = neighbourhood.peers().isEmpty() ? roster.size() - 1 : roster.disconnectedCount();
         int connected = roster.size() - disconnected;
         return connected > disconnected || (connected == disconnected && isNewContent);

@@ -13,21 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Starts, limits and ends transfers on one node. Each change is forwarded to the tree neighbours, and so reaches all
- * members. A transfer's <em>source</em> is the node that sends it, and its <em>name</em> is the name of its file or
- * directory.
- *
- * <ul>
- *   <li>A finished transfer stays on <em>offer</em> for some time, so that members that join later can still receive
- *       it. To <em>withdraw</em> a transfer is to end it early.
- *   <li>A new transfer normally ends earlier transfers of the same name. It <em>spares</em> an earlier one if it lets
- *       that one continue, because the earlier one has recipients that the new one omits.
- *   <li>A <em>selection</em> is a set of recipients that is too large to be listed in the transfer's announcement. The
- *       recipients' names are sent to the root separately.
- *   <li>A <em>shared download</em> ({@link TransferHeader#isOpen}) is a transfer of content from an origin server. Any
- *       member can join it.
- *   <li>A <em>quota</em> limits the number of concurrent transfers that a node knows. Shared downloads have one quota,
- *       and all other transfers have another.
- * </ul>
+ * members.
  */
 final class Lifecycle {
     private final Neighbourhood neighbourhood;
@@ -62,7 +48,7 @@ final class Lifecycle {
                     "only its source " + header.source() + " can send it, but this node is " + neighbourhood.self);
             return;
         }
-        if (transfers.get(header.id()) != null || transfers.lastWord(header.id()) != null) {
+        if (transfers.get(header.id()) != null || transfers.endMessage(header.id()) != null) {
             refuse(header.id(), "it was already started");
             return;
         }
@@ -126,8 +112,8 @@ final class Lifecycle {
     }
 
     /**
-     * Whether the transfer is a rollback (a switch of a directory to an earlier version) whose recipients may still be
-     * obtaining that version in a separate transfer. The rollback has no content, and so shows no progress of its own.
+     * Whether the transfer is a rollback whose recipients may still be obtaining its version from a supply. The
+     * rollback has no content, and so shows no progress of its own.
      */
     boolean awaitsSupply(TransferRecord transfer) {
         TransferHeader header = transfer.header;
@@ -189,8 +175,6 @@ final class Lifecycle {
      * transfer that is still on offer is withdrawn unless it is spared, because it could reach a late member after the
      * newer file. A transfer sent by this node is withdrawn if the newer one addresses all its recipients, because they
      * would now reject it.
-     *
-     * @param sparesEarlier whether {@code newer} spares earlier transfers
      */
     void withdrawFor(TransferHeader newer, boolean sparesEarlier, long nowNanos) {
 
@@ -231,7 +215,6 @@ final class Lifecycle {
      *
      * @param learntFrom the neighbour that announced the transfer; empty at the source
      * @param trace the context for distributed tracing that the neighbour has sent
-     * @param sparesEarlier whether the transfer spares earlier ones
      */
     TransferRecord begin(
             TransferHeader header,
@@ -250,12 +233,12 @@ final class Lifecycle {
         if (transfer.takesPart && limit.bitsPerSecond() > 0) {
             effects.accept(new CoordinatorEffect.Limited(header.id(), limit.bitsPerSecond()));
         }
-        Optional<InlineContent> told = content.filter(c -> inline.take(nowNanos, c.length()));
+        Optional<InlineContent> inlined = content.filter(c -> inline.take(nowNanos, c.length()));
         for (NodeId peer : neighbourhood.peers()) {
             boolean has = learntFrom.isPresent() && learntFrom.get().equals(peer);
-            transfer.announce(peer, has ? Optional.empty() : told);
+            transfer.announce(peer, has ? Optional.empty() : inlined);
         }
-        access.tellOwn(nowNanos);
+        access.reportOwnRates(nowNanos);
         roster.begun(transfer);
         return transfer;
     }
@@ -268,9 +251,8 @@ final class Lifecycle {
     }
 
     /**
-     * Starts the transfer here because the root has chosen this node as a relay, although it is not a recipient. If the
-     * transfer is a shared download, the node joins like any recipient and caches the content, since its own clients
-     * may request it later.
+     * Starts the transfer here because the root has chosen this node as an extra relay. If the transfer is a shared
+     * download, the node joins like any recipient and caches the content, since its own clients may request it later.
      */
     void relay(TransferRecord transfer) {
         if (transfer.header.isOpen()) {
@@ -297,11 +279,11 @@ final class Lifecycle {
     /** Records recipient names of a selection that a child has sent, and forwards the new ones toward the root. */
     void named(TransferRecord transfer, List<String> names) {
         int most = Math.min(settings.membersMax(), transfer.header.recipients().size());
-        List<String> news = names.stream()
+        List<String> added = names.stream()
                 .filter(name -> transfer.selected.size() < most && transfer.selected.add(name))
                 .toList();
-        if (!news.isEmpty()) {
-            neighbourhood.tellParent(new TransferMessage.RecipientsNamed(transfer.header.id(), news));
+        if (!added.isEmpty()) {
+            neighbourhood.sendToParent(new TransferMessage.RecipientsNamed(transfer.header.id(), added));
             if (transfer.knowsRecipients()) {
                 roster.begun(transfer);
             }
@@ -309,10 +291,10 @@ final class Lifecycle {
     }
 
     /** Sends the recipient names of a selection to a parent that already knows the transfer. */
-    void tellNames(TransferRecord transfer, NodeId parent) {
+    void sendNames(TransferRecord transfer, NodeId parent) {
         inBatches(
                 transfer.selected,
-                names -> neighbourhood.tell(parent, new TransferMessage.RecipientsNamed(transfer.header.id(), names)));
+                names -> neighbourhood.send(parent, new TransferMessage.RecipientsNamed(transfer.header.id(), names)));
     }
 
     private <T> void inBatches(Collection<T> items, Consumer<List<T>> consumer) {
@@ -325,7 +307,7 @@ final class Lifecycle {
     private void startLate(TransferRecord transfer, TransferHeader header) {
         NodeId learntFrom = transfer.towardsSource().orElse(transfer.header.source());
         effects.accept(new CoordinatorEffect.Start(header, Optional.of(learntFrom), Optional.empty(), transfer.trace));
-        tellSignature(transfer);
+        emitSignatures(transfer);
         if (transfer.limit.bitsPerSecond() > 0) {
             effects.accept(new CoordinatorEffect.Limited(transfer.header.id(), transfer.limit.bitsPerSecond()));
         }
@@ -333,19 +315,16 @@ final class Lifecycle {
 
     /** Records members that have joined a shared download, and forwards the new ones toward the root. */
     void joined(TransferRecord transfer, List<NodeId> recipients) {
-        List<NodeId> news = recipients.stream()
+        List<NodeId> added = recipients.stream()
                 .filter(recipient -> transfer.joined.size() < settings.membersMax() && transfer.joined.add(recipient))
                 .toList();
-        if (!news.isEmpty()) {
-            roster.joined(transfer, news);
-            neighbourhood.tellParent(new TransferMessage.RecipientsJoined(transfer.header.id(), news));
+        if (!added.isEmpty()) {
+            roster.joined(transfer, added);
+            neighbourhood.sendToParent(new TransferMessage.RecipientsJoined(transfer.header.id(), added));
         }
     }
 
-    /**
-     * Leaves a shared download whose content this node has evicted from its cache or failed to store. If this node is
-     * the source (the member that downloads the content from the origin server), it withdraws the offer.
-     */
+    /** Leaves a download whose content this node has evicted or failed to store. The source withdraws the offer. */
     void release(TransferRecord transfer) {
         if (transfer.isSource) {
             withdraw(transfer, "evicted from the cache of its source");
@@ -359,19 +338,19 @@ final class Lifecycle {
 
     /** Records members that have left a shared download, and notifies the root. */
     void left(TransferRecord transfer, List<NodeId> recipients) {
-        List<NodeId> news = recipients.stream().filter(transfer.joined::remove).toList();
-        news.forEach(member -> roster.holders.remove(transfer, member));
-        if (!news.isEmpty()) {
+        List<NodeId> added = recipients.stream().filter(transfer.joined::remove).toList();
+        added.forEach(member -> roster.holders.remove(transfer, member));
+        if (!added.isEmpty()) {
             transfer.schedule.rosterChanged();
-            neighbourhood.tellParent(new TransferMessage.RecipientsLeft(transfer.header.id(), news));
+            neighbourhood.sendToParent(new TransferMessage.RecipientsLeft(transfer.header.id(), added));
         }
     }
 
     /** Notifies a new parent of the members in this node's subtree that have joined the shared download. */
-    void tellJoined(TransferRecord transfer, NodeId parent) {
+    void sendJoined(TransferRecord transfer, NodeId parent) {
         inBatches(
                 transfer.joined,
-                members -> neighbourhood.tell(
+                members -> neighbourhood.send(
                         parent, new TransferMessage.RecipientsJoined(transfer.header.id(), members)));
     }
 
@@ -380,8 +359,6 @@ final class Lifecycle {
      * unless the new one spares them. They would interfere with the new transfer or overwrite its file. Their partial
      * copies are kept if the new transfer can resume them. Every member ends these transfers itself when it receives
      * the new announcement, so normally no message about their end is sent.
-     *
-     * @param sparesEarlier whether the new transfer spares earlier ones
      */
     void endSuperseded(TransferHeader header, boolean sparesEarlier) {
         for (TransferRecord transfer : List.copyOf(transfers.view())) {
@@ -389,22 +366,21 @@ final class Lifecycle {
                 String reason = header.isOpen()
                         ? "another member took over the download"
                         : "superseded by a newer " + header.fileName();
-                TransferMessage.Ended word = new TransferMessage.Ended(transfer.header.id(), reason, false);
-                transfers.end(word);
+                TransferMessage.Ended message = new TransferMessage.Ended(transfer.header.id(), reason, false);
+                transfers.end(message);
                 boolean selects = header.recipients().isSelection();
                 if (transfer.isSource
                         && !header.isOpen()
                         && (selects || transfer.header.recipients().isSelection())) {
                     // The announcement of a selection lists no names, so only the source knows that the two transfers
                     // share recipients. It must notify the other members.
-                    neighbourhood.passOn(word, null);
+                    neighbourhood.flood(message, null);
                 }
-                // The new transfer can resume the partial copy only if this node receives that transfer and both
-                // transfers have the same fileKey(), the key under which a partial copy is stored.
+                // The partial copy can be resumed only if this node receives the new transfer, and the keys match.
                 boolean isTaken =
                         header.isOpen() || (!transfer.isSource && (selects || header.involves(neighbourhood.self)));
-                boolean goesOn = isTaken && header.fileKey().equals(transfer.header.fileKey());
-                ended(transfer, reason, goesOn, Optional.empty());
+                boolean resumes = isTaken && header.fileKey().equals(transfer.header.fileKey());
+                ended(transfer, reason, resumes, Optional.empty());
             }
         }
     }
@@ -413,16 +389,16 @@ final class Lifecycle {
      * Records and relays a new signature of the transfer. Signatures are not verified here, so a new one is added to
      * the earlier ones: an invalid signature must not displace the valid one.
      */
-    void signed(TransferRecord transfer, TransferSignature signature, @Nullable NodeId saidBy) {
+    void signed(TransferRecord transfer, TransferSignature signature, @Nullable NodeId sender) {
         if (transfer.signatures.size() < TransferSignature.PER_TRANSFER_MAX
                 && !transfer.signatures.contains(signature)) {
             transfer.signatures.add(0, signature);
-            neighbourhood.passOn(new TransferMessage.Signed(transfer.header.id(), signature), saidBy);
-            tellSignature(transfer);
+            neighbourhood.flood(new TransferMessage.Signed(transfer.header.id(), signature), sender);
+            emitSignatures(transfer);
         }
     }
 
-    private void tellSignature(TransferRecord transfer) {
+    private void emitSignatures(TransferRecord transfer) {
         if (transfer.takesPart && !transfer.isSource) {
             transfer.signatures.forEach(
                     signature -> effects.accept(new CoordinatorEffect.Signed(transfer.header.id(), signature)));
@@ -430,18 +406,18 @@ final class Lifecycle {
     }
 
     /** Applies a newer rate limit and forwards it. */
-    void limit(TransferRecord transfer, TransferLimit limit, @Nullable NodeId saidBy) {
+    void limit(TransferRecord transfer, TransferLimit limit, @Nullable NodeId sender) {
         transfer.limit = limit;
         if (transfer.takesPart) {
             effects.accept(new CoordinatorEffect.Limited(transfer.header.id(), limit.bitsPerSecond()));
         }
-        neighbourhood.passOn(new TransferMessage.Limit(transfer.header.id(), limit), saidBy);
+        neighbourhood.flood(new TransferMessage.Limit(transfer.header.id(), limit), sender);
     }
 
     /** Asks the root for the state of members from which the source has received no report for a long time. */
     void missed(TransferRecord transfer, List<NodeId> members) {
         if (!roster.missed(transfer, members)) {
-            neighbourhood.tellParent(new TransferMessage.Missed(transfer.header.id(), members));
+            neighbourhood.sendToParent(new TransferMessage.Missed(transfer.header.id(), members));
         }
     }
 
@@ -450,19 +426,19 @@ final class Lifecycle {
      * exception. An end that was caused only by the loss of the source is provisional, and an end for any other reason
      * replaces it.
      */
-    void end(TransferMessage.Ended word, @Nullable NodeId saidBy) {
-        TransferMessage.Ended before = transfers.lastWord(word.id());
-        if (before != null && (!before.sourceGone() || word.sourceGone())) {
+    void end(TransferMessage.Ended message, @Nullable NodeId sender) {
+        TransferMessage.Ended before = transfers.endMessage(message.id());
+        if (before != null && (!before.sourceGone() || message.sourceGone())) {
             return;
         }
-        TransferRecord transfer = transfers.end(word);
+        TransferRecord transfer = transfers.end(message);
         if (transfer != null) {
             // If another member has ended this node's shared download, that member has taken it over. The partial copy
             // is kept, so that this node's clients can continue to wait for the content.
-            boolean isTakenOver = saidBy != null && transfer.isSource && transfer.header.isOpen();
-            ended(transfer, word.reason(), word.sourceGone() || isTakenOver, word.cause());
+            boolean isTakenOver = sender != null && transfer.isSource && transfer.header.isOpen();
+            ended(transfer, message.reason(), message.sourceGone() || isTakenOver, message.cause());
         }
-        neighbourhood.passOn(word, saidBy);
+        neighbourhood.flood(message, sender);
     }
 
     private void ended(TransferRecord transfer, String reason, boolean mayReturn, Optional<String> cause) {

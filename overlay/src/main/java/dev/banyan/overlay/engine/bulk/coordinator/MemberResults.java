@@ -18,13 +18,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The latest known state of each member in one transfer, and the changes that have not been forwarded toward the source
- * yet. Only the newest incarnation (process run) of each member name is kept. Members beyond the size limit are
- * rejected. A state is <em>final</em> if the member is neither waiting for the file nor receiving it. A result is
- * <em>settled</em> when its state is final and the member's hook, a command that runs after the file has arrived, is no
- * longer running.
+ * yet. Only the newest incarnation of each member name is kept. Members beyond the size limit are rejected.
  *
- * <p>A member has up to two entries: its own report, and a <em>roster entry</em>, which the root of the tree writes
- * from its member list (the <em>roster</em>). Both are stored and forwarded, so their order of arrival does not matter.
+ * <p>A member has up to two entries: its own report, and a roster entry. Both are stored and forwarded, so their order
+ * of arrival does not matter.
  *
  * <p>The root never retracts the eviction of a member from the roster, but an evicted member may report again, for
  * example after its process was paused. Each such report determines the member's state, but only for a limited time
@@ -44,19 +41,18 @@ final class MemberResults {
      */
     private final TreeMap<String, Long> reportedUntil = new TreeMap<>();
 
-    private final TreeSet<String> untold = new TreeSet<>();
-    /** The number of members without a settled result: they are waiting, receiving or running their hook. */
+    private final TreeSet<String> unsent = new TreeSet<>();
     private int open;
     /** A lower bound of the times in {@link #reportedUntil}. */
     private long nextExpiryNanos = TreeProtocol.NEVER;
 
     private boolean rosterCovered;
-    private boolean coverageUntold;
-    private boolean settledUntold;
-    private boolean refusalUntold;
+    private boolean coverageUnsent;
+    private boolean settledUnsent;
+    private boolean refusalPending;
     private boolean refused;
 
-    /** One incarnation of a member: its latest own report, and its roster entry ({@code word}). */
+    /** One incarnation of a member, with its latest own report and its roster entry. */
     private static final class Known {
         final NodeId node;
 
@@ -64,57 +60,56 @@ final class MemberResults {
         ResultEntry report;
 
         @Nullable
-        ResultEntry word;
+        ResultEntry rosterEntry;
 
         boolean open;
         /** When the member's state last changed, or {@link MemberResults#takeSilent} last returned the member. */
-        long heardNanos;
+        long receivedNanos;
 
         Known(NodeId node) {
             this.node = node;
         }
 
         boolean take(ResultEntry entry) {
-            ResultEntry before = entry.ownReport() ? report : word;
+            ResultEntry before = entry.ownReport() ? report : rosterEntry;
             if (before != null && !entry.supersedes(before) && !LinkTimeout.isRecovery(entry, before)) {
                 return false;
             }
             if (entry.ownReport()) {
                 report = entry;
             } else {
-                word = entry;
+                rosterEntry = entry;
             }
             return true;
         }
 
-        boolean isStruck() {
-            return word != null && word.state().isFinal();
+        boolean isEvicted() {
+            return rosterEntry != null && rosterEntry.state().isFinal();
         }
 
-        /** Returns the entries to forward: the member's own report and its roster entry. */
         List<ResultEntry> entries() {
             if (report == null) {
-                return word == null ? List.of() : List.of(word);
+                return rosterEntry == null ? List.of() : List.of(rosterEntry);
             }
-            return word == null ? List.of(report) : List.of(report, word);
+            return rosterEntry == null ? List.of(report) : List.of(report, rosterEntry);
         }
 
         /**
          * Returns the entry that determines the member's state.
          *
-         * @param reports true if the member's own report always takes precedence over its roster entry; false if {@link
-         *     ResultEntry#supersedes} decides
-         * @param unnamed the state to assume if there is no roster entry
+         * @param prefersReport whether the member's own report always wins; otherwise {@link ResultEntry#supersedes}
+         *     decides
+         * @param defaultState the state to assume if there is no roster entry
          */
-        ResultEntry counting(boolean reports, MemberState unnamed) {
+        ResultEntry effectiveEntry(boolean prefersReport, MemberState defaultState) {
             ResultEntry own = report;
-            ResultEntry said = word != null ? word : new ResultEntry(node, 0, unnamed);
-            if (own == null || (!reports && !own.supersedes(said))) {
-                return said;
+            ResultEntry listed = rosterEntry != null ? rosterEntry : new ResultEntry(node, 0, defaultState);
+            if (own == null || (!prefersReport && !own.supersedes(listed))) {
+                return listed;
             }
             boolean endsUnheard =
-                    !reports && said.state().isFinal() && !own.state().isSettled();
-            return endsUnheard ? withoutItsHook(own, said.state()) : own;
+                    !prefersReport && listed.state().isFinal() && !own.state().isSettled();
+            return endsUnheard ? withoutItsHook(own, listed.state()) : own;
         }
     }
 
@@ -145,10 +140,7 @@ final class MemberResults {
         this.unnamedKeepNanos = unnamedKeepNanos;
     }
 
-    /**
-     * Extends the time for which a report determines a member's state. Called when the interval between reports is
-     * lengthened because the transfer has many members.
-     */
+    /** Extends the time for which a report determines a member's state, because members now report less often. */
     void extendKeep(long nanos) {
         returnedKeepNanos += nanos;
         unnamedKeepNanos += unnamedKeepNanos > 0 ? nanos : 0;
@@ -162,15 +154,15 @@ final class MemberResults {
         }
         Known known = members.get(name);
         if (known == null && members.size() >= membersMax) {
-            refusalUntold |= !refused;
+            refusalPending |= !refused;
             refused = true;
             return false;
         }
-        int life = known == null ? 1 : entry.node().compareTo(known.node);
-        if (life < 0) {
+        int incarnationOrder = known == null ? 1 : entry.node().compareTo(known.node);
+        if (incarnationOrder < 0) {
             return false;
         }
-        if (known == null || life > 0) {
+        if (known == null || incarnationOrder > 0) {
             open -= known != null && known.open ? 1 : 0;
             known = new Known(entry.node());
             members.put(name, known);
@@ -179,34 +171,33 @@ final class MemberResults {
         if (!known.take(entry)) {
             return false;
         }
-        known.heardNanos = nowNanos;
-        long keepNanos = known.isStruck() ? returnedKeepNanos : known.word == null ? unnamedKeepNanos : 0;
+        known.receivedNanos = nowNanos;
+        long keepNanos = known.isEvicted() ? returnedKeepNanos : known.rosterEntry == null ? unnamedKeepNanos : 0;
         if (!entry.ownReport()) {
             reportedUntil.remove(name);
         } else if (!entry.state().isSettled() && keepNanos > 0) {
             countByReports(name, nowNanos + keepNanos);
         }
         count(name, known);
-        untold.add(name);
-        settledUntold |= !known.open;
+        unsent.add(name);
+        settledUnsent |= !known.open;
         return true;
     }
 
     private void count(String name, Known known) {
-        boolean isOpen = !counting(name, known).state().isSettled();
+        boolean isOpen = !effectiveEntry(name, known).state().isSettled();
         if (isOpen != known.open) {
             known.open = isOpen;
             open += isOpen ? 1 : -1;
         }
     }
 
-    private ResultEntry counting(String name, Known known) {
-        MemberState unnamed =
+    private ResultEntry effectiveEntry(String name, Known known) {
+        MemberState defaultState =
                 rosterCovered && unnamedKeepNanos > 0 ? new MemberState.Gone() : new MemberState.Waiting();
-        return known.counting(reportedUntil.containsKey(name), unnamed);
+        return known.effectiveEntry(reportedUntil.containsKey(name), defaultState);
     }
 
-    /** Whether the member has reported a final state, successful or not. */
     boolean hasEndedAt(NodeId member) {
         Known known = members.get(member.name());
         return known != null
@@ -215,16 +206,11 @@ final class MemberResults {
                 && known.report.state().isFinal();
     }
 
-    /** When {@link #expire} has something to do, or {@link TreeProtocol#NEVER}. */
     long nextExpiryNanos() {
         return nextExpiryNanos;
     }
 
-    /**
-     * Treats members as gone that are not in the roster and have stopped reporting.
-     *
-     * @return whether there were any
-     */
+    /** Treats members as gone that are not in the roster and have stopped reporting. Returns whether there were any. */
     boolean expire(long nowNanos) {
         if (nowNanos < nextExpiryNanos) {
             return false;
@@ -253,7 +239,7 @@ final class MemberResults {
      */
     void awaitReturned(long nowNanos) {
         members.forEach((name, known) -> {
-            boolean hasLeft = known.word != null && known.word.state() instanceof MemberState.Left;
+            boolean hasLeft = known.rosterEntry != null && known.rosterEntry.state() instanceof MemberState.Left;
             boolean isUnderWay = known.report != null && !known.report.state().isFinal();
             if (!known.open && isUnderWay && !hasLeft) {
                 countByReports(name, nowNanos + returnedKeepNanos);
@@ -268,21 +254,18 @@ final class MemberResults {
     }
 
     /**
-     * Records that the table now has an entry for every recipient in the root's roster.
-     *
-     * @return false if that was already known
+     * Records that the table has an entry for every recipient in the roster. Returns false if that was already known.
      */
     boolean coverRoster() {
         if (rosterCovered) {
             return false;
         }
         rosterCovered = true;
-        coverageUntold = true;
+        coverageUnsent = true;
         members.forEach(this::count);
         return true;
     }
 
-    /** Returns the members without a settled result. */
     List<NodeId> open() {
         return members.values().stream()
                 .filter(known -> known.open)
@@ -299,8 +282,8 @@ final class MemberResults {
     List<NodeId> takeSilent(long nowNanos, long silenceNanos, int atMost) {
         List<NodeId> silent = new ArrayList<>();
         for (Known known : members.values()) {
-            if (known.open && nowNanos - known.heardNanos >= silenceNanos && silent.size() < atMost) {
-                known.heardNanos = nowNanos;
+            if (known.open && nowNanos - known.receivedNanos >= silenceNanos && silent.size() < atMost) {
+                known.receivedNanos = nowNanos;
                 silent.add(known.node);
             }
         }
@@ -326,17 +309,14 @@ final class MemberResults {
         return open > 0;
     }
 
-    /**
-     * Returns the verified bytes of each member that is receiving the file or has it. Failed and departed members are
-     * omitted.
-     */
+    /** Returns the verified bytes of each member that is receiving the file or has it, and has not departed. */
     SortedMap<NodeId, Long> heldBytes(long fileBytes) {
         SortedMap<NodeId, Long> held = new TreeMap<>();
         members.forEach((name, known) -> {
-            MemberState state = counting(name, known).state();
+            MemberState state = effectiveEntry(name, known).state();
             if (state instanceof MemberState.Receiving receiving) {
                 held.put(known.node, receiving.verifiedBytes());
-            } else if (state instanceof MemberState.Verified && !known.isStruck()) {
+            } else if (state instanceof MemberState.Verified && !known.isEvicted()) {
                 held.put(known.node, fileBytes);
             }
         });
@@ -349,49 +329,48 @@ final class MemberResults {
     }
 
     /** Marks all entries as unsent, because the path to the source now leads through another neighbour. */
-    void tellAnew() {
-        untold.addAll(members.keySet());
-        coverageUntold = rosterCovered;
+    void markAllUnsent() {
+        unsent.addAll(members.keySet());
+        coverageUnsent = rosterCovered;
     }
 
-    boolean hasNews() {
-        return !untold.isEmpty() || coverageUntold;
+    boolean hasUnsent() {
+        return !unsent.isEmpty() || coverageUnsent;
     }
 
     /** Whether the source needs some of the unsent changes to complete the transfer. */
-    boolean hasDecisiveNews() {
-        return settledUntold || coverageUntold;
+    boolean hasDecisiveUnsent() {
+        return settledUnsent || coverageUnsent;
     }
 
     /** Returns the next unsent entries in a message of bounded size, and marks them as sent. More may remain. */
-    TransferMessage.Results takeNews(TransferId id, int entriesMax) {
+    TransferMessage.Results takeUnsent(TransferId id, int entriesMax) {
         List<ResultEntry> entries = new ArrayList<>();
         int room = entriesMax;
-        while (!untold.isEmpty()) {
-            Known known = members.get(untold.first());
+        while (!unsent.isEmpty()) {
+            Known known = members.get(unsent.first());
             List<ResultEntry> more = known == null ? List.of() : known.entries();
             for (ResultEntry entry : more) {
-                room -= entry.places();
+                room -= entry.sizeUnits();
             }
             if (!entries.isEmpty() && room < 0) {
                 return new TransferMessage.Results(id, entries, false);
             }
             entries.addAll(more);
-            untold.pollFirst();
+            unsent.pollFirst();
         }
-        coverageUntold = false;
-        settledUntold = false;
+        coverageUnsent = false;
+        settledUnsent = false;
         return new TransferMessage.Results(id, entries, rosterCovered);
     }
 
     /** Returns true once, after the size limit has first rejected a member. */
     boolean takeRefusal() {
-        boolean news = refusalUntold;
-        refusalUntold = false;
-        return news;
+        boolean wasPending = refusalPending;
+        refusalPending = false;
+        return wasPending;
     }
 
-    /** The outcome as known so far. */
     TransferOutcome outcome(
             TransferId id,
             RecipientSet recipients,
@@ -404,7 +383,7 @@ final class MemberResults {
         SortedMap<String, Long> lacking = new TreeMap<>();
         List<SavedBytes> saved = new ArrayList<>();
         members.forEach((name, known) -> {
-            ResultEntry entry = counting(name, known);
+            ResultEntry entry = effectiveEntry(name, known);
             if (entry.state() instanceof MemberState.Verified state) {
                 verified.add(entry.node());
                 state.hook().ifPresent(run -> hooks.put(name, run));

@@ -26,15 +26,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the <em>roster</em>, the root's list of the members in its tree, and applies the roster's changes to all
- * transfers. The roster determines which members are recipients, which of them have gone, and whether the source is
- * still in the group. Only the root has a roster.
- *
- * <p>A transfer's <em>results</em> hold the state of each recipient. The root writes a <em>roster entry</em> into them
- * for each recipient: waiting (it is in the tree), left (it departed on purpose) or gone (it died or did not reattach
- * in time). The root also computes each transfer's <em>plan</em>, which says which member relays chunks to which. A
- * large plan is sent as one <em>route</em> per member, which holds only that member's part. A <em>site</em> is a
- * location, such as a data centre.
+ * Keeps the roster on the root, and applies its changes to all transfers. The roster determines which members are
+ * recipients, which of them have gone, and whether the source is still in the group.
  */
 final class MemberTracker {
     final CacheHolders holders = new CacheHolders();
@@ -93,7 +86,6 @@ final class MemberTracker {
                 .orElse(Site.NONE);
     }
 
-    /** Records that this node has moved to another site. */
     void siteChanged(Site site) {
         here = here.in(site);
         NavigableMap<NodeId, RosterMember> all = members;
@@ -105,10 +97,7 @@ final class MemberTracker {
         }
     }
 
-    /**
-     * Queues a member's route to be sent again. Does nothing unless this node is the root and the plan is sent as
-     * routes.
-     */
+    /** Queues a member's route to be sent again, if this node is the root and the plan is sent as routes. */
     void resendRoute(TransferRecord transfer, NodeId member) {
         if (transfer.routes.newest != null && members != null && members.containsKey(member)) {
             transfer.routes.wanted.add(member);
@@ -133,8 +122,7 @@ final class MemberTracker {
 
     /**
      * Returns the members to include in the transfer's plan; null unless this node is the root and knows all members.
-     * These are the recipients and the source, the members that can serve the content from their caches ({@link
-     * CacheHolders}), and non-recipients that are needed as relays ({@link ExtraRelays}).
+     * These are the recipients, the source, the {@link CacheHolders} and the {@link ExtraRelays}.
      */
     @Nullable
     SortedMap<NodeId, RosterMember> recipientsOf(TransferRecord transfer) {
@@ -149,16 +137,13 @@ final class MemberTracker {
         return recipients;
     }
 
-    /**
-     * Adds the members that have joined a shared download (content from an origin server that any member may request)
-     * to the transfer's results and its next plan.
-     */
+    /** Adds the members that have joined a download to the transfer's results and its next plan. */
     void joined(TransferRecord transfer, List<NodeId> recipients) {
         NavigableMap<NodeId, RosterMember> all = members;
         if (all != null) {
             work.forEach(recipients, member -> {
                 if (all.containsKey(member)) {
-                    tell(transfer, member, new MemberState.Waiting());
+                    writeEntry(transfer, member, new MemberState.Waiting());
                 }
             });
             work.then(() -> {
@@ -175,19 +160,15 @@ final class MemberTracker {
     }
 
     /**
-     * Whether this node is the root, has finished loading the roster, and does not have the member in it. Members are
-     * removed from the roster when they leave or die.
+     * Whether this node is the root and has loaded the roster, and the member is not in it, because it has left or
+     * died.
      */
-    boolean isStruck(NodeId member) {
+    boolean isEvicted(NodeId member) {
         NavigableMap<NodeId, RosterMember> all = members;
         return all != null && whole && !all.containsKey(member);
     }
 
-    /**
-     * Whether this node is a root, and more of the group's members are in its tree than outside it. The member that
-     * most recently left or whose process exited does not count as outside, so that the survivor in a group of two is a
-     * majority; see {@link JoiningMembers#isMajority}.
-     */
+    /** Whether this node is a root whose tree has a majority of the group; see {@link JoiningMembers#isMajority}. */
     boolean hasMajorityAttached() {
         NavigableMap<NodeId, RosterMember> all = members;
         return all != null && arrivals.isMajority(here.id(), all.keySet());
@@ -203,12 +184,10 @@ final class MemberTracker {
         return members == null ? 0 : view.missingCount() + lost.countAmong(members.keySet());
     }
 
-    /** Records that a member has left or that its process has exited. */
     void exited(NodeId member) {
         arrivals.exited(member);
     }
 
-    /** Records that a tree link to the member has opened. */
     void connected(NodeId member) {
         arrivals.connected(member);
     }
@@ -237,7 +216,7 @@ final class MemberTracker {
                 lost.rosterGrew(nowNanos);
             });
         }
-        work.forEach(attached, member -> take(member, all));
+        work.forEach(attached, member -> addMember(member, all));
         if (known == null) {
             transfers.all().forEach(transfer -> missOthersThan(all, transfer));
         }
@@ -247,7 +226,7 @@ final class MemberTracker {
         });
     }
 
-    private void take(RosterMember member, NavigableMap<NodeId, RosterMember> all) {
+    private void addMember(RosterMember member, NavigableMap<NodeId, RosterMember> all) {
         RosterMember before = all.get(member.id());
         if (before != null) {
             repairedNanos = nowNanos;
@@ -258,14 +237,13 @@ final class MemberTracker {
             all.put(member.id(), before == null ? member : member.movedFrom(before));
         }
         lost.remove(member.id());
-        tell(member.id(), new MemberState.Waiting());
+        writeEntry(member.id(), new MemberState.Waiting());
         transfers.all().forEach(transfer -> resendIfSelected(transfer, member.id()));
     }
 
     /**
-     * Resends a member's route if the transfer has too many recipients to name them in its announcement, and the member
-     * is one of them. Such a member learns only from its route that it is a recipient, so it would not ask for a route
-     * that it has missed.
+     * Resends a member's route if the member belongs to the transfer's selection. Such a member learns only from its
+     * route that it is a recipient, so it would not ask for a route that it has missed.
      */
     private void resendIfSelected(TransferRecord transfer, NodeId member) {
         if (transfer.selected.contains(member.name())) {
@@ -299,7 +277,7 @@ final class MemberTracker {
         }
         work.forEach(silent, member -> {
             if (!all.containsKey(member)) {
-                tell(transfer, member, new MemberState.Waiting());
+                writeEntry(transfer, member, new MemberState.Waiting());
                 lost.missed(member, nowNanos);
             } else {
                 resendIfSelected(transfer, member);
@@ -321,8 +299,8 @@ final class MemberTracker {
             }
             switch (member.departure()) {
                 case LOST -> lost.lost(member.member(), nowNanos);
-                case GONE -> strike(member.member(), new MemberState.Gone(), all);
-                case LEFT -> strike(member.member(), new MemberState.Left(), all);
+                case GONE -> evict(member.member(), new MemberState.Gone(), all);
+                case LEFT -> evict(member.member(), new MemberState.Left(), all);
             }
         });
         work.then(() -> changed(all));
@@ -340,17 +318,16 @@ final class MemberTracker {
         }
         List<NodeId> overdue = lost.takeOverdue(nowNanos);
         if (!overdue.isEmpty()) {
-            work.forEach(overdue, member -> strike(member, new MemberState.Gone(), all));
+            work.forEach(overdue, member -> evict(member, new MemberState.Gone(), all));
             work.then(() -> changed(all));
         }
-        work.go(1 + transfers.view().size()); // The cost of one action: it updates the roster and each transfer.
+        work.runTurn(1 + transfers.view().size()); // The cost of one action: it updates the roster and each transfer.
         if (whole && arrivals.nextWakeNanos() <= nowNanos) {
             transfers.all().forEach(transfer -> cover(transfer, all));
-            arrivals.looked(nowNanos);
+            arrivals.discardExpired(nowNanos);
         }
     }
 
-    /** When {@link #tick} has something to do. */
     long nextWakeNanos() {
         return work.isDone() ? Math.min(lost.nextOverdueNanos(), arrivals.nextWakeNanos()) : nowNanos;
     }
@@ -364,10 +341,10 @@ final class MemberTracker {
         }
     }
 
-    private void strike(NodeId member, MemberState state, NavigableMap<NodeId, RosterMember> all) {
+    private void evict(NodeId member, MemberState state, NavigableMap<NodeId, RosterMember> all) {
         lost.remove(member);
         all.remove(member);
-        tell(member, state);
+        writeEntry(member, state);
         for (TransferRecord transfer : transfers.all()) {
             if (transfer.header.source().equals(member)) {
                 transfer.sourceLeft(nowNanos);
@@ -375,16 +352,15 @@ final class MemberTracker {
         }
     }
 
-    /** Records the member's roster entry in all transfers. */
-    private void tell(NodeId member, MemberState state) {
-        transfers.all().forEach(transfer -> tell(transfer, member, state));
+    private void writeEntry(NodeId member, MemberState state) {
+        transfers.all().forEach(transfer -> writeEntry(transfer, member, state));
     }
 
     /**
      * Records the member's roster entry in one transfer, if the member takes part in it. A departure is recorded only
      * if the transfer's results already list the member.
      */
-    private void tell(TransferRecord transfer, NodeId member, MemberState state) {
+    private void writeEntry(TransferRecord transfer, NodeId member, MemberState state) {
         boolean isMember = !state.isFinal() || transfer.results.knows(member);
         if (isMember && transfer.involves(member)) {
             transfer.results.merge(new ResultEntry(member, 0, state), nowNanos);
@@ -402,8 +378,7 @@ final class MemberTracker {
 
     /**
      * Marks the transfer's results as including every recipient in the roster, and records whether the source is in the
-     * roster. If the transfer delivers a version of a directory that a member has requested, a disconnected source
-     * counts as absent even while it is in the roster.
+     * roster. For a supply, a disconnected source counts as absent even while it is in the roster.
      *
      * <p>So that the transfer does not end without some recipients, the mark is delayed until this node knows the names
      * of all recipients and {@link JoiningMembers} has stopped waiting for members to attach. Members attach late
@@ -452,7 +427,7 @@ final class MemberTracker {
                     transfer.header.kind().distribution().namesRecipients()
                             ? all
                             : all.subMap(source, true, source, true);
-            work.forEach(candidates.keySet(), member -> tell(transfer, member, new MemberState.Waiting()));
+            work.forEach(candidates.keySet(), member -> writeEntry(transfer, member, new MemberState.Waiting()));
             work.then(() -> {
                 if (!transfer.header.recipients().areAll()) {
                     arrivals.named(transfer.header.id(), nowNanos);
@@ -480,7 +455,7 @@ final class MemberTracker {
     }
 
     /** Records a member's report of whether it could connect to a peer, and returns whether this node is the root. */
-    boolean told(TransferMessage.Reachability report) {
+    boolean recordReport(TransferMessage.Reachability report) {
         RosterMember member = members == null ? null : members.get(report.member());
         RosterMember peer = members == null ? null : members.get(report.peer());
         boolean isolated = report.isolated().orElse(false);
@@ -495,21 +470,17 @@ final class MemberTracker {
         return members != null;
     }
 
-    /**
-     * Records the download and upload rates that a member has reported.
-     *
-     * @return whether this node is the root, and so has handled the report
-     */
-    boolean told(NodeId member, AccessRate rate) {
+    /** Records the rates that a member has reported, and returns whether this node is the root. */
+    boolean recordReport(NodeId member, AccessRate rate) {
         NavigableMap<NodeId, RosterMember> all = members;
         if (all == null) {
             return false;
         }
-        work.then(() -> told(member, rate, all));
+        work.then(() -> recordReport(member, rate, all));
         return true;
     }
 
-    private void told(NodeId member, AccessRate rate, NavigableMap<NodeId, RosterMember> all) {
+    private void recordReport(NodeId member, AccessRate rate, NavigableMap<NodeId, RosterMember> all) {
         RosterMember before = all.get(member);
         if (before != null) {
             all.put(member, before.with(rate));

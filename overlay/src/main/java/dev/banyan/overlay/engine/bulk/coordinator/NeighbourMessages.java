@@ -36,7 +36,7 @@ final class NeighbourMessages {
         this.slots = slots;
     }
 
-    /** Handles a message. Ignores it if the sender is not a neighbour. */
+    /** Handles a message, unless its sender is not a neighbour. */
     void read(NodeId from, TransferMessage message, long nowNanos) {
         LinkRole role = neighbourhood.role(from);
         if (role != null) {
@@ -63,9 +63,9 @@ final class NeighbourMessages {
                 newer.announce(from);
                 return;
             }
-            TransferMessage.Ended lastWord = transfers.lastWord(id);
-            if (lastWord != null && !lastWord.sourceGone()) {
-                neighbourhood.tell(from, lastWord);
+            TransferMessage.Ended endMessage = transfers.endMessage(id);
+            if (endMessage != null && !endMessage.sourceGone()) {
+                neighbourhood.send(from, endMessage);
                 return;
             }
             // The transfer may have ended here only because its source seemed gone, for example during a partition. The
@@ -73,9 +73,9 @@ final class NeighbourMessages {
             transfers.forgetEnd(id);
             boolean sparesEarlier = message.sparesEarlier().orElse(false);
             lifecycle.endSuperseded(message.header(), sparesEarlier);
-            Optional<String> wrong = wrong(message);
-            if (wrong.isPresent()) {
-                lifecycle.refuse(id, "announced by " + from + wrong.get());
+            Optional<String> fault = validate(message);
+            if (fault.isPresent()) {
+                lifecycle.refuse(id, "announced by " + from + fault.get());
                 return;
             }
             TransferRecord transfer = transfers.get(id);
@@ -91,10 +91,10 @@ final class NeighbourMessages {
                         sparesEarlier,
                         nowNanos);
             } else {
-                heardLimit(transfer, message.limit());
+                limitReceived(transfer, message.limit());
             }
             if (role == LinkRole.PARENT && !transfer.isKnownTo(from)) {
-                lifecycle.tellNames(transfer, from);
+                lifecycle.sendNames(transfer, from);
             }
             transfer.announcedBy(from, role, message);
             if (wasKnown && message.content().isPresent()) {
@@ -102,7 +102,7 @@ final class NeighbourMessages {
             }
         }
 
-        private Optional<String> wrong(TransferMessage.Announce message) {
+        private Optional<String> validate(TransferMessage.Announce message) {
             TransferHeader header = message.header();
             Optional<InlineContent> content = message.content();
             if (content.isPresent() && content.get().length() != header.fileBytes()) {
@@ -127,7 +127,7 @@ final class NeighbourMessages {
         public void limit(TransferMessage.Limit message) {
             TransferRecord transfer = transfers.get(message.id());
             if (transfer != null) {
-                heardLimit(transfer, message.limit());
+                limitReceived(transfer, message.limit());
             }
         }
 
@@ -139,7 +139,7 @@ final class NeighbourMessages {
             }
         }
 
-        private void heardLimit(TransferRecord transfer, TransferLimit limit) {
+        private void limitReceived(TransferRecord transfer, TransferLimit limit) {
             if (!limit.isNewerThan(transfer.limit)) {
                 return;
             }
@@ -154,7 +154,7 @@ final class NeighbourMessages {
         @Override
         public void accessTold(TransferMessage.AccessTold message) {
             if (role == LinkRole.CHILD) {
-                access.tell(message.member(), message.rate(), nowNanos);
+                access.report(message.member(), message.rate(), nowNanos);
             }
         }
 
@@ -205,14 +205,14 @@ final class NeighbourMessages {
         public void progress(TransferMessage.Progress message) {
             TransferRecord transfer = transfers.get(message.id());
             if (transfer != null) {
-                transfer.results.heardSum(from, message.verifiedBytes());
+                transfer.results.sumReceived(from, message.verifiedBytes());
             }
         }
 
         @Override
         public void ended(TransferMessage.Ended message) {
             TransferRecord transfer = transfers.get(message.id());
-            if (transfer != null && knowsBetter(transfer, message)) {
+            if (transfer != null && rejectsEnd(transfer, message)) {
                 transfer.announce(from);
             } else {
                 lifecycle.end(message, from);
@@ -295,7 +295,7 @@ final class NeighbourMessages {
         @Override
         public void reachability(TransferMessage.Reachability message) {
             if (role == LinkRole.CHILD) {
-                access.tell(message);
+                access.report(message);
             }
         }
 
@@ -306,14 +306,14 @@ final class NeighbourMessages {
          * the source leads through another neighbour.
          *
          * <p>If the message gives any other reason, all nodes except the source accept it. The source accepts it only
-         * if the transfer distributes a download from an external server, because another member can take over the
-         * download.
+         * for a download, which another member can take over.
          */
-        private boolean knowsBetter(TransferRecord transfer, TransferMessage.Ended message) {
-            boolean otherWay =
-                    transfer.towardsSource().filter(way -> !way.equals(from)).isPresent();
+        private boolean rejectsEnd(TransferRecord transfer, TransferMessage.Ended message) {
+            boolean hasOtherPath = transfer.towardsSource()
+                    .filter(nextHop -> !nextHop.equals(from))
+                    .isPresent();
             return message.sourceGone()
-                    ? transfer.isSource || otherWay
+                    ? transfer.isSource || hasOtherPath
                     : transfer.isSource && !transfer.header.isOpen();
         }
 
@@ -321,7 +321,7 @@ final class NeighbourMessages {
         public void results(TransferMessage.Results message) {
             TransferRecord transfer = transfers.get(message.id());
             if (transfer != null) {
-                transfer.heard(from, message, nowNanos);
+                transfer.received(from, message, nowNanos);
             }
         }
     }

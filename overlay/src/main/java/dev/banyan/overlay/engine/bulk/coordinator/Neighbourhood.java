@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
 final class Neighbourhood {
     final NodeId self;
 
-    /** This node's site: its location, such as a data centre. */
     Site site = Site.NONE;
 
     /** Whether this node is short of CPU time. */
@@ -37,7 +36,6 @@ final class Neighbourhood {
         return roles.remove(peer) != null;
     }
 
-    /** Returns the peer's role relative to this node; null if it is not a neighbour. */
     @Nullable
     LinkRole role(NodeId peer) {
         return roles.get(peer);
@@ -51,7 +49,7 @@ final class Neighbourhood {
         return roles.keySet().stream().filter(peer -> roles.get(peer) == LinkRole.CHILD);
     }
 
-    void tell(NodeId peer, TransferMessage message) {
+    void send(NodeId peer, TransferMessage message) {
         effects.accept(new CoordinatorEffect.SendMessage(peer, message));
     }
 
@@ -59,23 +57,22 @@ final class Neighbourhood {
         return roles.containsValue(LinkRole.PARENT);
     }
 
-    /** Sends the message to all neighbours except {@code saidBy}, from which it came. */
-    void passOn(TransferMessage message, @Nullable NodeId saidBy) {
+    /** Sends the message to all neighbours except {@code sender}, from which it came. */
+    void flood(TransferMessage message, @Nullable NodeId sender) {
         for (NodeId peer : roles.keySet()) {
-            if (!peer.equals(saidBy)) {
-                tell(peer, message);
+            if (!peer.equals(sender)) {
+                send(peer, message);
             }
         }
     }
 
     /**
-     * Sends the message to this node's parent. Does nothing if there is no parent. While the node changes parents, it
-     * briefly has two, and both receive the message.
+     * Sends the message to this node's parent, if any. A node that changes parents briefly has two, and sends to both.
      */
-    void tellParent(TransferMessage message) {
+    void sendToParent(TransferMessage message) {
         roles.forEach((peer, role) -> {
             if (role == LinkRole.PARENT) {
-                tell(peer, message);
+                send(peer, message);
             }
         });
     }

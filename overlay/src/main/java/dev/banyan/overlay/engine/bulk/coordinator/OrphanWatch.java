@@ -12,14 +12,11 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * Monitors, on the root of the tree, the recipients of a transfer whose source (the member that sent the file) is no
- * longer in the group. The transfer continues while the recipients make progress by relaying chunks to each other. They
- * may stall because the source was their only connection to each other. One recipient, normally the one with the most
- * bytes, then becomes the <em>stand-in</em>. The root makes a new plan (an assignment of relays) with the stand-in in
- * place of the source.
+ * Monitors, on the root, the recipients of a transfer whose source is no longer in the group. The transfer continues
+ * while the recipients make progress by relaying chunks to each other. They may stall because the source was their only
+ * connection to each other. The root then plans from a stand-in, which is normally the recipient with the most bytes.
  *
- * <p>A <em>supply</em> is a transfer of a stored directory version that members have requested. If a supply ends, any
- * other <em>holder</em>, a member that stores the version, can start a new one.
+ * <p>A supply is ended instead if it stays stalled, so that another holder of the version can start a new one.
  */
 final class OrphanWatch {
     /**
@@ -40,10 +37,10 @@ final class OrphanWatch {
     private final long keepNanos;
 
     /**
-     * The recipients whose progress keeps the transfer alive: those that reported within the time {@code orphan-keep}
-     * (a setting) after the loss of the source. Recipients that join later only copy the same incomplete content, so
-     * counting their progress could prolong the transfer forever. Once any recipient has the whole file, all recipients
-     * count. In a supply, this set is never used.
+     * The recipients whose progress keeps the transfer alive: those that reported within {@code orphan-keep} after the
+     * loss of the source. Recipients that join later only copy the same incomplete content, so counting their progress
+     * could prolong the transfer forever. Once any recipient has the whole file, all recipients count. In a supply,
+     * this set is never used.
      */
     private final Set<NodeId> counted = new TreeSet<>();
 

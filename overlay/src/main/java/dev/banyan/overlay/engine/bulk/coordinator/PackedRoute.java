@@ -11,13 +11,11 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * The wire form of a {@link Route}, which is one member's part of a transfer's <em>plan</em>. The plan has one tree for
- * each <em>stripe</em> (every n-th chunk of the file). A message lists each peer once, and its routes refer to peers by
- * their index in that list.
+ * The wire form of a {@link Route}. A message lists each peer once, and its routes refer to peers by their index in
+ * that list.
  *
  * @param seated whether the plan includes the member
- * @param recipient whether the member is a recipient of a transfer that has too many recipients to announce their names
- *     to all members; false in any other transfer
+ * @param recipient whether the member belongs to the transfer's selection; false in any other transfer
  * @param candidates for each stripe, the parent that sends it to the member, followed by the peers that replace that
  *     parent if it is lost
  * @param children some of the member's children. Most are omitted, because a child normally dials its parent; {@link
@@ -52,11 +50,7 @@ public record PackedRoute(
         }
     }
 
-    /**
-     * Packs a route.
-     *
-     * @param indices the peers of the message so far; the peers of this route are added
-     */
+    /** Packs a route, and adds its peers to {@code indices}, the peers of the message so far. */
     static PackedRoute of(Route route, Map<Routing.Peer, Integer> indices) {
         Function<List<Routing.Peer>, List<Integer>> pack = peers -> peers.stream()
                 .map(peer -> indices.computeIfAbsent(peer, absent -> indices.size()))

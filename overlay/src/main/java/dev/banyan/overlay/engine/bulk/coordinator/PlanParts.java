@@ -5,11 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Reassembles a {@link StripePlan} that arrives in several messages. The plan has one <em>seat</em> (entry) per member,
- * which names the member's parent for each <em>stripe</em> (a round-robin share of the transfer's chunks). Each part is
- * a range of consecutive seats.
- */
+/** Reassembles a {@link StripePlan} that arrives in several messages, each with a range of consecutive seats. */
 final class PlanParts {
     final StripePlan.Version version;
     private final StripePlan.@Nullable Seat[] seats;
@@ -32,11 +28,11 @@ final class PlanParts {
      *     number of seats or stripes
      */
     boolean take(int first, int seatCount, List<StripePlan.Seat> part) {
-        int dealtTo = part.get(0).parents().size();
-        if (seatCount != seats.length || seats[first] != null || (stripes != 0 && stripes != dealtTo)) {
+        int partStripes = part.get(0).parents().size();
+        if (seatCount != seats.length || seats[first] != null || (stripes != 0 && stripes != partStripes)) {
             return false;
         }
-        stripes = dealtTo;
+        stripes = partStripes;
         for (int i = 0; i < part.size(); i++) {
             if (seats[first + i] == null) {
                 missing--;

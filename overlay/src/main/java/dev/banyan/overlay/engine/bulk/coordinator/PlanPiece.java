@@ -4,10 +4,7 @@ import dev.banyan.overlay.engine.bulk.plan.StripePlan;
 import dev.banyan.overlay.engine.bulk.transfer.TransferId;
 import dev.banyan.tree.protocol.NodeId;
 
-/**
- * A message that carries a part of a transfer's {@link StripePlan}. The plan states which members relay chunks to which
- * others. A newer plan of the transfer makes the message obsolete.
- */
+/** A message that carries a part of a transfer's {@link StripePlan}, and that a newer plan makes obsolete. */
 public interface PlanPiece {
     TransferId id();
 
@@ -15,7 +12,6 @@ public interface PlanPiece {
 
     NodeId root();
 
-    /** Returns the version of the plan: its sequence number ({@link #epoch}) and the tree root that made it. */
     default StripePlan.Version version() {
         return new StripePlan.Version(epoch(), root());
     }

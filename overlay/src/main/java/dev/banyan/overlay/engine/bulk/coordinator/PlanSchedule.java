@@ -11,21 +11,18 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when the root of the tree checks whether a transfer needs a new <em>plan</em>, which says which member relays
- * which chunks to which others. Each check is a {@link PlanJob}, and only one runs at a time.
+ * Decides when the root checks whether a transfer needs a new plan. Each check is a {@link PlanJob}, and only one runs
+ * at a time.
  *
  * <p>The <em>interval</em> is the setting {@code banyan.bulk.plan-interval}, or a multiple of it if the group is large
- * or the root is short of CPU time. After a change of the <em>roster</em>, the root's member list, a check is due once
- * one interval has passed since the last plan and a tenth of an interval since the last check. After a change of the
- * members' measured download or upload rates, a check is due one interval after the last check.
+ * or the root is short of CPU time. After a change of the roster, a check is due once one interval has passed since the
+ * last plan and a tenth of an interval since the last check. After a change of the members' measured download or upload
+ * rates, a check is due one interval after the last check.
  */
 final class PlanSchedule {
     private static final long NEVER_YET = Long.MIN_VALUE;
-    /**
-     * The maximum number of checks that roster changes cause per interval. The limit is needed because thousands of
-     * members may join at once.
-     */
-    private static final int LOOKS_PER_INTERVAL = 10;
+    /** The maximum number of checks that roster changes cause per interval, because thousands may join at once. */
+    private static final int CHECKS_PER_INTERVAL = 10;
 
     /**
      * The configured interval is multiplied by the number of members divided by this constant. The factor is at least 1
@@ -49,12 +46,12 @@ final class PlanSchedule {
     private boolean ratesChanged;
     private boolean replaced;
 
-    private long lookedNanos = NEVER_YET;
+    private long checkedNanos = NEVER_YET;
     private long plannedNanos = NEVER_YET;
     private long gatheredNanos = NEVER_YET;
 
     /**
-     * When the next check is due, if the last job needed a new plan but deferred it until {@link PlanJob#patience}
+     * When the next check is due, if the last job needed a new plan but deferred it until {@link PlanJob#deferralIntervals}
      * intervals after the previous plan.
      */
     private long neededNanos = TreeProtocol.NEVER;
@@ -96,22 +93,18 @@ final class PlanSchedule {
         ratesChanged = true;
     }
 
-    /**
-     * Passes to the planner which pairs of members can connect. Call only right before {@link #begin}, when no job uses
-     * the planner.
-     */
+    /** Passes the reachability to the planner. Call only right before {@link #begin}, when no job uses the planner. */
     void reachability(PairReachability known) {
         planner.reachability(known);
     }
 
-    /** When {@link #begin} is due, or {@link TreeProtocol#NEVER}. */
     long nextWakeNanos() {
         if (underWay != null) {
             return TreeProtocol.NEVER;
         }
         long roster =
-                Math.max(after(plannedNanos, intervalNanos), after(lookedNanos, intervalNanos / LOOKS_PER_INTERVAL));
-        long rates = after(lookedNanos, intervalNanos);
+                Math.max(after(plannedNanos, intervalNanos), after(checkedNanos, intervalNanos / CHECKS_PER_INTERVAL));
+        long rates = after(checkedNanos, intervalNanos);
         long next = Math.min(
                 rosterChanged ? Math.max(roster, gatheredNanos) : TreeProtocol.NEVER,
                 ratesChanged ? rates : TreeProtocol.NEVER);
@@ -140,7 +133,7 @@ final class PlanSchedule {
             replaced = false;
         }
         underWay = job;
-        lookedNanos = nowNanos;
+        checkedNanos = nowNanos;
         rosterChanged = false;
         ratesChanged = false;
         neededNanos = TreeProtocol.NEVER;
@@ -153,10 +146,10 @@ final class PlanSchedule {
             return false;
         }
         underWay = null;
-        if (job.patience() > 0) {
-            neededNanos = plannedNanos + job.patience() * intervalNanos;
+        if (job.deferralIntervals() > 0) {
+            neededNanos = plannedNanos + job.deferralIntervals() * intervalNanos;
         }
-        plannedNanos = job.plan().isPresent() ? lookedNanos : plannedNanos;
+        plannedNanos = job.plan().isPresent() ? checkedNanos : plannedNanos;
 
         return true;
     }

@@ -16,23 +16,17 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Creates, forwards and follows the plans of file transfers on one node. A transfer's chunks are divided round-robin
- * into <em>stripes</em>. Its <em>plan</em> has one <em>seat</em> (entry) per member, which names the parent that sends
- * each stripe to that member.
+ * Creates, forwards and follows the plans of transfers on one node.
  *
- * <p>The root of the tree computes a plan from its member list. Every member forwards the plan, in parts, to all tree
- * neighbours, and follows the newest plan. A plan is only a hint: if a part is lost or invalid, the previous plan, if
- * any, stays in force.
+ * <p>The root computes a plan from its roster. Every member forwards the plan, in parts, to all tree neighbours, and
+ * follows the newest plan. A plan is only a hint: if a part is lost or invalid, the previous plan, if any, stays in
+ * force.
  *
- * <p>In two cases, each member instead receives only its <em>route</em>, its own portion of the plan: if the plan is
- * large and all members support {@link RouteDistribution}, or if the transfer is addressed to a <em>selection</em>, a
- * list of recipients that is too long to be announced to all members.
+ * <p>Each member instead receives only its route if the plan is large and all members support
+ * {@link RouteDistribution}, or if the transfer is addressed to a selection.
  */
 final class Planning {
-    /**
-     * A plan with more seats than this is divided into routes, provided that all members support {@link
-     * RouteDistribution}. A plan with this many seats takes about 4 KiB.
-     */
+    /** A plan with more seats than this, about 4 KiB, is divided into routes if all members support them. */
     private static final int WHOLE_SEATS_MAX = 48;
 
     private final Neighbourhood neighbourhood;
@@ -64,7 +58,7 @@ final class Planning {
      * @param starved whether this node is short of CPU time, which extends the time until the next plan
      */
     void update(TransferRecord transfer, boolean starved, long nowNanos) {
-        tellParts(transfer);
+        sendParts(transfer);
         routes.update(transfer, nowNanos);
         if (!transfer.needsPlan() || nowNanos < transfer.schedule.nextWakeNanos()) {
             return;
@@ -98,15 +92,14 @@ final class Planning {
             }
         } else if (job.routes().isEmpty()) {
             follow(transfer, plan, nowNanos);
-            neighbourhood.peers().forEach(peer -> tell(transfer, peer));
+            neighbourhood.peers().forEach(peer -> sendPlan(transfer, peer));
         } else {
             routes.begin(transfer, plan, job.routes());
         }
     }
 
-    /** When {@link #update} has something to do, or {@link TreeProtocol#NEVER}. */
     long nextWakeNanos(TransferRecord transfer, long nowNanos) {
-        if (!transfer.planUntold.isEmpty()) {
+        if (!transfer.unsentPlanSeats.isEmpty()) {
             return nowNanos;
         }
         boolean plans = roster.isWhole() && transfer.needsPlan();
@@ -118,10 +111,10 @@ final class Planning {
      * Schedules the current plan, if there is one, to be sent to a tree neighbour. The next call of {@link #update}
      * sends the first part. If the plan is divided into routes, the neighbour is sent only the plan's version, at once.
      */
-    void tell(TransferRecord transfer, NodeId peer) {
-        routes.tell(transfer, peer);
+    void sendPlan(TransferRecord transfer, NodeId peer) {
+        routes.sendPlan(transfer, peer);
         if (transfer.plan != null && transfer.routes.newest == null) {
-            transfer.planUntold.put(peer, 0);
+            transfer.unsentPlanSeats.put(peer, 0);
         }
         if (transfer.arriving != null) {
             transfer.planMissed.add(peer);
@@ -132,19 +125,21 @@ final class Planning {
      * Sends each neighbour one part per turn of the event loop, because sending a large plan at once would block the
      * loop.
      */
-    private void tellParts(TransferRecord transfer) {
+    private void sendParts(TransferRecord transfer) {
         StripePlan plan = transfer.plan;
-        if (plan == null || transfer.planUntold.isEmpty()) {
+        if (plan == null || transfer.unsentPlanSeats.isEmpty()) {
             return;
         }
         TreeMap<Integer, TransferMessage.Plan> parts = new TreeMap<>();
-        for (Map.Entry<NodeId, Integer> untold : transfer.planUntold.entrySet()) {
+        for (Map.Entry<NodeId, Integer> unsent : transfer.unsentPlanSeats.entrySet()) {
             TransferMessage.Plan part =
-                    parts.computeIfAbsent(untold.getValue(), first -> part(transfer.header.id(), plan, first));
-            neighbourhood.tell(untold.getKey(), part);
-            untold.setValue(part.first() + part.seats().size());
+                    parts.computeIfAbsent(unsent.getValue(), first -> part(transfer.header.id(), plan, first));
+            neighbourhood.send(unsent.getKey(), part);
+            unsent.setValue(part.first() + part.seats().size());
         }
-        transfer.planUntold.values().removeIf(first -> first == plan.seats().size());
+        transfer.unsentPlanSeats
+                .values()
+                .removeIf(first -> first == plan.seats().size());
     }
 
     private TransferMessage.Plan part(TransferId id, StripePlan plan, int first) {
@@ -159,15 +154,11 @@ final class Planning {
                 plan.seats().subList(first, end));
     }
 
-    /**
-     * Handles a part of a plan from a neighbour.
-     *
-     * @return the reason why the part is invalid; empty if it is valid, even if it is outdated
-     */
+    /** Handles a part of a plan. Returns the reason if the part is invalid; an outdated part is valid. */
     Optional<String> received(TransferRecord transfer, NodeId from, TransferMessage.Plan message, long nowNanos) {
-        Optional<String> wrong = wrong(message);
-        if (wrong.isPresent()) {
-            return wrong;
+        Optional<String> fault = validate(message);
+        if (fault.isPresent()) {
+            return fault;
         }
         StripePlan.Version version = message.version();
         if (!transfer.isNewerPlan(version)) {
@@ -181,18 +172,18 @@ final class Planning {
         if (!version.equals(parts.version) || !parts.take(message.first(), message.seatCount(), message.seats())) {
             return Optional.empty();
         }
-        neighbourhood.passOn(message, from);
+        neighbourhood.flood(message, from);
         if (parts.isComplete()) {
             transfer.arriving = null;
             transfer.planMissed.remove(from);
-            transfer.planMissed.forEach(peer -> transfer.planUntold.put(peer, 0));
+            transfer.planMissed.forEach(peer -> transfer.unsentPlanSeats.put(peer, 0));
             transfer.planMissed.clear();
             follow(transfer, parts.plan(), nowNanos);
         }
         return Optional.empty();
     }
 
-    private Optional<String> wrong(TransferMessage.Plan message) {
+    private Optional<String> validate(TransferMessage.Plan message) {
         int count = message.seatCount();
         if (count < 1 || count > settings.membersMax()) {
             return Optional.of("it has " + count + " members; the valid range is 1.." + settings.membersMax()
@@ -238,7 +229,7 @@ final class Planning {
     private void follow(TransferRecord transfer, StripePlan plan, long nowNanos) {
         transfer.plan = plan;
         transfer.routes.clear();
-        transfer.planUntold.replaceAll((peer, first) -> 0);
+        transfer.unsentPlanSeats.replaceAll((peer, first) -> 0);
         upstreams.follow(transfer, Routing.of(plan, neighbourhood.self, neighbourhood.site), false, nowNanos);
     }
 }

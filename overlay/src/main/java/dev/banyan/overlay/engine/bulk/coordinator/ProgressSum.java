@@ -22,11 +22,11 @@ final class ProgressSum {
     private final long relayIntervalNanos;
     private final Map<NodeId, Long> neighbours = new TreeMap<>();
     private long ownBytes;
-    private long toldBytes;
-    private Optional<NodeId> toldTo = Optional.empty();
-    private long toldNanos = Long.MIN_VALUE;
+    private long sentBytes;
+    private Optional<NodeId> sentTo = Optional.empty();
+    private long sentNanos = Long.MIN_VALUE;
     private long heldUntilNanos = Long.MIN_VALUE;
-    private boolean hasRelayedNews;
+    private boolean hasRelayedChange;
 
     /**
      * Creates a sum of zero.
@@ -44,14 +44,14 @@ final class ProgressSum {
         ownBytes = verifiedBytes;
     }
 
-    void heard(NodeId neighbour, long verifiedBytes) {
+    void received(NodeId neighbour, long verifiedBytes) {
         neighbours.put(neighbour, verifiedBytes);
-        hasRelayedNews = true;
+        hasRelayedChange = true;
     }
 
     void lose(NodeId neighbour) {
         neighbours.remove(neighbour);
-        toldTo = toldTo.filter(other -> !other.equals(neighbour));
+        sentTo = sentTo.filter(other -> !other.equals(neighbour));
     }
 
     /**
@@ -71,33 +71,33 @@ final class ProgressSum {
      * TreeProtocol#NEVER} if there is nothing to send.
      */
     long nextWakeNanos(Optional<NodeId> towardsSource) {
-        if (!towardsSource.equals(toldTo)) {
+        if (!towardsSource.equals(sentTo)) {
             return Long.MIN_VALUE;
         }
         long bytes = bytes(towardsSource);
-        if (towardsSource.isEmpty() || bytes == toldBytes) {
+        if (towardsSource.isEmpty() || bytes == sentBytes) {
             return TreeProtocol.NEVER;
         }
-        return bytes < toldBytes
+        return bytes < sentBytes
                 ? Long.MIN_VALUE
-                : Math.max(heldUntilNanos, toldNanos + (hasRelayedNews ? relayIntervalNanos : ownIntervalNanos));
+                : Math.max(heldUntilNanos, sentNanos + (hasRelayedChange ? relayIntervalNanos : ownIntervalNanos));
     }
 
     /** Sends the sum if it is due, and retracts it from a neighbour that no longer leads to the source. */
     void sendDue(Optional<NodeId> towardsSource, long nowNanos, ObjLongConsumer<NodeId> send) {
-        if (!towardsSource.equals(toldTo)) {
-            if (toldBytes > 0) {
-                toldTo.ifPresent(former -> send.accept(former, 0));
+        if (!towardsSource.equals(sentTo)) {
+            if (sentBytes > 0) {
+                sentTo.ifPresent(former -> send.accept(former, 0));
                 heldUntilNanos = nowNanos + ownIntervalNanos;
             }
-            toldTo = towardsSource;
-            toldBytes = 0;
+            sentTo = towardsSource;
+            sentBytes = 0;
         }
         if (nowNanos >= nextWakeNanos(towardsSource)) {
-            toldBytes = bytes(towardsSource);
-            toldNanos = nowNanos;
-            hasRelayedNews = false;
-            send.accept(towardsSource.orElseThrow(), toldBytes);
+            sentBytes = bytes(towardsSource);
+            sentNanos = nowNanos;
+            hasRelayedChange = false;
+            send.accept(towardsSource.orElseThrow(), sentBytes);
         }
     }
 }

@@ -4,8 +4,8 @@ import dev.banyan.tree.backoff.Backoff;
 import dev.banyan.tree.protocol.TreeProtocol;
 
 /**
- * Schedules the dials of one bulk link (a connection that carries a transfer's chunks). The first dial is immediate,
- * and further dials use exponential backoff. Dialling stops once the link is no longer needed.
+ * Schedules the dials of one bulk link. The first dial is immediate, and further dials use exponential backoff.
+ * Dialling stops once the link is no longer needed.
  */
 final class Redial {
     private enum State {
@@ -25,7 +25,6 @@ final class Redial {
     private long dueNanos = Long.MIN_VALUE;
     private long upNanos;
 
-    /** Whether a dial is under way. */
     boolean isDialling() {
         return state == State.DIALLING;
     }

@@ -19,7 +19,7 @@ import dev.banyan.tree.protocol.NodeId;
  *     as one in which the root of the tree declares the member gone
  */
 public record ResultEntry(NodeId node, long version, MemberState state) {
-    private static final int CHARS_OF_A_PLACE = 50;
+    private static final int CHARS_PER_SIZE_UNIT = 50;
 
     public ResultEntry {
         if (version < 0) {
@@ -28,7 +28,6 @@ public record ResultEntry(NodeId node, long version, MemberState state) {
         }
     }
 
-    /** Whether this entry is the member's own report of its progress or result. */
     public boolean ownReport() {
         return version > 0;
     }
@@ -41,7 +40,7 @@ public record ResultEntry(NodeId node, long version, MemberState state) {
     }
 
     /** Returns the approximate encoded size of this entry, as a multiple of the size of an entry without text. */
-    int places() {
+    int sizeUnits() {
         int chars = 0;
         if (state instanceof MemberState.Failed failed) {
             chars = failed.reason().length();
@@ -51,10 +50,10 @@ public record ResultEntry(NodeId node, long version, MemberState state) {
                     .mapToInt(String::length)
                     .sum();
             chars += verified.saved()
-                    .map(saved -> CHARS_OF_A_PLACE + saved.notPatched().length())
+                    .map(saved -> CHARS_PER_SIZE_UNIT + saved.notPatched().length())
                     .orElse(0);
         }
-        return 1 + chars / CHARS_OF_A_PLACE;
+        return 1 + chars / CHARS_PER_SIZE_UNIT;
     }
 
     private static int rank(MemberState state) {

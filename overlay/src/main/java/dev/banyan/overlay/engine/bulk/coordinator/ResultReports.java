@@ -12,14 +12,10 @@ import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects, on this node, the members' results in one file transfer. A member's <em>result</em> is its latest known
- * state: its progress, or a final state such as success or failure. The node batches its own reports and those from its
- * tree neighbours, and forwards them to the neighbour on the path to the transfer's source. In a transfer with many
- * members (see {@link #sumProgress}), each member reports less often, and the numbers of bytes that the members have
- * received and verified are also summed along that path ({@link ProgressSum}).
- *
- * <p>A result is <em>settled</em> when it is final and the member's hook, a command that runs after the file has
- * arrived, is no longer running. The <em>roster</em> is the list of all members, which the tree's root keeps.
+ * Collects the members' results in one transfer. The node batches its own reports and those from its tree neighbours,
+ * and forwards them to the neighbour on the path to the transfer's source. In a transfer with many members (see
+ * {@link #sumProgress}), each member reports less often, and the verified bytes are also summed along that path
+ * ({@link ProgressSum}).
  */
 final class ResultReports {
     /**
@@ -44,7 +40,7 @@ final class ResultReports {
 
     /**
      * Settled results are batched for this long per member whose results pass through this node, and for at most the
-     * result interval. The sender waits for the last of them, and few members cause few messages.
+     * result interval. The source waits for the last of them, and a small group causes few messages anyway.
      */
     private static final long SETTLED_NANOS_PER_MEMBER = 1_000_000;
 
@@ -59,12 +55,12 @@ final class ResultReports {
     private final TransferHeader header;
     private final boolean isSource;
     /** Whether this node takes part in the transfer, as opposed to only forwarding the results of other members. */
-    private boolean takes;
+    private boolean takesPart;
 
     private final CoordinatorSettings settings;
     private final Runnable changed;
     private final MemberResults results;
-    private final LeaveAcknowledgements farewells = new LeaveAcknowledgements();
+    private final LeaveAcknowledgements leaves = new LeaveAcknowledgements();
 
     private MemberState own = new MemberState.Receiving(0);
     private boolean cutOff;
@@ -74,13 +70,13 @@ final class ResultReports {
     private long reportedNanos = Long.MIN_VALUE;
     private Optional<String> sourceFailure = Optional.empty();
 
-    private Optional<NodeId> toldTo = Optional.empty();
-    private long toldNanos = Long.MIN_VALUE;
+    private Optional<NodeId> sentTo = Optional.empty();
+    private long sentNanos = Long.MIN_VALUE;
     /**
      * Whether to forward results without batching. This is set if a leaving member is waiting for the source to
      * acknowledge its result, or if the last call of {@link #takeDue} left results unsent.
      */
-    private boolean hurries;
+    private boolean skipsBatching;
 
     /** At the source: the time of the next check for silent members. */
     private long silenceDueNanos = Long.MIN_VALUE;
@@ -88,27 +84,19 @@ final class ResultReports {
     /** At the source: whether it is still reading the content from a pipe or an origin server. */
     private boolean grows;
 
-    /**
-     * At the source: the members that joined just before the transfer began, and that the source waits for because they
-     * are not among the results yet. Null if the source does not wait for any, and on other nodes.
-     */
+    /** At the source: the recently joined members that it still waits for; otherwise null. */
     private @Nullable ExpectedMembers expected;
 
     private boolean leaving;
-    private boolean farewellSaid;
+    private boolean leaveSent;
 
-    /**
-     * Creates the results of a new transfer.
-     *
-     * @param changed called at the source when the outcome changes
-     */
     ResultReports(NodeId self, TransferHeader header, CoordinatorSettings settings, Runnable changed) {
         this.self = self;
         this.header = header;
         this.isSource = header.source().equals(self);
-        this.takes = header.involves(self);
+        this.takesPart = header.involves(self);
         this.grows = isSource && !header.kind().isCompleteAtStart();
-        this.ownUnreported = takes;
+        this.ownUnreported = takesPart;
         this.settings = settings;
         this.changed = changed;
         this.sum = new ProgressSum(settings.progressInterval(), settings.resultInterval());
@@ -121,7 +109,7 @@ final class ResultReports {
 
     /** Makes this node a recipient after the transfer has begun. */
     void take() {
-        takes = true;
+        takesPart = true;
         ownUnreported = true;
         fileLost = false;
         own = new MemberState.Receiving(0);
@@ -129,18 +117,17 @@ final class ResultReports {
 
     /** Stops reporting, because this node has evicted the content from its cache. */
     void release() {
-        takes = false;
+        takesPart = false;
         ownUnreported = false;
         fileLost = true;
     }
 
-    /** Sets this node's own state. */
     void own(MemberState state) {
         own = state;
-        ownUnreported = takes || header.isOpen();
-        if (takes && !isSource && state instanceof MemberState.Receiving receiving) {
+        ownUnreported = takesPart || header.isOpen();
+        if (takesPart && !isSource && state instanceof MemberState.Receiving receiving) {
             sum.own(receiving.verifiedBytes());
-        } else if (takes
+        } else if (takesPart
                 && !isSource
                 && state instanceof MemberState.Verified
                 && header.kind().announcesLength()) {
@@ -169,8 +156,8 @@ final class ResultReports {
      * Records the sum of verified bytes from a neighbour. The sum covers that neighbour and all members whose path to
      * the source leads through it.
      */
-    void heardSum(NodeId from, long verifiedBytes) {
-        sum.heard(from, verifiedBytes);
+    void sumReceived(NodeId from, long verifiedBytes) {
+        sum.received(from, verifiedBytes);
         noteAtSource(!isComplete());
     }
 
@@ -192,23 +179,17 @@ final class ResultReports {
 
     /** Whether this node is still receiving or, as the source, is still waiting for content or results. */
     boolean isUnderWay() {
-        return isSource ? !isComplete() : takes && !own.isFinal();
+        return isSource ? !isComplete() : takesPart && !own.isFinal();
     }
 
-    /** Returns the members without a settled result. */
     List<NodeId> open() {
         return results.open();
     }
 
-    /** Whether {@link #open} has any member. */
     boolean hasOpen() {
         return results.hasOpen();
     }
 
-    /**
-     * Returns the verified bytes of each member that is receiving the file or has it. Failed and departed members are
-     * omitted.
-     */
     SortedMap<NodeId, Long> heldBytes() {
         return results.heldBytes(header.fileBytes());
     }
@@ -237,16 +218,12 @@ final class ResultReports {
         return results.knows(member) && !results.hasEndedAt(member);
     }
 
-    /**
-     * Sets whether this node's reports state that it is cut off, that is, cannot connect to a member that would send it
-     * chunks.
-     */
+    /** Sets whether this node reports that it cannot connect to a member that would send it chunks. */
     void cutOff(boolean isCutOff) {
-        ownUnreported |= takes && cutOff != isCutOff && !own.isFinal();
+        ownUnreported |= takesPart && cutOff != isCutOff && !own.isFinal();
         cutOff = isCutOff;
     }
 
-    /** At the source: whether the source itself has failed. */
     boolean hasFailed() {
         return sourceFailure.isPresent();
     }
@@ -256,7 +233,7 @@ final class ResultReports {
         return own instanceof MemberState.Failed;
     }
 
-    /** Whether this node has the whole file. Always true at the source, even while it is still reading the content. */
+    /** Whether this node has the whole file; always true at the source, even while it is still reading the content. */
     boolean hasFile() {
         return isSource || (own instanceof MemberState.Verified && !fileLost);
     }
@@ -278,27 +255,26 @@ final class ResultReports {
      * @param towardsSource whether that neighbour is on the path to the source; only such a neighbour sends
      *     acknowledgements
      */
-    void heard(NodeId from, boolean towardsSource, List<ResultEntry> entries, long nowNanos) {
+    void received(NodeId from, boolean towardsSource, List<ResultEntry> entries, long nowNanos) {
         for (int i = 0; i < entries.size(); i++) {
             ResultEntry entry = entries.get(i);
             merge(entry, nowNanos);
             // A request directly follows the member's result in the message, while an acknowledgement comes without the
             // result. The direction alone cannot distinguish a request from an acknowledgement: while the tree changes,
             // two nodes may each route results to the other.
-            boolean onItsWay = i > 0 && entries.get(i - 1).node().equals(entry.node());
-            boolean farewell = entry.state() instanceof MemberState.Left && results.hasEndedAt(entry.node());
-            if (farewell && towardsSource && !onItsWay) {
-                farewells.arrived(entry.node());
-            } else if (farewell) {
-                farewells.said(entry.node(), from);
-                hurries = true;
+            boolean isRequest = i > 0 && entries.get(i - 1).node().equals(entry.node());
+            boolean isLeaveEntry = entry.state() instanceof MemberState.Left && results.hasEndedAt(entry.node());
+            if (isLeaveEntry && towardsSource && !isRequest) {
+                leaves.arrived(entry.node());
+            } else if (isLeaveEntry) {
+                leaves.requested(entry.node(), from);
+                skipsBatching = true;
             }
         }
     }
 
-    /** Forgets a peer that is no longer a neighbour. */
     void lose(NodeId peer) {
-        farewells.lose(peer);
+        leaves.lose(peer);
         sum.lose(peer);
     }
 
@@ -309,7 +285,7 @@ final class ResultReports {
 
     /** Whether this node is leaving, and the source has not acknowledged its result yet. */
     boolean awaitsAnswer() {
-        return farewells.isUnanswered(self);
+        return leaves.isUnanswered(self);
     }
 
     /**
@@ -321,12 +297,12 @@ final class ResultReports {
      */
     SortedMap<NodeId, List<ResultEntry>> takeAnswers(boolean sourceGone) {
         SortedMap<NodeId, List<ResultEntry>> answers =
-                farewells.takeAnswers(isSource || sourceGone, settings.resultsPerMessage());
+                leaves.takeAnswers(isSource || sourceGone, settings.resultsPerMessage());
         answers.remove(self);
         return answers;
     }
 
-    /** Records that the results now include every recipient in the root's member list. */
+    /** Records that the results now include every recipient in the roster. */
     void coverRoster() {
         noteAtSource(results.coverRoster());
     }
@@ -359,28 +335,24 @@ final class ResultReports {
         if (!isSource || isComplete() || nowNanos < silenceDueNanos) {
             return List.of();
         }
-        long patienceNanos = Math.max(SILENCE_NANOS_MIN, settings.lostPatience().toNanos()) + extraNanos;
-        List<NodeId> silent = results.takeSilent(nowNanos, patienceNanos, settings.resultsPerMessage());
+        long timeoutNanos = Math.max(SILENCE_NANOS_MIN, settings.lostPatience().toNanos()) + extraNanos;
+        List<NodeId> silent = results.takeSilent(nowNanos, timeoutNanos, settings.resultsPerMessage());
         boolean mayBeMore = silent.size() == settings.resultsPerMessage();
         silenceDueNanos = nowNanos + (mayBeMore ? settings.resultInterval().toNanos() : SILENCE_NANOS_MIN);
         return silent;
     }
 
-    /** The number of members whose results are known here. */
     int memberCount() {
         return results.size();
     }
 
-    /**
-     * Whether the results include a member of this name. Only the name is compared, so restarts of the member do not
-     * matter.
-     */
+    /** Whether the results include any incarnation of the member. */
     boolean knows(NodeId member) {
         return results.knows(member);
     }
 
-    private void noteAtSource(boolean news) {
-        if (news && isSource) {
+    private void noteAtSource(boolean hasChanged) {
+        if (hasChanged && isSource) {
             changed.run();
         }
     }
@@ -393,19 +365,19 @@ final class ResultReports {
      */
     List<TransferMessage.Results> takeDue(Optional<NodeId> towardsSource, long nowNanos) {
         reportOwn(nowNanos);
-        if (!towardsSource.equals(toldTo)) {
-            toldTo = towardsSource;
-            results.tellAnew();
+        if (!towardsSource.equals(sentTo)) {
+            sentTo = towardsSource;
+            results.markAllUnsent();
         }
-        if (toldTo.isEmpty() || !results.hasNews() || nowNanos < toldDueNanos(nowNanos)) {
+        if (sentTo.isEmpty() || !results.hasUnsent() || nowNanos < sendDueNanos(nowNanos)) {
             return List.of();
         }
-        toldNanos = nowNanos;
+        sentNanos = nowNanos;
         List<TransferMessage.Results> messages = new ArrayList<>();
-        while (results.hasNews() && messages.size() < MESSAGES_PER_TURN) {
-            messages.add(results.takeNews(header.id(), settings.resultsPerMessage()));
+        while (results.hasUnsent() && messages.size() < MESSAGES_PER_TURN) {
+            messages.add(results.takeUnsent(header.id(), settings.resultsPerMessage()));
         }
-        hurries = results.hasNews();
+        skipsBatching = results.hasUnsent();
         return messages;
     }
 
@@ -419,10 +391,10 @@ final class ResultReports {
                     : own;
             results.merge(new ResultEntry(self, version, state), nowNanos);
         }
-        if (leaving && !farewellSaid && results.hasEndedAt(self)) {
-            farewellSaid = true;
+        if (leaving && !leaveSent && results.hasEndedAt(self)) {
+            leaveSent = true;
             results.merge(LeaveAcknowledgements.of(self), nowNanos);
-            farewells.said(self, self);
+            leaves.requested(self, self);
         }
     }
 
@@ -439,12 +411,12 @@ final class ResultReports {
         return atOnce ? nowNanos : reportedNanos + settings.progressInterval().toNanos() + extraNanos;
     }
 
-    private long toldDueNanos(long nowNanos) {
-        if (leaving || hurries || toldNanos == Long.MIN_VALUE) {
+    private long sendDueNanos(long nowNanos) {
+        if (leaving || skipsBatching || sentNanos == Long.MIN_VALUE) {
             return nowNanos;
         }
-        long pauseNanos = results.hasDecisiveNews() ? results.size() * SETTLED_NANOS_PER_MEMBER : Long.MAX_VALUE;
-        return toldNanos + Math.min(pauseNanos, settings.resultInterval().toNanos());
+        long pauseNanos = results.hasDecisiveUnsent() ? results.size() * SETTLED_NANOS_PER_MEMBER : Long.MAX_VALUE;
+        return sentNanos + Math.min(pauseNanos, settings.resultInterval().toNanos());
     }
 
     /**
@@ -456,17 +428,15 @@ final class ResultReports {
         wake = expected == null ? wake : Math.min(wake, expected.untilNanos);
         wake = isSource && !isComplete() ? Math.min(wake, silenceDueNanos) : wake;
         wake = extraNanos > 0 ? Math.min(wake, Math.max(nowNanos, sum.nextWakeNanos(towardsSource))) : wake;
-        boolean waiting = towardsSource.isPresent() && results.hasNews();
-        return waiting ? Math.min(wake, toldDueNanos(nowNanos)) : wake;
+        boolean waiting = towardsSource.isPresent() && results.hasUnsent();
+        return waiting ? Math.min(wake, sendDueNanos(nowNanos)) : wake;
     }
 
-    /** Returns the outcome as far as this node knows it. */
     TransferOutcome outcome() {
         return results.outcome(
                 header.id(), header.recipients(), isComplete(), sourceFailure, sum.bytes(Optional.empty()));
     }
 
-    /** Returns true once, after the limit on the number of members has first caused a result to be rejected. */
     boolean takeRefusal() {
         return results.takeRefusal();
     }

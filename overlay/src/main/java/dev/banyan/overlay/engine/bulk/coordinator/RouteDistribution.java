@@ -19,10 +19,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Distributes a plan as one route per member, instead of sending the whole plan to every member. {@link Planning}
- * decides which plans are distributed this way. A transfer's <em>plan</em> assigns the members that relay chunks to
- * each other, and a {@link Route} is one member's part of it. The root of the group's tree sends the routes down the
- * tree; each member follows its own route and forwards those of its descendants. All members learn the version of the
- * plan. A member that takes part in the transfer but has no route of that version asks the root for its route.
+ * decides which plans are distributed this way. The root of the group's tree sends the routes down the tree; each
+ * member follows its own route and forwards those of its descendants. All members learn the version of the plan. A
+ * member that takes part in the transfer but has no route of that version asks the root for its route.
  */
 final class RouteDistribution {
     /** The maximum number of routes that the root sends in one turn of its event loop. */
@@ -30,11 +29,11 @@ final class RouteDistribution {
 
     /**
      * The time that a member waits for its route before it asks the root. This time is added once more for every {@link
-     * #SEATS_PER_PATIENCE} members of the plan. A member that learns of a plan only from a new neighbour asks at once.
+     * #SEATS_PER_TIMEOUT} members of the plan. A member that learns of a plan only from a new neighbour asks at once.
      */
-    private static final Duration PATIENCE = Duration.ofSeconds(3);
+    private static final Duration ROUTE_TIMEOUT = Duration.ofSeconds(3);
 
-    private static final int SEATS_PER_PATIENCE = 2000;
+    private static final int SEATS_PER_TIMEOUT = 2000;
 
     private final Neighbourhood neighbourhood;
     private final CoordinatorSettings settings;
@@ -73,22 +72,22 @@ final class RouteDistribution {
 
     private void adopt(TransferRecord transfer, Routes summary, @Nullable NodeId from) {
         transfer.plan = null;
-        transfer.planUntold.clear();
+        transfer.unsentPlanSeats.clear();
         transfer.routes.unsent = Collections.emptyIterator();
         transfer.routes.newest = summary;
         transfer.results.sumProgress(summary.seatCount());
-        neighbourhood.passOn(summary, from);
+        neighbourhood.flood(summary, from);
     }
 
     /** Sends a new neighbour the version of the plan. */
-    void tell(TransferRecord transfer, NodeId peer) {
+    void sendPlan(TransferRecord transfer, NodeId peer) {
         Routes newest = transfer.routes.newest;
         if (newest != null) {
-            neighbourhood.tell(peer, like(newest, false, List.of(), List.of()));
+            neighbourhood.send(peer, withRoutes(newest, false, List.of(), List.of()));
         }
     }
 
-    private static Routes like(
+    private static Routes withRoutes(
             Routes message, boolean distributing, List<Routing.Peer> peers, List<PackedRoute> routes) {
         return new Routes(
                 message.id(), message.epoch(), message.root(), message.seatCount(), distributing, peers, routes);
@@ -96,10 +95,10 @@ final class RouteDistribution {
 
     void received(TransferRecord transfer, NodeId from, Routes message, long nowNanos) {
         if (transfer.isNewerPlan(message.version())) {
-            adopt(transfer, like(message, message.distributing(), List.of(), List.of()), from);
-            long patiences = message.distributing() ? 1 + message.seatCount() / SEATS_PER_PATIENCE : 0;
+            adopt(transfer, withRoutes(message, message.distributing(), List.of(), List.of()), from);
+            long timeouts = message.distributing() ? 1 + message.seatCount() / SEATS_PER_TIMEOUT : 0;
             transfer.routes.satisfied();
-            transfer.routes.askAt(nowNanos + patiences * PATIENCE.toNanos());
+            transfer.routes.askAt(nowNanos + timeouts * ROUTE_TIMEOUT.toNanos());
             if (roster.isWhole()) {
                 transfer.schedule.replaced();
             }
@@ -118,7 +117,7 @@ final class RouteDistribution {
     /** Forwards a member's request for its route, or queues the route if this node is the root. */
     void wanted(TransferRecord transfer, NodeId member) {
         if (!roster.isWhole()) {
-            neighbourhood.tellParent(new TransferMessage.RouteWanted(transfer.header.id(), member));
+            neighbourhood.sendToParent(new TransferMessage.RouteWanted(transfer.header.id(), member));
         } else {
             roster.resendRoute(transfer, member);
         }
@@ -154,7 +153,6 @@ final class RouteDistribution {
         return transfer.takesPart && transfer.results.isUnderWay();
     }
 
-    /** When {@link #update} has something to do, or {@link TreeProtocol#NEVER}. */
     long nextWakeNanos(TransferRecord transfer, long nowNanos) {
         RouteState state = transfer.routes;
         if (state.newest == null) {
@@ -203,12 +201,10 @@ final class RouteDistribution {
         List<PackedRoute> packed = new ArrayList<>();
         for (int i = 0; i < routes.size(); i++) {
             packed.add(PackedRoute.of(routes.get(i), indices));
-            // The size limit of a message is configured as a number of result entries (the states of members in a
-            // transfer). Each peer and each route counts as two entries, because a peer takes more bytes than a result
-            // entry. This also leaves a margin: the limit is checked only after a route and all its peers have been
-            // added.
+            // The limit of a message is configured in result entries. Each peer and each route counts as two, because a
+            // peer is larger than an entry, and because the limit is checked only after a whole route has been added.
             if (i == routes.size() - 1 || 2 * (indices.size() + packed.size()) >= settings.resultsPerMessage()) {
-                neighbourhood.tell(child, like(of, of.distributing(), List.copyOf(indices.keySet()), packed));
+                neighbourhood.send(child, withRoutes(of, of.distributing(), List.copyOf(indices.keySet()), packed));
                 indices.clear();
                 packed.clear();
             }

@@ -12,11 +12,7 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Holds what one node knows about a plan that has too many members to be sent whole, and is distributed as routes
- * instead. A transfer's <em>plan</em> says which member relays chunks to which, and is computed by the root of the
- * group's tree. A {@link Route} is one member's part of the plan. Each member receives only its own route.
- */
+/** The state of a plan that is distributed as routes, on one node. */
 final class RouteState {
     private static final Backoff RETRY = Backoff.of(Duration.ofMillis(500), Duration.ofSeconds(16));
     private static final int PULL_PEER_ATTEMPTS = 4;
@@ -46,10 +42,7 @@ final class RouteState {
         askNanos = Math.min(askNanos, nanos);
     }
 
-    /**
-     * Schedules requests for this node's route in order to learn its pull peers, the additional members from which it
-     * may request chunks that are late. The number of requests is limited.
-     */
+    /** Schedules a limited number of requests for this node's route, in order to learn its pull peers. */
     void askForPullPeers(long nowNanos) {
         if (askNanos == TreeProtocol.NEVER) {
             askNanos = nowNanos;

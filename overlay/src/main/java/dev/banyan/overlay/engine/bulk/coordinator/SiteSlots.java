@@ -10,9 +10,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Shares the cross-site rate limit among the members of a site. A <em>site</em> is a location, such as a data centre,
- * and the limit caps its total traffic with other sites. Transfers take turns: a <em>slot</em> ({@link SiteSlot}) is a
- * period in which one transfer on one member may send to other sites, or receive from them, at the full permitted rate.
+ * Shares the cross-site limit among the members of a site.
  *
  * <p>Members request slots from the root of the tree, which books them in its {@link SlotLedger}. A response may never
  * arrive, for example because the root has failed. The member then books its own slots at a fraction of the limit.
@@ -42,7 +40,7 @@ final class SiteSlots {
     private final SlotLedger shared = new SlotLedger();
     private final SlotLedger fallback = new SlotLedger();
 
-    /** The unanswered requests by number, oldest first. A transfer has at most one in each direction. */
+    /** The unanswered requests by number, oldest first; at most one for each transfer and direction. */
     private final Map<Long, Pending> pending = new LinkedHashMap<>();
 
     private long limitBitsPerSecond;
@@ -72,7 +70,7 @@ final class SiteSlots {
         pending.clear();
     }
 
-    /** Requests a slot for a transfer on this node. Does nothing if there is no limit. */
+    /** Requests a slot for a transfer on this node, unless there is no limit. */
     void request(TransferId id, SiteSlot.Request request, long nowNanos) {
         if (limitBitsPerSecond == 0) {
             return;
@@ -106,7 +104,7 @@ final class SiteSlots {
     /** Forwards a request of this node or its subtree to the parent, or books the slot if this node is the root. */
     void wanted(TransferMessage.SlotWanted message, long nowNanos) {
         if (!roster.isWhole()) {
-            neighbourhood.tellParent(message);
+            neighbourhood.sendToParent(message);
             return;
         }
         shared.book(message.site(), message.request(), message.limitBitsPerSecond(), handoverEndsNanos, nowNanos)
@@ -118,7 +116,7 @@ final class SiteSlots {
         if (!message.member().equals(neighbourhood.self)) {
             group.childTowards(message.member())
                     .filter(child -> neighbourhood.role(child) == LinkRole.CHILD)
-                    .ifPresent(child -> neighbourhood.tell(child, message));
+                    .ifPresent(child -> neighbourhood.send(child, message));
             return;
         }
         rootSilent = false;

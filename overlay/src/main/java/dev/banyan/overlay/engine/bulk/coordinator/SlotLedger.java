@@ -7,11 +7,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Schedules the transfers that compete for the limited bandwidth between a site (a location, such as a data centre) and
- * all other sites. In this class, a <em>link</em> is that bandwidth for one site and one direction. A <em>slot</em>
- * ({@link SiteSlot}) is a period in which one transfer has the link to itself, at the full permitted rate. Slots are
- * booked one after another. The ledger does not record who holds a slot, only the time until which each link is booked,
- * as in the generic cell rate algorithm. A member that fails therefore leaves nothing to clean up.
+ * Books slots one after another on each link: the limited bandwidth between one site and all others, in one direction.
+ * The ledger does not record who holds a slot, only the time until which each link is booked, as in the generic cell
+ * rate algorithm. A member that fails therefore leaves nothing to clean up.
  */
 final class SlotLedger {
     /**
@@ -24,11 +22,7 @@ final class SlotLedger {
 
     private record Link(String site, boolean inbound) {}
 
-    /**
-     * The time until which a link is booked.
-     *
-     * @param bitsPerSecond the link's rate limit at the time of the latest booking
-     */
+    /** The time until which a link is booked, and its rate limit at the time of the latest booking. */
     private record Booking(long untilNanos, long bitsPerSecond) {
         /**
          * Returns when the link becomes free. If the rate limit has been raised, the bookings that lie more than {@link

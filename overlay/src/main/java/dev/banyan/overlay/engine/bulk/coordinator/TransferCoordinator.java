@@ -5,7 +5,6 @@ import dev.banyan.overlay.engine.bulk.plan.RosterMember;
 import dev.banyan.overlay.engine.bulk.plan.Routing;
 import dev.banyan.overlay.engine.bulk.transfer.AccessRate;
 import dev.banyan.overlay.engine.bulk.transfer.MemberState;
-import dev.banyan.overlay.engine.bulk.transfer.OriginFetch;
 import dev.banyan.overlay.engine.bulk.transfer.ParallelLinks;
 import dev.banyan.overlay.engine.bulk.transfer.SiteSlot;
 import dev.banyan.overlay.engine.bulk.transfer.TransferEffect;
@@ -24,22 +23,17 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A pure state machine that coordinates all transfers of one group on one node. It floods announcements of transfers
- * over the links of the group's spanning tree, and requests <em>bulk links</em> (the connections that carry chunks)
- * between participants. It also routes each member's <em>result</em>, its progress or final state in a transfer, toward
- * the transfer's source. Each call is an <em>input</em>, and most return <em>effects</em>. The <em>shell</em>, the code
- * that drives the coordinator, performs the I/O that these effects describe.
+ * The core that coordinates all transfers of one group on one node. It floods announcements over the links of the
+ * group's tree, and requests bulk links between participants. It also routes each member's result toward the transfer's
+ * source.
  *
  * <p>Results go to the child whose subtree contains the source, and otherwise to the parent. Each announcement states
  * whether the source is in the subtree of the neighbour that sent it. The path is therefore correct as soon as the tree
- * is, and there is no count-to-infinity problem. From its <em>roster</em> (its list of members), the root adds results
- * for members that have not reported and for members that have departed. Results may arrive in any order, because
- * {@link ResultEntry#supersedes} decides which of two results for a member is kept.
+ * is, and there is no count-to-infinity problem. From its roster, the root adds results for members that have not
+ * reported and for members that have departed. Results may arrive in any order, because {@link ResultEntry#supersedes}
+ * decides which of two results for a member is kept.
  *
- * <p>The root also computes each transfer's <em>plan</em>, which specifies which members relay chunks to which others.
- * For content from an <em>origin</em>, a server outside the group, the root grants one member a <em>lease</em>: the
- * right to download the content and send it to the group. Such content is identified by a cache key ({@code key}). A
- * <em>site</em> is a location, such as a data centre.
+ * <p>The root also computes plans and grants leases. A parameter {@code key} is a cache key.
  */
 public final class TransferCoordinator {
     /** The reason why a bulk link has closed. */
@@ -57,7 +51,6 @@ public final class TransferCoordinator {
     /** An input for the coordinator, queued until the group's event loop runs it. */
     @FunctionalInterface
     public interface Call {
-        /** Passes one input to the coordinator and returns the effects that the shell must run, in order. */
         List<CoordinatorEffect> on(TransferCoordinator coordinator, long nowNanos);
     }
 
@@ -78,11 +71,6 @@ public final class TransferCoordinator {
     private final NeighbourMessages messages;
     private long nowNanos;
 
-    /**
-     * Creates a coordinator without neighbours or transfers.
-     *
-     * @param self this node as the group knows it
-     */
     public TransferCoordinator(Member self, CoordinatorSettings settings, GroupView group) {
         this.settings = settings;
         this.neighbourhood = new Neighbourhood(self.id(), effects::add);
@@ -106,29 +94,24 @@ public final class TransferCoordinator {
 
     // ---- Inputs. The shell must run the returned effects in order. Times are monotonic and never decrease.
 
-    /**
-     * Handles a newly opened tree link.
-     *
-     * @param role the peer's role relative to this node
-     */
+    /** Handles a newly opened tree link to a peer with the given role. */
     public List<CoordinatorEffect> neighbourUp(long nowNanos, NodeId peer, LinkRole role) {
         lose(peer);
         neighbourhood.add(peer, role);
         roster.connected(peer);
         for (TransferRecord transfer : transfers.all()) {
             transfer.announce(peer);
-            planning.tell(transfer, peer);
+            planning.sendPlan(transfer, peer);
             if (role == LinkRole.PARENT) {
-                lifecycle.tellJoined(transfer, peer);
+                lifecycle.sendJoined(transfer, peer);
             }
         }
         if (role == LinkRole.PARENT) {
-            access.tellOwn(nowNanos);
+            access.reportOwnRates(nowNanos);
         }
         return update(nowNanos);
     }
 
-    /** Handles the loss of the tree link to the peer. */
     public List<CoordinatorEffect> neighbourDown(long nowNanos, NodeId peer) {
         lose(peer);
         return update(nowNanos);
@@ -151,7 +134,6 @@ public final class TransferCoordinator {
         }
     }
 
-    /** Handles a message from the tree link to the peer. */
     public List<CoordinatorEffect> messageReceived(long nowNanos, NodeId peer, TransferMessage message) {
         messages.read(peer, message, nowNanos);
         return update(nowNanos);
@@ -201,10 +183,7 @@ public final class TransferCoordinator {
         return update(nowNanos);
     }
 
-    /**
-     * Requests bulk links to members that can supply chunks. Call when this node only relays the transfer, and lacks
-     * chunks for the peers to which it forwards; see {@link TransferEffect.LinksWanted}.
-     */
+    /** Requests bulk links to members that can supply chunks; see {@code TransferEffect.LinksWanted}. */
     public List<CoordinatorEffect> bulkLinksWanted(long nowNanos, TransferId id) {
         TransferRecord transfer = transfers.get(id);
         if (transfer != null) {
@@ -213,10 +192,7 @@ public final class TransferCoordinator {
         return update(nowNanos);
     }
 
-    /**
-     * Dials additional peers, from which this node requests chunks that are late; see {@link
-     * TransferEffect.PeersWanted}.
-     */
+    /** Dials the pull peers; see {@code TransferEffect.PeersWanted}. */
     public List<CoordinatorEffect> peersWanted(long nowNanos, TransferId id) {
         TransferRecord transfer = transfers.get(id);
         if (transfer != null) {
@@ -226,8 +202,7 @@ public final class TransferCoordinator {
     }
 
     /**
-     * Dials additional links to a peer, because packet loss limits the rate of a single link; see {@link
-     * TransferEffect.ParallelLinksWanted}. Dials nothing if this node's part of the plan does not list the peer, or
+     * Dials {@link ParallelLinks} to a peer. Dials nothing if this node's part of the plan does not list the peer, or
      * specifies that the peer dials this node.
      */
     public List<CoordinatorEffect> parallelLinksWanted(long nowNanos, TransferId id, NodeId peer) {
@@ -247,7 +222,7 @@ public final class TransferCoordinator {
         TransferRecord transfer = transfers.get(id);
         if (transfer != null) {
             transfer.results.own(state);
-            transfer.header.kind().cacheKey().ifPresent(key -> leases.came(key, nowNanos));
+            transfer.header.kind().cacheKey().ifPresent(key -> leases.progressSeen(key, nowNanos));
         }
         return update(nowNanos);
     }
@@ -266,8 +241,7 @@ public final class TransferCoordinator {
      */
     public List<CoordinatorEffect> measured(long nowNanos, TransferId id, AccessRate rate, boolean busy) {
         TransferRecord transfer = transfers.get(id);
-        // The rates of a node that is short of CPU time reflect its CPU, not its links. Reporting them would only cause
-        // needless new plans.
+        // The rates of a node that is short of CPU time reflect its CPU, and would only cause needless plans.
         if (transfer != null && !neighbourhood.starved) {
             access.measured(transfer, rate, busy, nowNanos);
         }
@@ -280,20 +254,13 @@ public final class TransferCoordinator {
         return update(nowNanos);
     }
 
-    /**
-     * Sets the limit on this node's upload rate over all transfers. Initially there is none.
-     *
-     * @param bitsPerSecond 0 for no limit
-     */
+    /** Sets the limit on this node's upload rate over all transfers. The initial value, 0, means no limit. */
     public List<CoordinatorEffect> upLimited(long nowNanos, long bitsPerSecond) {
         access.limited(bitsPerSecond, nowNanos);
         return update(nowNanos);
     }
 
-    /**
-     * Sets the limit on the rate of the traffic between this node's site and other sites. The initial value, 0, means
-     * no limit.
-     */
+    /** Sets the cross-site limit. The initial value, 0, means no limit. */
     public List<CoordinatorEffect> crossSiteLimited(long nowNanos, long bitsPerSecond) {
         if (bitsPerSecond != slots.limitBitsPerSecond()) {
             slots.limit(bitsPerSecond);
@@ -309,11 +276,7 @@ public final class TransferCoordinator {
         return slots.limitBitsPerSecond();
     }
 
-    /**
-     * Requests a slot: a period in which the transfer may send to other sites, or receive from them, at the rate set by
-     * {@link #crossSiteLimited}. See {@link TransferEffect.SlotWanted}. The response is {@link
-     * CoordinatorEffect.SlotGranted}.
-     */
+    /** Requests a slot under the cross-site limit. The response is {@link CoordinatorEffect.SlotGranted}. */
     public List<CoordinatorEffect> slotWanted(long nowNanos, TransferId id, SiteSlot.Request request) {
         slots.request(id, request, nowNanos);
         return update(nowNanos);
@@ -327,10 +290,7 @@ public final class TransferCoordinator {
         neighbourhood.starved = nowStarved;
     }
 
-    /**
-     * Sets the members of the group, including this node and members that are not in its tree. Initially no other
-     * member is known.
-     */
+    /** Sets the members of the group, including this node and members that are not in its tree; initially none. */
     public List<CoordinatorEffect> group(long nowNanos, List<NodeId> members) {
         roster.group(members);
         return update(nowNanos);
@@ -379,7 +339,6 @@ public final class TransferCoordinator {
      * Registers a local client's request for content from an origin. This node either receives the content from the
      * group, or gets a {@link CoordinatorEffect.FetchOrigin} that tells it to download the content.
      *
-     * @param key the cache key, as in {@link OriginFetch}
      * @param mayFetch whether this node may be chosen to download the content
      */
     public List<CoordinatorEffect> want(long nowNanos, String key, boolean mayFetch) {
@@ -428,10 +387,7 @@ public final class TransferCoordinator {
         return update(nowNanos);
     }
 
-    /**
-     * Responds to a cache lookup for a {@link Bundle} (a set of small blobs) if this node neither has nor is obtaining
-     * any of the blobs. Call it in place of {@link #lookedUp}.
-     */
+    /** Replaces {@link #lookedUp} for a bundle of which this node neither has nor is obtaining any part. */
     public List<CoordinatorEffect> lacksAllParts(long nowNanos, String key) {
         leases.cacheLookup.searchedHere(key, true);
         return update(nowNanos);
@@ -445,18 +401,13 @@ public final class TransferCoordinator {
     /**
      * Gives back a lease that was granted so that this node would serve the content from its cache. Call when the cache
      * entry is missing or damaged. The lease is kept if a local client still wants the content.
-     *
-     * @param grant the sequence number of the lease
      */
     public List<CoordinatorEffect> declined(long nowNanos, String key, long grant) {
         leases.declined(key, grant, nowNanos);
         return update(nowNanos);
     }
 
-    /**
-     * Stops taking part in the transfer of content that this node has evicted from its cache. If this node is the
-     * source, it withdraws the transfer.
-     */
+    /** Leaves the transfer of content that this node has evicted from its cache. The source withdraws the transfer. */
     public List<CoordinatorEffect> release(long nowNanos, String key) {
         TransferRecord transfer = transfers.fetched(key);
         if (transfer != null) {
@@ -510,9 +461,7 @@ public final class TransferCoordinator {
         return update(nowNanos);
     }
 
-    /**
-     * Records that the source has read all of the content from its input pipe; see {@link TransferEffect.StreamEnds}.
-     */
+    /** Records that the source has read all of its piped input; see {@code TransferEffect.StreamEnds}. */
     public List<CoordinatorEffect> streamEnded(long nowNanos, TransferId id) {
         TransferRecord transfer = transfers.get(id);
         if (transfer != null) {
@@ -554,7 +503,7 @@ public final class TransferCoordinator {
         TransferRecord transfer = transfers.get(id);
         if (transfer != null && transfer.isSource) {
             lifecycle.end(new TransferMessage.Ended(id, reason, false), null);
-        } else if (transfer != null || transfers.lastWord(id) == null) {
+        } else if (transfer != null || transfers.endMessage(id) == null) {
             lifecycle.refuse(id, "only the source of a running transfer can cancel it");
         }
         return update(nowNanos);
@@ -609,14 +558,14 @@ public final class TransferCoordinator {
         }
         transfer.checkConnectivity(nowNanos);
         transfer.watchOrphan(nowNanos, roster::canRelay);
-        transfer.endWhenKept(nowNanos);
+        transfer.scheduleEnd(nowNanos);
         if (transfer.overdue(nowNanos).isPresent()
                 && (lifecycle.sparesActive(transfer) || lifecycle.awaitsSupply(transfer))) {
             transfer.prolong(nowNanos);
         }
-        Optional<TransferMessage.Ended> lastWord = transfer.overdue(nowNanos);
-        if (lastWord.isPresent()) {
-            lifecycle.end(lastWord.get(), null);
+        Optional<TransferMessage.Ended> endMessage = transfer.overdue(nowNanos);
+        if (endMessage.isPresent()) {
+            lifecycle.end(endMessage.get(), null);
             return;
         }
         transfer.announceChange();
@@ -626,8 +575,8 @@ public final class TransferCoordinator {
                 nowNanos,
                 (peer, address) ->
                         effects.add(new CoordinatorEffect.OpenBulkLink(transfer.header.id(), peer, address)));
-        transfer.tellResults(nowNanos);
-        transfer.answerFarewells(nowNanos);
+        transfer.sendResults(nowNanos);
+        transfer.acknowledgeLeaves(nowNanos);
         if (transfer.results.takeRefusal()) {
             effects.add(new CoordinatorEffect.Refused(
                     transfer.header.id(),
@@ -651,10 +600,7 @@ public final class TransferCoordinator {
         return Math.min(transfer.nextWakeNanos(nowNanos), planning.nextWakeNanos(transfer, nowNanos));
     }
 
-    /**
-     * Returns a sequence number for a new lease of the key. It is higher than that of any lease of the key that this
-     * node knows.
-     */
+    /** Returns an epoch that is higher than that of any lease of the key that this node knows. */
     public long nextGrant(String key) {
         return leases.lastGrant(key) + 1;
     }
@@ -665,8 +611,8 @@ public final class TransferCoordinator {
     }
 
     /**
-     * Whether the member may be in the current plan of the transfer. If the plan is so large that each member receives
-     * only its own part, this node cannot tell, and the result is true for every member. False for an unknown transfer.
+     * Whether the member may be in the current plan of the transfer. With routes, this node cannot know, and the result
+     * is true for every member. False for an unknown transfer.
      */
     public boolean isPlanned(TransferId id, NodeId member) {
         TransferRecord transfer = transfers.get(id);

@@ -5,10 +5,7 @@ package dev.banyan.overlay.engine.bulk.coordinator;
  * it does not know.
  */
 public final class TransferEndCause {
-    /**
-     * The content was downloaded from an external server, and does not have the digest under which it was requested.
-     * Members discard their partial copies.
-     */
+    /** The downloaded content does not match the digest in its key. Members discard their partial copies. */
     public static final String WRONG_CONTENT = "wrong-content";
 
     private TransferEndCause() {}

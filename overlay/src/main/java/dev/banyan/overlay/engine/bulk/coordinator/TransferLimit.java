@@ -7,7 +7,6 @@ package dev.banyan.overlay.engine.bulk.coordinator;
  * @param bitsPerSecond 0 for no limit
  */
 public record TransferLimit(long version, long bitsPerSecond) {
-    /** No limit. */
     public static final TransferLimit NONE = new TransferLimit(0, 0);
 
     /**
@@ -20,12 +19,10 @@ public record TransferLimit(long version, long bitsPerSecond) {
         }
     }
 
-    /** The limit with which a transfer starts. */
     static TransferLimit first(long bitsPerSecond) {
         return new TransferLimit(bitsPerSecond == 0 ? 0 : 1, bitsPerSecond);
     }
 
-    /** Returns the next version, with the given rate. */
     TransferLimit next(long newBitsPerSecond) {
         return new TransferLimit(version + 1, newBitsPerSecond);
     }

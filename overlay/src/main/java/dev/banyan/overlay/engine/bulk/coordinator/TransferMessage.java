@@ -16,20 +16,8 @@ import java.util.Optional;
 /**
  * Messages between the {@link TransferCoordinator}s of nodes that are neighbours in the group's tree. Delivery is
  * reliable and ordered while the tree link is open.
- *
- * <p>A transfer delivers a file from one member, its <em>source</em>, to its recipients. A member's <em>result</em> is
- * its progress or final state in the transfer. The chunks travel on separate <em>bulk links</em>, along paths that the
- * root of the tree assigns in a <em>plan</em>. A <em>route</em> is one member's part of a plan; {@link Planning}
- * describes when the root sends routes instead of the whole plan. A <em>site</em> is a location, such as a data centre.
- *
- * <p>A <em>shared download</em> is a transfer that any member can join. Its content comes from a server outside the
- * group, and is identified by a cache key ({@code key}). The root grants one member the <em>lease</em> to download that
- * content. The leases of a cache key have increasing numbers, their <em>epochs</em> ({@code grant} in identifiers).
  */
 public sealed interface TransferMessage {
-    /**
-     * Calls the visitor's method for this type of message. A new type does not compile until every visitor handles it.
-     */
     void accept(Visitor visitor);
 
     /**
@@ -65,7 +53,6 @@ public sealed interface TransferMessage {
             trace = trace.filter(part -> part.length() <= TRACE_CHARS_MAX);
         }
 
-        /** Creates the announcement without the optional {@code trace} and {@code sparesEarlier}. */
         public Announce(
                 TransferHeader header,
                 boolean sourceBelow,
@@ -75,7 +62,6 @@ public sealed interface TransferMessage {
             this(header, sourceBelow, complete, limit, content, Optional.empty(), Optional.empty());
         }
 
-        /** Returns a copy with another trace context. */
         public Announce tracedAs(Optional<String> part) {
             return new Announce(header, sourceBelow, complete, limit, content, part, sparesEarlier);
         }
@@ -104,7 +90,6 @@ public sealed interface TransferMessage {
             cause = cause.filter(code -> code.length() <= CAUSE_CHARS_MAX);
         }
 
-        /** Creates the message without a cause code. */
         public Ended(TransferId id, String reason, boolean sourceGone) {
             this(id, reason, sourceGone, Optional.empty());
         }
@@ -119,7 +104,7 @@ public sealed interface TransferMessage {
      * The members' results that have changed since the sender's last such message on this link.
      *
      * @param rosterCovered whether these results, with all earlier ones on this link, include every recipient in the
-     *     root's member list (its roster)
+     *     roster
      */
     record Results(TransferId id, List<ResultEntry> entries, boolean rosterCovered) implements TransferMessage {
         public Results {
@@ -136,7 +121,7 @@ public sealed interface TransferMessage {
      * A part of a transfer's plan, flooded from the root to all members.
      *
      * @param epoch the plan's sequence number, which forms its version together with {@code root}
-     * @param first the index, in the whole plan, of the first of these seats; a seat is one member's entry
+     * @param first the index, in the whole plan, of the first of these seats
      * @param seatCount the number of seats in the whole plan
      */
     record Plan(TransferId id, long epoch, NodeId root, int first, int seatCount, List<StripePlan.Seat> seats)
@@ -185,8 +170,8 @@ public sealed interface TransferMessage {
     }
 
     /**
-     * Asks the root for a member's route. The member either has no usable route, or needs the list of additional peers
-     * from which it may request individual chunks. Only a requested route contains that list.
+     * Asks the root for a member's route, because the member has no usable one or needs its pull peers. Only a
+     * requested route lists them.
      */
     record RouteWanted(TransferId id, NodeId member) implements TransferMessage {
 
@@ -196,10 +181,7 @@ public sealed interface TransferMessage {
         }
     }
 
-    /**
-     * Sends the root some names of a <em>selection</em>, a set of recipients that is too
-     * large to be listed in the announcement.
-     */
+    /** Sends the root some names of a selection. */
     record RecipientsNamed(TransferId id, List<String> names) implements TransferMessage {
         public RecipientsNamed {
             names = List.copyOf(names);
@@ -310,7 +292,6 @@ public sealed interface TransferMessage {
      */
     record ClaimFetch(String key, NodeId member, long stalledGrant, boolean preloads, Optional<Boolean> authorized)
             implements TransferMessage {
-        /** Creates a claim for which only caches are searched. */
         public ClaimFetch(String key, NodeId member, long stalledGrant, boolean preloads) {
             this(key, member, stalledGrant, preloads, Optional.empty());
         }
@@ -325,13 +306,12 @@ public sealed interface TransferMessage {
      * Grants a member the lease to download content for the group, or denies it (see {@code mayDownloadParts}). A grant
      * travels down the reverse path of the member's {@link ClaimFetch} or {@link ContentKept}.
      *
-     * @param mayDownloadParts present only if the content is a {@link Bundle} that no member has cached. A bundle is a
-     *     set of small blobs, which are called its parts. True permits the member to download the parts. False denies
-     *     the lease; the message then goes to all members, so that they request the parts separately
+     * @param mayDownloadParts present only for a bundle that no member has cached. True permits the member to download
+     *     the parts. False denies the lease; the message then goes to all members, so that they request the parts
+     *     separately
      */
     record FetchGranted(String key, NodeId member, long grant, Optional<Boolean> mayDownloadParts)
             implements TransferMessage {
-        /** Creates the message for content other than an uncached {@link Bundle}. */
         public FetchGranted(String key, NodeId member, long grant) {
             this(key, member, grant, Optional.empty());
         }
@@ -384,7 +364,6 @@ public sealed interface TransferMessage {
      * @param authorized as in the {@link ClaimFetch}
      */
     record ContentSought(String key, long lookup, Optional<Boolean> authorized) implements TransferMessage {
-        /** Creates a query of the caches alone. */
         public ContentSought(String key, long lookup) {
             this(key, lookup, Optional.empty());
         }
@@ -395,11 +374,7 @@ public sealed interface TransferMessage {
         }
     }
 
-    /**
-     * Reports to the root that the member has the queried content in its cache.
-     *
-     * @param site the member's site; absent if the member has no site
-     */
+    /** Reports to the root that the member has the queried content in its cache. The site is absent if it has none. */
     record ContentKept(String key, NodeId member, Optional<Site> site) implements TransferMessage {
         /** Creates the message without a site, as protocol version 4 sends it. */
         public ContentKept(String key, NodeId member) {
@@ -416,11 +391,9 @@ public sealed interface TransferMessage {
      * Answers {@link ContentSought}. It reports to the parent that the members of the sender's subtree have searched
      * their caches and have sent their {@link ContentKept} messages.
      *
-     * @param lacksAllParts true if each member of the subtree has confirmed that it has none of the small blobs (parts)
-     *     that make up the queried {@link Bundle}, and otherwise absent
+     * @param lacksAllParts true if no member of the subtree has any part of the queried bundle; otherwise absent
      */
     record CachesSearched(String key, long lookup, Optional<Boolean> lacksAllParts) implements TransferMessage {
-        /** Creates a response that makes no statement about the parts of a {@link Bundle}. */
         public CachesSearched(String key, long lookup) {
             this(key, lookup, Optional.empty());
         }
@@ -431,10 +404,7 @@ public sealed interface TransferMessage {
         }
     }
 
-    /**
-     * Asks the root for a <em>slot</em>, a period in which one transfer may use the limited bandwidth between the
-     * member's site and other sites. Transfers share that bandwidth by taking turns.
-     */
+    /** Asks the root for a slot under the cross-site limit. */
     record SlotWanted(NodeId member, long number, Site site, long limitBitsPerSecond, SiteSlot.Request request)
             implements TransferMessage {
         public SlotWanted {
@@ -472,7 +442,6 @@ public sealed interface TransferMessage {
         }
     }
 
-    /** Has one method for each type of message. */
     interface Visitor {
         void announce(Announce message);
 

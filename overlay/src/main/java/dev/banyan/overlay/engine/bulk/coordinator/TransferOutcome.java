@@ -15,13 +15,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The state of a file transfer as its <em>source</em>, the sending node, sees it: which members have received and
- * verified the file, and the state of the others. The source itself is not among the members, unless {@link #with} adds
- * it. The source learns the names of all recipients from the root of the group's tree. A <em>hook</em> is a command
- * that a member runs after the file has arrived.
+ * The state of a transfer as its source sees it: which members have verified the file, and the state of the others. The
+ * source itself is not among the members, unless {@link #with} adds it.
  *
  * @param membersCount the number of members that the root or a member's report has named so far
- * @param verifiedCount the number of members that have the whole file
  * @param complete whether the source has the whole file, the root has named all recipients, and every member has a
  *     final result and no running hook; also true if the source has failed
  * @param verified the members that have the whole file
@@ -57,7 +54,7 @@ public record TransferOutcome(
         lackingBytes = Collections.unmodifiableSortedMap(new TreeMap<>(lackingBytes));
     }
 
-    /** Returns one entry per member. The entries omit {@link #lackingBytes} and {@link #saved}. */
+    /** Returns one entry per member, without {@link #lackingBytes} and {@link #saved}. */
     public List<ResultEntry> entries() {
         List<ResultEntry> entries = new ArrayList<>(unverified);
         for (NodeId node : verified) {

@@ -20,25 +20,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The state that one node's {@link TransferCoordinator} keeps for one transfer. A transfer delivers a file from one
- * member, its <em>source</em>, to its recipients. Neighbours in the group's tree tell each other of a transfer with an
- * <em>announcement</em>, which can carry a small file as <em>inline content</em>. Each member sends its
- * <em>result</em>, which is its progress or final state, along the tree to the source. The results together form the
- * transfer's <em>outcome</em>.
- *
- * <p>Chunks travel on <em>bulk links</em>, and are divided round-robin into <em>stripes</em>. The root of the tree
- * computes a <em>plan</em>, which names each member's parent in each stripe; a <em>backup</em> replaces a parent that
- * is lost. The <em>upstream</em> of a stripe is the peer that currently sends it to this node. <em>Pull peers</em> are
- * additional members from which this node may request chunks that are late. A <em>route</em> is one member's part of a
- * large plan.
- *
- * <p>A finished transfer stays on <em>offer</em> for some time, so that members that join later can still receive it. A
- * <em>selection</em> is a set of recipients that is too large to be listed in the announcement. Members store versions
- * of the directories that they receive, and a <em>supply</em> is a transfer of one such version to members that have
- * requested it, for example for a rollback. A <em>download</em> is a transfer of content that the source obtains from a
- * server outside the group; any member can join it.
- */
+/** The state that one node's {@link TransferCoordinator} keeps for one transfer. */
 final class TransferRecord {
 
     /**
@@ -46,20 +28,14 @@ final class TransferRecord {
      * number. The timeout is short because another member that stores the version can replace that source without loss
      * of data.
      */
-    private static final int SUPPLIER_PATIENCE_DIVISOR = 4;
+    private static final int SUPPLIER_TIMEOUT_DIVISOR = 4;
 
     final TransferHeader header;
     final boolean isSource;
-    /**
-     * Whether this node is the source, a recipient, or a non-recipient that the plan uses as a relay. Otherwise it only
-     * forwards the transfer's messages.
-     */
+    /** Whether this node is the source, a recipient or an extra relay. Otherwise it only forwards messages. */
     boolean takesPart;
 
-    /**
-     * Whether this node has evicted the downloaded content from its cache. If so, no later plan can make this node a
-     * relay.
-     */
+    /** Whether this node has evicted the download from its cache, so that no later plan can make it a relay. */
     boolean released;
 
     final ResultReports results;
@@ -74,10 +50,7 @@ final class TransferRecord {
     final TreeMap<NodeId, String> plannedParents = new TreeMap<>();
     /** The current upstream of each stripe: the planned parent or its backup. */
     List<Optional<NodeId>> upstreams = List.of();
-    /**
-     * Whether this node has begun to request late chunks from members other than its upstreams, and therefore also
-     * dials its pull peers.
-     */
+    /** Whether this node has begun to pull, and therefore also dials its pull peers. */
     boolean pulls;
 
     /**
@@ -107,10 +80,7 @@ final class TransferRecord {
     /** Decides when the root makes the next plan. Replaced when {@link #planSource} changes. */
     PlanSchedule schedule;
 
-    /**
-     * On the root: the member from which chunks flow in a plan. It is the source, or the recipient that {@link
-     * OrphanWatch} has chosen to replace a lost source.
-     */
+    /** On the root: the member from which chunks flow in a plan, which is the source or its stand-in. */
     private NodeId planSource;
 
     /**
@@ -126,10 +96,7 @@ final class TransferRecord {
     @Nullable
     Routing routing;
 
-    /**
-     * The recipients' names in a selection. Known only to the source, the root and the members on the path between
-     * them.
-     */
+    /** The names of a selection; known only to the source, the root and the members on the path between them. */
     final TreeSet<String> selected = new TreeSet<>();
 
     /** The whole plan in force; null before there is one, and if this node receives only its route. */
@@ -141,10 +108,8 @@ final class TransferRecord {
     /** The members of this node's subtree, including this node, that have joined the download. */
     final TreeSet<NodeId> joined = new TreeSet<>();
 
-    /**
-     * For each neighbour that has not been sent the whole plan yet, the index of the next member entry (seat) to send.
-     */
-    final TreeMap<NodeId, Integer> planUntold = new TreeMap<>();
+    /** For each neighbour that has not been sent the whole plan yet, the index of the next seat to send. */
+    final TreeMap<NodeId, Integer> unsentPlanSeats = new TreeMap<>();
 
     /** Neighbours that connected while {@link #arriving} was incomplete, and so have missed parts of it. */
     final TreeSet<NodeId> planMissed = new TreeSet<>();
@@ -153,10 +118,7 @@ final class TransferRecord {
     @Nullable
     PlanParts arriving;
 
-    /**
-     * The rates at which this node received and sent the transfer's chunks in the last measurement window ({@link
-     * AccessRate#WINDOW_NANOS}), which ended at {@link #measuredNanos}.
-     */
+    /** The transfer's rates in the last measurement window, which ended at {@link #measuredNanos}. */
     AccessRate measured = AccessRate.UNKNOWN;
 
     long measuredNanos;
@@ -182,10 +144,7 @@ final class TransferRecord {
      */
     Optional<String> trace = Optional.empty();
 
-    /**
-     * The source's signatures of the transfer. Each recipient verifies them, but a node that only forwards them does
-     * not. The newest comes first.
-     */
+    /** The source's signatures of the transfer, newest first. Only recipients verify them. */
     final List<TransferSignature> signatures = new ArrayList<>();
 
     /**
@@ -204,13 +163,13 @@ final class TransferRecord {
 
     /** The value of {@link #sourceBelow} in the last announcement. */
     private boolean announcedSourceBelow;
-    /** The neighbours with which this node has exchanged the file inside an announcement. They need no bulk link. */
+    /** The neighbours with which this node has exchanged the file inline, and therefore needs no bulk link. */
     private final TreeSet<NodeId> inlinePeers = new TreeSet<>();
 
     /** When to repeat the announcement to neighbours that have not announced the transfer themselves. */
-    private long againNanos = TreeProtocol.NEVER;
+    private long reannounceNanos = TreeProtocol.NEVER;
 
-    private long againWaitNanos;
+    private long reannounceDelayNanos;
 
     /** At the source: when all results were in, which starts the time for which the transfer stays on offer. */
     private long completedNanos = TreeProtocol.NEVER;
@@ -236,11 +195,7 @@ final class TransferRecord {
         }
     }
 
-    /**
-     * Creates the record of a new transfer.
-     *
-     * @param changed called at the source when the outcome changes
-     */
+    /** Creates the record of a new transfer. At the source, {@code changed} is called when the outcome changes. */
     TransferRecord(
             Neighbourhood neighbourhood,
             TransferHeader header,
@@ -258,7 +213,7 @@ final class TransferRecord {
             linkTimeout.restart();
             changed.run();
         });
-        this.againWaitNanos = settings.redialMax().toNanos();
+        this.reannounceDelayNanos = settings.redialMax().toNanos();
         this.planSource = header.source();
         this.schedule = newSchedule(header, settings);
         this.announcedSourceBelow = isSource;
@@ -348,14 +303,12 @@ final class TransferRecord {
         return partners.containsKey(peer);
     }
 
-    /** Announces the transfer to a neighbour. */
     void announce(NodeId peer) {
         announce(peer, Optional.empty());
     }
 
-    /** Announces the transfer to a neighbour, with the inline content if there is any. */
     void announce(NodeId peer, Optional<InlineContent> content) {
-        neighbourhood.tell(
+        neighbourhood.send(
                 peer,
                 new TransferMessage.Announce(
                         header.announced(),
@@ -365,16 +318,13 @@ final class TransferRecord {
                         content,
                         trace,
                         sparesEarlier ? Optional.of(true) : Optional.empty()));
-        signatures.forEach(known -> neighbourhood.tell(peer, new TransferMessage.Signed(header.id(), known)));
+        signatures.forEach(known -> neighbourhood.send(peer, new TransferMessage.Signed(header.id(), known)));
         if (content.isPresent()) {
             inlinePeers.add(peer);
         }
     }
 
-    /**
-     * Announces the transfer again if {@link #sourceBelow} has changed. Neighbours use that value to decide where to
-     * send results.
-     */
+    /** Announces the transfer again if {@link #sourceBelow} has changed, because that decides where results go. */
     void announceChange() {
         boolean below = sourceBelow();
         if (below != announcedSourceBelow) {
@@ -389,13 +339,13 @@ final class TransferRecord {
      */
     void announceAgain(long nowNanos) {
         if (partners.size() == neighbourhood.peers().size()) {
-            againNanos = TreeProtocol.NEVER;
-            againWaitNanos = settings.redialMax().toNanos();
-        } else if (againNanos == TreeProtocol.NEVER) {
-            againNanos = nowNanos + againWaitNanos;
-        } else if (nowNanos >= againNanos) {
-            againWaitNanos = Backoff.doubled(againWaitNanos, 1);
-            againNanos = nowNanos + againWaitNanos;
+            reannounceNanos = TreeProtocol.NEVER;
+            reannounceDelayNanos = settings.redialMax().toNanos();
+        } else if (reannounceNanos == TreeProtocol.NEVER) {
+            reannounceNanos = nowNanos + reannounceDelayNanos;
+        } else if (nowNanos >= reannounceNanos) {
+            reannounceDelayNanos = Backoff.doubled(reannounceDelayNanos, 1);
+            reannounceNanos = nowNanos + reannounceDelayNanos;
             for (NodeId peer : neighbourhood.peers()) {
                 if (!partners.containsKey(peer)) {
                     inlinePeers.remove(peer);
@@ -411,8 +361,8 @@ final class TransferRecord {
             inlinePeers.add(peer);
         }
         Partner before = partners.get(peer);
-        boolean saidAgain = before != null && before.sourceBelow == message.sourceBelow();
-        if (saidAgain && message.content().isEmpty() && !message.complete()) {
+        boolean isRepeated = before != null && before.sourceBelow == message.sourceBelow();
+        if (isRepeated && message.content().isEmpty() && !message.complete()) {
             // A peer that lacks the file repeats its announcement to request a bulk link; see wantLinks and
             // contentCameLate.
             inlinePeers.remove(peer);
@@ -424,10 +374,10 @@ final class TransferRecord {
     }
 
     /**
-     * Handles inline content (a small file inside an announcement) that arrives after another neighbour has already
-     * announced the transfer. Inline content is used only when a transfer starts, so this node still needs a bulk link.
-     * The sender assumes that no link is needed, and may be the end that has to dial. This node therefore repeats its
-     * own announcement, which requests the link.
+     * Handles inline content that arrives after another neighbour has already announced the transfer. Inline content is
+     * used only when a transfer starts, so this node still needs a bulk link. The sender assumes that no link is
+     * needed, and may be the end that has to dial. This node therefore repeats its own announcement, which requests the
+     * link.
      */
     void contentCameLate(NodeId peer) {
         if (takesPart && !results.hasFile()) {
@@ -448,14 +398,10 @@ final class TransferRecord {
         partners.keySet().forEach(this::announce);
     }
 
-    /**
-     * Forgets a peer that is no longer a tree neighbour.
-     *
-     * @return whether the bulk links to it should be closed
-     */
+    /** Forgets a peer that is no longer a tree neighbour, and returns whether its bulk links should be closed. */
     boolean lose(NodeId peer) {
         inlinePeers.remove(peer);
-        planUntold.remove(peer);
+        unsentPlanSeats.remove(peer);
         planMissed.remove(peer);
         results.lose(peer);
         // Keep the bulk link if the peer is an upstream, even if the peer opened that link. This node switches to the
@@ -463,38 +409,31 @@ final class TransferRecord {
         return partners.remove(peer) != null && forget(peer) && !upstreams.contains(Optional.of(peer));
     }
 
-    /**
-     * Sends the results that are due to the neighbour towards the source. Also sends the sum of the members' verified
-     * bytes ({@link TransferMessage.Progress}) if that is due.
-     */
-    void tellResults(long nowNanos) {
+    /** Sends the results and the progress sum that are due to the neighbour towards the source. */
+    void sendResults(long nowNanos) {
         Optional<NodeId> to = towardsSource();
-        results.takeDue(to, nowNanos).forEach(message -> neighbourhood.tell(to.orElseThrow(), message));
+        results.takeDue(to, nowNanos).forEach(message -> neighbourhood.send(to.orElseThrow(), message));
         results.sendDueSum(
                 to,
                 nowNanos,
-                (peer, bytes) -> neighbourhood.tell(peer, new TransferMessage.Progress(header.id(), bytes)));
+                (peer, bytes) -> neighbourhood.send(peer, new TransferMessage.Progress(header.id(), bytes)));
     }
 
-    /** Merges results from a neighbour. */
-    void heard(NodeId from, TransferMessage.Results message, long nowNanos) {
+    void received(NodeId from, TransferMessage.Results message, long nowNanos) {
         boolean towardsSource = towardsSource().filter(from::equals).isPresent();
-        results.heard(from, towardsSource, message.entries(), nowNanos);
+        results.received(from, towardsSource, message.entries(), nowNanos);
         if (message.rosterCovered()) {
             results.coverRoster();
         }
     }
 
-    /**
-     * Sends members that are leaving the group the acknowledgement that they wait for. It is sent once the source has
-     * received the member's result, or the source counts as gone.
-     */
-    void answerFarewells(long nowNanos) {
+    /** Acknowledges the results of leaving members, once the source has received them or counts as gone. */
+    void acknowledgeLeaves(long nowNanos) {
         boolean sourceGone = nowNanos >= sourceGoneNanos;
         Map<NodeId, List<ResultEntry>> answers = results.takeAnswers(sourceGone);
         while (!answers.isEmpty()) {
             answers.forEach(
-                    (to, entries) -> neighbourhood.tell(to, new TransferMessage.Results(header.id(), entries, false)));
+                    (to, entries) -> neighbourhood.send(to, new TransferMessage.Results(header.id(), entries, false)));
             answers = results.takeAnswers(sourceGone);
         }
     }
@@ -603,7 +542,8 @@ final class TransferRecord {
 
     /** When the record needs its next update, or {@link TreeProtocol#NEVER}. */
     long nextWakeNanos(long nowNanos) {
-        long next = Math.min(Math.min(deadlineNanos(), againNanos), results.nextWakeNanos(towardsSource(), nowNanos));
+        long next =
+                Math.min(Math.min(deadlineNanos(), reannounceNanos), results.nextWakeNanos(towardsSource(), nowNanos));
         next = sourceGoneNanos > nowNanos ? Math.min(next, sourceGoneNanos) : next;
         next = orphan == null ? next : Math.min(next, Math.max(nowNanos, orphan.nextWakeNanos()));
         for (Map.Entry<NodeId, Redial> redial : redials.entrySet()) {
@@ -666,7 +606,7 @@ final class TransferRecord {
      *
      * <p>On nodes other than the source, this method only records when the node finished receiving.
      */
-    void endWhenKept(long nowNanos) {
+    void scheduleEnd(long nowNanos) {
         if (!isSource) {
             idleNanos = results.isUnderWay() ? TreeProtocol.NEVER : Math.min(idleNanos, nowNanos);
             return;
@@ -726,14 +666,11 @@ final class TransferRecord {
         noteSource(false, nowNanos);
         if (!neighbourhood.starved) {
             sourceGoneNanos =
-                    Math.min(sourceGoneNanos, nowNanos + settings.lostPatience().toNanos() / SUPPLIER_PATIENCE_DIVISOR);
+                    Math.min(sourceGoneNanos, nowNanos + settings.lostPatience().toNanos() / SUPPLIER_TIMEOUT_DIVISOR);
         }
     }
 
-    /**
-     * Runs the {@link OrphanWatch}, which monitors the recipients while the source is not in the group. Restarts
-     * planning if a recipient takes the place of the lost source, or if the source returns.
-     */
+    /** Runs the {@link OrphanWatch}, and restarts planning if a stand-in replaces the source or the source returns. */
     void watchOrphan(long nowNanos, Predicate<NodeId> canRelay) {
         NodeId from = header.source();
         if (orphan != null) {

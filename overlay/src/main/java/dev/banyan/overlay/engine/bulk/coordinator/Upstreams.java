@@ -9,13 +9,8 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * Decides from which peers this node receives a transfer, and which peers it dials (connects to).
- *
- * <p>The chunks of the file are divided round-robin into <em>stripes</em>. The root of the group's tree computes a
- * <em>plan</em>, which names this node's parent in each stripe. The plan also names <em>backups</em> that replace a
- * parent that is unreachable (<em>lost</em>). The <em>upstream</em> of a stripe is the peer that currently sends it to
- * this node: the parent or a backup. The <em>source</em> is the node that started the transfer. A <em>site</em> is a
- * location, such as a data centre.
+ * Decides from which peers this node receives a transfer, and which peers it dials. An unreachable parent is
+ * <em>lost</em>, and is replaced by a backup.
  */
 final class Upstreams {
     private final Neighbourhood neighbourhood;
@@ -34,12 +29,7 @@ final class Upstreams {
         this.effects = effects;
     }
 
-    /**
-     * Follows a new plan.
-     *
-     * @param selected whether the root has identified this node as a recipient; matters only if the transfer has too
-     *     many recipients to name them in its header
-     */
+    /** Follows a new plan; {@code selected} is whether the root has identified this node as part of a selection. */
     void follow(TransferRecord transfer, Routing routing, boolean selected, long nowNanos) {
         transfer.routing = routing;
         transfer.lostUpstreams.removeIf(lost -> routing.peer(lost).isEmpty());
@@ -52,18 +42,13 @@ final class Upstreams {
                 lifecycle.relay(transfer);
             }
         }
-        aim(transfer, routing, nowNanos);
+        choosePeers(transfer, routing, nowNanos);
         if (!transfer.upstreams.isEmpty()) {
-            tell(transfer, routing);
+            emitUpstreams(transfer, routing);
         }
     }
 
-    /**
-     * Records that a bulk link (a connection that carries chunks) has opened. If the peer was lost, it can be an
-     * upstream again.
-     *
-     * @param dialled whether this node was dialling the peer
-     */
+    /** Records that a bulk link has opened, so that a lost peer can be an upstream again. */
     void reached(TransferRecord transfer, NodeId peer, boolean dialled, long nowNanos) {
         transfer.openLinks.merge(peer, 1, Integer::sum);
         if (dialled) {
@@ -73,7 +58,7 @@ final class Upstreams {
             transfer.reachedPeers.add(peer);
         }
         if (transfer.lostUpstreams.remove(peer)) {
-            aimAnew(transfer, nowNanos);
+            refreshPeers(transfer, nowNanos);
         }
     }
 
@@ -86,7 +71,7 @@ final class Upstreams {
                 ? transfer.plannedParents.containsKey(peer)
                 : transfer.upstreams.contains(Optional.of(peer));
         if (planned && transfer.lostUpstreams.add(peer)) {
-            aimAnew(transfer, nowNanos);
+            refreshPeers(transfer, nowNanos);
         }
     }
 
@@ -115,29 +100,29 @@ final class Upstreams {
      */
     void avoid(TransferRecord transfer, NodeId peer, long nowNanos) {
         if (!peer.equals(transfer.header.source()) && transfer.avoidedUpstreams.add(peer)) {
-            aimAnew(transfer, nowNanos);
+            refreshPeers(transfer, nowNanos);
         }
     }
 
-    /** Also dials the pull peers from now on: additional members from which this node requests chunks that are late. */
+    /** Also dials the pull peers from now on. */
     void addPullPeers(TransferRecord transfer, long nowNanos) {
         transfer.pulls = true;
-        aimAnew(transfer, nowNanos);
+        refreshPeers(transfer, nowNanos);
     }
 
-    private void aimAnew(TransferRecord transfer, long nowNanos) {
+    private void refreshPeers(TransferRecord transfer, long nowNanos) {
         Routing routing = transfer.routing;
         if (routing == null) {
             return;
         }
         List<Optional<NodeId>> before = transfer.upstreams;
-        aim(transfer, routing, nowNanos);
+        choosePeers(transfer, routing, nowNanos);
         if (!transfer.upstreams.equals(before)) {
-            tell(transfer, routing);
+            emitUpstreams(transfer, routing);
         }
     }
 
-    private void tell(TransferRecord transfer, Routing routing) {
+    private void emitUpstreams(TransferRecord transfer, Routing routing) {
         boolean crossesSites =
                 transfer.upstreams.stream().flatMap(Optional::stream).anyMatch(peer -> isInOtherSite(routing, peer));
         List<Optional<NodeId>> parents = crossesSites ? routing.upstreams(new TreeSet<>()) : List.of();
@@ -176,14 +161,14 @@ final class Upstreams {
     }
 
     /** Recomputes the upstreams and the peers to dial, and closes the links that are no longer needed. */
-    private void aim(TransferRecord transfer, Routing routing, long nowNanos) {
+    private void choosePeers(TransferRecord transfer, Routing routing, long nowNanos) {
         List<NodeId> before = List.copyOf(transfer.plannedParents.keySet());
         transfer.plannedParents.clear();
         if (!transfer.takesPart) {
             return;
         }
         if (!transfer.isSource) {
-            aimAtParents(transfer, routing, nowNanos);
+            chooseParents(transfer, routing, nowNanos);
         } else if (!neighbourhood.self.isDialable()) {
             routing.childrenToDial(transfer.lostUpstreams).forEach(child -> dial(transfer, routing, child));
         }
@@ -195,7 +180,7 @@ final class Upstreams {
         }
     }
 
-    private void aimAtParents(TransferRecord transfer, Routing routing, long nowNanos) {
+    private void chooseParents(TransferRecord transfer, Routing routing, long nowNanos) {
         TreeSet<NodeId> without = new TreeSet<>(transfer.lostUpstreams);
         without.addAll(transfer.avoidedUpstreams);
         transfer.upstreams = routing.upstreams(without);

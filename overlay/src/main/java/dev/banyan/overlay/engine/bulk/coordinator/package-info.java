@@ -1,13 +1,21 @@
 /**
- * Coordinates all file transfers of one group on one node. {@link
- * dev.banyan.overlay.engine.bulk.coordinator.TransferCoordinator} is a pure state machine that announces transfers to tree
- * neighbours, collects the members' results and ends transfers. It also distributes plans and leases. A <em>plan</em>
- * specifies from which members each member receives the chunks of a file. A <em>lease</em> names the one member that
- * downloads some content from its origin server.
+ * The core that coordinates all transfers of one group on one node,
+ * {@link dev.banyan.overlay.engine.bulk.coordinator.TransferCoordinator}. This package must not handle chunks or use
+ * sockets, files, threads, clocks or actors.
  *
- * <p>The state machine's inputs are method calls that carry the current time, and its outputs are {@link
- * dev.banyan.overlay.engine.bulk.coordinator.CoordinatorEffect}s. This package must not handle chunks or use sockets, files,
- * threads, clocks or actors.
+ * <p>It adds these terms to the glossary of {@link dev.banyan.overlay.engine.bulk}:
+ *
+ * <dl>
+ *   <dt>Lease, claim<dd>A lease is the exclusive right to download some content for the group, and a claim is a request
+ *       for it. The leases of a cache key have increasing epochs ({@code grant} in identifiers).
+ *   <dt>Holder<dd>A member that has the content in its cache, or stores the version of a directory.
+ *   <dt>Bundle<dd>A set of small blobs, its parts, that are downloaded together.
+ *   <dt>Roster entry<dd>The result that the root writes for a recipient: waiting (it is in the tree), left (it departed
+ *       on purpose) or gone (it died, or did not reattach in time).
+ *   <dt>Spare<dd>A transfer normally ends earlier ones of the same name. It spares one if it lets it continue for the
+ *       recipients that the new transfer omits.
+ *   <dt>Stand-in<dd>The recipient that takes the place of a lost source in plans.
+ * </dl>
  */
 @NullMarked
 package dev.banyan.overlay.engine.bulk.coordinator;

@@ -72,7 +72,7 @@ public final class ChunkSearch {
     /** The rolling sum of the window at {@link #at}. */
     private int sum;
 
-    private int left;
+    private int wantedCount;
 
     /**
      * Creates a search.
@@ -88,7 +88,7 @@ public final class ChunkSearch {
         this.rolling = new RollingSum(chunkBytes);
         this.chunks = chunks.clone();
         this.sums = sums.clone();
-        this.left = chunks.length;
+        this.wantedCount = chunks.length;
         int bits = Math.max(BITS_OF_FILTER_MIN, Integer.SIZE - Integer.numberOfLeadingZeros(chunks.length) + 5);
         this.filterShift = Integer.SIZE - bits;
         this.filter = new long[1 << (bits - 6)];
@@ -104,8 +104,8 @@ public final class ChunkSearch {
     }
 
     private void add(int entry) {
-        int sumOfIt = rolling.ofCrc(ChunkSums.crc32c(sums[entry]));
-        int slot = slot(sumOfIt);
+        int rollingSum = rolling.ofCrc(ChunkSums.crc32c(sums[entry]));
+        int slot = slot(rollingSum);
         for (int other = first[slot]; other != NONE; other = next[other]) {
             if (sums[other] == sums[entry]) {
                 alike[entry] = alike[other];
@@ -113,7 +113,7 @@ public final class ChunkSearch {
                 return;
             }
         }
-        filter[sumOfIt >>> filterShift >>> 6] |= 1L << (sumOfIt >>> filterShift);
+        filter[rollingSum >>> filterShift >>> 6] |= 1L << (rollingSum >>> filterShift);
         next[entry] = first[slot];
         first[slot] = entry;
     }
@@ -134,12 +134,12 @@ public final class ChunkSearch {
      */
     public <E extends Exception> boolean next(Reading<E> earlier, Hit<E> hit) throws E {
         fill(earlier);
-        if (filled < chunkBytes || left == 0) {
+        if (filled < chunkBytes || wantedCount == 0) {
             return false;
         }
         int last = filled - chunkBytes;
         sum = rolling.of(buffer, at);
-        while (goOn(last)) {
+        while (advanceToCandidate(last)) {
             if (isChunk(hit)) {
                 at += chunkBytes;
                 if (at > last) {
@@ -154,7 +154,7 @@ public final class ChunkSearch {
                 break;
             }
         }
-        return left > 0 && bufferAt + at + chunkBytes <= earlierBytes;
+        return wantedCount > 0 && bufferAt + at + chunkBytes <= earlierBytes;
     }
 
     /** Moves the unscanned bytes to the start of the buffer, and fills the rest. */
@@ -176,14 +176,14 @@ public final class ChunkSearch {
      *
      * @return false if there is none up to and including the window at {@code last}
      */
-    private boolean goOn(int last) {
+    private boolean advanceToCandidate(int last) {
         byte[] bytes = buffer;
-        long[] there = filter;
+        long[] bits = filter;
         int shift = filterShift;
         int ahead = chunkBytes;
         int moved = sum;
         int from = at;
-        while ((there[moved >>> shift >>> 6] & 1L << (moved >>> shift)) == 0) {
+        while ((bits[moved >>> shift >>> 6] & 1L << (moved >>> shift)) == 0) {
             if (from == last) {
                 at = last + 1;
                 return false;
@@ -208,10 +208,10 @@ public final class ChunkSearch {
                 } else {
                     next[before] = next[entry];
                 }
-                left--;
+                wantedCount--;
                 for (int other = alike[entry]; other != NONE; other = alike[other]) {
                     hit.alike(chunks[entry], chunks[other]);
-                    left--;
+                    wantedCount--;
                 }
                 return true;
             }

@@ -35,7 +35,9 @@ public final class ChangeWatch {
         this.expected = changed();
     }
 
-    /** Keeps unprivileged programs from opening a file for writing. Open channels still write, and the commit sets the final mode. */
+    /**
+     * Keeps unprivileged programs from opening a file for writing. Open channels still write; the commit sets the mode.
+     */
     public static void setReadOnly(Path path) {
         try {
             FileModes.set(path, 0400);

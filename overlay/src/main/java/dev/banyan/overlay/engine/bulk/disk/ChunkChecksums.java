@@ -14,13 +14,9 @@ public final class ChunkChecksums {
 
     private static final long PRESENT = 1L << Integer.SIZE;
 
-    /**
-     * The checksums, by chunk index. The array grows on demand, because only an upper bound of the content's length is
-     * known if the content comes from a pipe.
-     */
+    /** The checksums, by chunk index. The array grows on demand, because piped input has no known length. */
     private long[] values = new long[0];
 
-    /** Records the checksum of a verified chunk. */
     public void put(int index, ByteBuf chunk) {
         put(index, of(chunk));
     }
@@ -33,7 +29,6 @@ public final class ChunkChecksums {
         values[index] = PRESENT | checksum.getValue();
     }
 
-    /** Returns the recorded checksum of a chunk, if there is one. */
     public synchronized OptionalInt find(int index) {
         return index < values.length && values[index] != 0 ? OptionalInt.of((int) values[index]) : OptionalInt.empty();
     }

@@ -2,10 +2,7 @@ package dev.banyan.overlay.engine.bulk.disk;
 
 import io.netty.buffer.ByteBuf;
 
-/**
- * A file from which a transfer's chunks are read for sending. On the source, it is the original file. On other members,
- * it is the copy that is being received. The methods block and are thread-safe.
- */
+/** The original at the source, or a member's copy, from which chunks are read. Blocking and thread-safe. */
 public interface ChunkFile {
     /**
      * Appends {@code length} bytes from {@code position} of the file to {@code into}, whose capacity must suffice.

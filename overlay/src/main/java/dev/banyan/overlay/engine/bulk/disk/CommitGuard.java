@@ -2,12 +2,8 @@ package dev.banyan.overlay.engine.bulk.disk;
 
 import java.io.IOException;
 
-/**
- * Decides whether the file of one transfer may be committed, that is, given its final name. The methods may block, and
- * are called on the thread pool for disk operations.
- */
+/** Decides whether the file of one transfer may be committed. Called on the disk pool, and may block. */
 public interface CommitGuard {
-    /** A guard that allows every commit. */
     CommitGuard ALWAYS = new CommitGuard() {
         @Override
         public void require() {}

@@ -2,13 +2,9 @@ package dev.banyan.overlay.engine.bulk.disk;
 
 import java.nio.file.Path;
 
-/**
- * A callback that runs before received content is committed, that is, given its final name. It runs on the thread pool
- * for disk I/O, and may block.
- */
+/** A callback that runs on the disk pool before received content is committed. It may block. */
 @FunctionalInterface
 public interface CommitListener {
-    /** A listener that does nothing. */
     CommitListener UNHEARD = (target, what, wasThere) -> {};
 
     /**

@@ -9,12 +9,12 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * The paths of a partly received copy of a file, which stays on disk after its transfer has ended. The paths are
- * derived from a <em>key</em>, a string that identifies the file across transfers (see {@link #keys}), so that the next
- * transfer of the file finds the copy. They also depend on a number, because several copies may be in progress at once.
+ * The paths of a partial copy. The paths are derived from a <em>key</em>, a string that identifies the file across
+ * transfers (see {@link #keys}), so that the next transfer of the file finds the copy. They also depend on a number,
+ * because several copies may be in progress at once.
  *
  * @param part the temporary file that holds the received chunks
- * @param state the {@link ResumeFile}, which records the written chunks
+ * @param state the {@link ResumeFile}
  * @param tree the directory into which a received directory is unpacked
  * @param wasThere whether the temporary file existed when this record was created
  */
@@ -25,9 +25,9 @@ record CopyName(Path part, Path state, Path tree, boolean wasThere) {
     /**
      * Returns the keys of the partial copies that a transfer can resume; a new copy gets the first key.
      *
-     * <p>Most transfers have one key. A transfer has two if it delivers a version of a directory that this node has
-     * requested. Any member that stores that version can continue the transfer, so the first key omits the name of the
-     * source. The second key includes that name, and finds copies written by Banyan releases up to 0.2.0.
+     * <p>Most transfers have one key. A supply has two. Any member that stores that version can continue the transfer,
+     * so the first key omits the name of the source. The second key includes that name, and finds copies written by
+     * Banyan releases up to 0.2.0.
      */
     static List<String> keys(TransferHeader header) {
         return header.kind().isRequestedCopy()
@@ -48,9 +48,8 @@ record CopyName(Path part, Path state, Path tree, boolean wasThere) {
     }
 
     /**
-     * Returns the paths of one copy.
-     *
-     * @param number distinguishes the copies that have the same key; less than {@link #COPIES_MAX}
+     * Returns the paths of one copy; {@code number}, less than {@link #COPIES_MAX}, distinguishes those with the same
+     * key.
      */
     static CopyName of(Path directory, TransferHeader header, String key, int number) throws StoreException {
         String token = Digests.token(key + "/" + number);

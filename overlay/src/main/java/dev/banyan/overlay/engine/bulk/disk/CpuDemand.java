@@ -30,10 +30,7 @@ public final class CpuDemand {
         return new CpuDemand(currentThread().stream().toList());
     }
 
-    /**
-     * Starts to measure the current threads of all {@link DiskPool}s. These threads perform disk I/O, hashing and
-     * compression.
-     */
+    /** Starts to measure the current threads of all {@link DiskPool}s. */
     public static CpuDemand ofDiskThreads() {
         return new CpuDemand(DISK_THREADS);
     }

@@ -20,15 +20,11 @@ import java.util.Set;
 
 /**
  * Determines where and how a recipient stores the content of one transfer: as a file, as a version of a directory or,
- * for a dry run, not at all. The <em>target</em> is the path that the content has once it is complete. {@link #of}
- * selects the implementation by the kind of the transfer and does not access the disk. Methods that access the disk
- * block.
+ * for a dry run, not at all. {@link #of} selects the implementation by the kind of the transfer and does not access the
+ * disk. Methods that access the disk block.
  */
 public abstract class Destination {
-    /**
-     * The maximum number of files that {@link #sameLength} returns. It is limited because comparing each with the
-     * incoming file requires reading two chunks.
-     */
+    /** The maximum number of files that {@link #sameLength} returns. Comparing each requires reading two chunks. */
     private static final int SAME_LENGTH_MAX = 256;
 
     final Path directory;
@@ -86,11 +82,7 @@ public abstract class Destination {
         });
     }
 
-    /**
-     * Checks that the content can be stored under its name, and changes nothing.
-     *
-     * @return the path that the content will have
-     */
+    /** Checks that the content can be stored under its name, changes nothing, and returns its target. */
     public abstract Path requireTarget() throws StoreException;
 
     /** Sets the disk budget in which space for the content is reserved. Call before {@link #open}. */
@@ -100,9 +92,9 @@ public abstract class Destination {
     }
 
     /**
-     * Fails unless the file system has room for all of the content. Content that the sender reads from a pipe counts as
-     * 0 bytes, because its length is unknown. Space that the node could free by evicting stored content counts as
-     * available, but this method evicts nothing.
+     * Fails unless the file system has room for all of the content. Piped input counts as 0 bytes, because its length
+     * is unknown. Space that the node could free by evicting stored content counts as available, but this method evicts
+     * nothing.
      */
     public void requireSpace() throws StoreException {
         try {
@@ -126,8 +118,7 @@ public abstract class Destination {
     }
 
     /**
-     * Creates the temporary file that receives the content, or resumes a <em>partial copy</em>, which is the temporary
-     * file of an interrupted transfer.
+     * Creates the temporary file that receives the content, or resumes a partial copy.
      *
      * @param keepsPartialCopies whether the settings allow a single file to be resumed. Directories and files in the
      *     download cache can always be resumed
@@ -137,9 +128,8 @@ public abstract class Destination {
     /**
      * Opens the previous version, from which unchanged chunks can be reused. The caller must close it. The previous
      * version is normally the current content of the target. If the target does not exist, it is an entry of the same
-     * directory whose name differs only in its version number. Such an entry is used only if the transfer lets
-     * recipients search their own data for chunks ({@link TransferHeader#supportsDelta}), and the incoming content has
-     * at least {@link TransferHeader#REUSE_BYTES_MIN} bytes.
+     * directory whose name differs only in its version number. Such an entry is used only if the header
+     * {@code supportsDelta} and {@code isWorthReusing}.
      */
     public Optional<SourceContent> previousVersion(Path target) throws IOException {
         Path previous = previousPath(target);
@@ -274,10 +264,7 @@ public abstract class Destination {
         }
     }
 
-    /**
-     * The destination of a dry run. It answers queries as the destination of the real transfer would, but cannot be
-     * written.
-     */
+    /** The destination of a dry run, which answers queries like that of the real transfer, but cannot be written. */
     private static final class ReadOnly extends Destination {
         private final Destination real;
 

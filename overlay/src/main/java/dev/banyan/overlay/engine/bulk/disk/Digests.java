@@ -16,10 +16,9 @@ import java.util.List;
  * threads for disk I/O and the event loops.
  */
 public final class Digests {
-    /** The prefix of a cache key that identifies content by its SHA-256. The digest follows in hexadecimal. */
+    /** The prefix of a cache key that identifies content by its SHA-256, which follows in hexadecimal. */
     public static final String KEY = Sha256.PREFIX;
 
-    /** Length of one digest. */
     public static final int DIGEST_BYTES = 32;
 
     private static final int TOKEN_BYTES = 8;

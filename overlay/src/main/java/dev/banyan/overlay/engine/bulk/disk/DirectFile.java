@@ -89,7 +89,10 @@ public final class DirectFile implements Closeable {
         return sizeBytes <= CACHED_BYTES ? buffered(channel) : open(path, channel, OPTIONS, opener);
     }
 
-    /** As {@link #open(Path, FileChannel, long, FileOpener)}, for reading only. {@code directBytes} is the most that a read should get past the cache. */
+    /**
+     * Opens a file for reading, with direct I/O unless {@code directBytes}, the most that would bypass the cache, is
+     * small.
+     */
     public static DirectFile reading(Path path, FileChannel channel, long directBytes, FileOpener opener) {
         DirectFile file =
                 directBytes < DIRECT_BYTES_MIN ? buffered(channel) : open(path, channel, READ_OPTIONS, opener);
@@ -126,7 +129,6 @@ public final class DirectFile implements Closeable {
         }
     }
 
-    /** Returns the ordinary channel. */
     public FileChannel channel() {
         return buffered;
     }
@@ -163,9 +165,8 @@ public final class DirectFile implements Closeable {
     }
 
     /**
-     * Appends {@code length} bytes, starting at {@code position}, to {@code into}, or fewer if the file ends.
-     *
-     * @return the number of bytes read
+     * Appends {@code length} bytes from {@code position} to {@code into}, or fewer if the file ends, and returns their
+     * number.
      */
     public int read(long position, int length, ByteBuf into) throws IOException {
         int begin = into.writerIndex();

@@ -7,10 +7,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A directory that is received as one stream of chunks: a manifest that lists its entries, followed by the file
- * contents. The stream is unpacked into a private directory, and the <em>commit</em> then gives the complete directory
- * its final name. The private directory is next to the transfer's temporary file, which buffers the chunks that cannot
- * be unpacked yet.
+ * A directory that is received as one stream of chunks: its manifest, followed by the file contents. The stream is
+ * unpacked into a private directory until the commit. The private directory is next to the transfer's temporary file,
+ * which buffers the chunks that cannot be unpacked yet.
  */
 public interface DirectoryCopy extends CopyContent {
     /** A callback that runs before a directory is committed. */
@@ -67,9 +66,7 @@ public interface DirectoryCopy extends CopyContent {
     /** Reserves disk space. */
     @FunctionalInterface
     interface Room {
-        /**
-         * Reserves space for the given number of bytes. This replaces any earlier reservation, and does not add to it.
-         */
+        /** Reserves space for the given number of bytes, in place of any earlier reservation. */
         void require(long bytes) throws IOException;
     }
 

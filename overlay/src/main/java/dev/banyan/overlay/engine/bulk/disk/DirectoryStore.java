@@ -9,8 +9,7 @@ import java.util.Optional;
 
 /**
  * Stores the versions of received directories. The <em>current</em> version of a directory is the one that is visible
- * at the directory's path, the <em>target</em>. The implementation is {@code ReceivedDirectories}. The methods block,
- * and may be called on any thread.
+ * at its target. The methods block, and may be called on any thread.
  */
 public interface DirectoryStore {
     /** Rejects every directory. */
@@ -38,11 +37,7 @@ public interface DirectoryStore {
         }
     };
 
-    /**
-     * Fails if the directory cannot have this name, or if this node cannot unpack it.
-     *
-     * @param target the path that the directory will have
-     */
+    /** Fails if the directory cannot have this name, or if this node cannot unpack it. */
     void require(Path target, TransferHeader header) throws StoreException;
 
     /**
@@ -52,9 +47,8 @@ public interface DirectoryStore {
     Optional<SourceContent> existing(Path target, TransferHeader header);
 
     /**
-     * Returns the path of the directory to which the incoming version belongs. This is normally the target. However, a
-     * node can request a version only to store it, without making it current. The target of such a transfer is named
-     * {@code NAME@VERSION}, and this method returns the path without the {@code @VERSION} suffix.
+     * Returns the path of the directory to which the incoming version belongs. This is normally the target. The target
+     * of a supply is named {@code NAME@VERSION}, and this method returns the path without the suffix.
      */
     default Path nameOf(Path target, TransferHeader header) {
         return target;
@@ -65,18 +59,14 @@ public interface DirectoryStore {
         return header.fileName();
     }
 
-    /**
-     * Opens the current version in the form in which it was transferred: its manifest (the list of its entries),
-     * followed by the file contents. Returns empty if there is no current version.
-     */
+    /** Opens the current version, if there is one, as its manifest followed by the file contents. */
     Optional<SourceContent> previous(Path target) throws IOException;
 
     /**
      * Starts or resumes the reception of a directory.
      *
      * @param tree a private directory for the unpacked files; need not exist
-     * @param stream a file that buffers the chunks that arrive before the manifest (the list of the directory's
-     *     entries); the caller closes it
+     * @param stream a file that buffers the chunks that arrive before the manifest; the caller closes it
      * @param there the chunks that an earlier attempt has recorded as written; they have not been verified yet
      */
     DirectoryCopy receive(Path target, TransferHeader header, Path tree, FileChannel stream, BitSet there)

@@ -32,7 +32,7 @@ public final class ExistingFile {
     private final SourceContent file;
     private final int chunkCount;
     private final ReadWriteLock lock = new ReentrantReadWriteLock();
-    private final BitSet right = new BitSet();
+    private final BitSet verified = new BitSet();
     /** Whether {@link #endsAt} has reported a length that differs from this file's. */
     private volatile boolean hasOtherLength;
 
@@ -81,10 +81,7 @@ public final class ExistingFile {
         return chunkCount;
     }
 
-    /**
-     * Records the final length of incoming content that the source reads from a pipe, and whose length was therefore
-     * not known in advance. If the length differs from this file's, the two are not identical.
-     */
+    /** Records the final length of piped input. If it differs from this file's, the two are not identical. */
     public void endsAt(long bytes) {
         hasOtherLength = bytes != file.sizeBytes();
     }
@@ -103,14 +100,12 @@ public final class ExistingFile {
     }
 
     /**
-     * Reads a chunk if it has been verified and not yet copied.
-     *
-     * @return whether the chunk was read; if not, read it from the new file
+     * Reads a chunk and returns true if it has been verified and not yet copied; otherwise read it from the new file.
      */
     public boolean read(int index, long position, int length, ByteBuf into) throws StoreException {
         lock.readLock().lock();
         try {
-            if (right.get(index)) {
+            if (verified.get(index)) {
                 file.read(position, length, into);
                 return true;
             }
@@ -122,24 +117,24 @@ public final class ExistingFile {
 
     /** Marks a chunk as verified. */
     public void found(int index) {
-        changeRight(() -> right.set(index));
+        changeVerified(() -> verified.set(index));
     }
 
     /** Records that a chunk has been copied into the new file. */
     public void copied(int index) {
-        changeRight(() -> right.clear(index));
+        changeVerified(() -> verified.clear(index));
     }
 
     /** Returns whether the file equals these bytes, and if so marks all its chunks as verified. */
     public boolean is(byte[] content) throws StoreException {
         boolean same = Arrays.equals(file.readAll(), content);
         if (same) {
-            changeRight(() -> right.set(0, chunkCount));
+            changeVerified(() -> verified.set(0, chunkCount));
         }
         return same;
     }
 
-    private void changeRight(Runnable change) {
+    private void changeVerified(Runnable change) {
         lock.writeLock().lock();
         try {
             change.run();
@@ -150,13 +145,13 @@ public final class ExistingFile {
 
     /** The first chunk that must be copied into the new file; -1 if there is none, or the whole file is identical. */
     public int nextToCopy() {
-        return isWhole() ? -1 : firstRight();
+        return isWhole() ? -1 : firstVerified();
     }
 
-    private int firstRight() {
+    private int firstVerified() {
         lock.readLock().lock();
         try {
-            return right.nextSetBit(0);
+            return verified.nextSetBit(0);
         } finally {
             lock.readLock().unlock();
         }
@@ -166,7 +161,7 @@ public final class ExistingFile {
     public boolean isWhole() {
         lock.readLock().lock();
         try {
-            return !hasOtherLength && right.cardinality() == chunkCount;
+            return !hasOtherLength && verified.cardinality() == chunkCount;
         } finally {
             lock.readLock().unlock();
         }
@@ -190,7 +185,7 @@ public final class ExistingFile {
     void close() throws StoreException {
         lock.writeLock().lock();
         try {
-            right.clear();
+            verified.clear();
             file.close();
         } finally {
             lock.writeLock().unlock();

@@ -27,20 +27,19 @@ final class FileAttributes {
     }
 
     /**
-     * Applies the metadata to a file. A failure is only logged, because the content is still intact.
-     *
-     * @param target the file's final path
+     * Applies the metadata to a file with the final path {@code target}. A failure is only logged; the content is
+     * intact.
      */
-    static void give(Path file, FileMetadata metadata, Path target) {
-        give(file, metadata, target, false);
+    static void apply(Path file, FileMetadata metadata, Path target) {
+        apply(file, metadata, target, false);
     }
 
     /**
-     * Like {@link #give}, for a file that only its owner could read until now. If the metadata has no mode, the file
+     * Like {@link #apply}, for a file that only its owner could read until now. If the metadata has no mode, the file
      * gets the default mode of new files, but no permission that the file it replaces lacks.
      */
-    static void giveNew(Path file, FileMetadata metadata, Path target) {
-        give(file, metadata, target, true);
+    static void applyToNew(Path file, FileMetadata metadata, Path target) {
+        apply(file, metadata, target, true);
     }
 
     private static int defaultMode(Path file, Path target) throws IOException {
@@ -48,7 +47,7 @@ final class FileAttributes {
         return Files.isRegularFile(target) ? mode & FileModes.of(target) : mode;
     }
 
-    private static void give(Path file, FileMetadata metadata, Path target, boolean isNew) {
+    private static void apply(Path file, FileMetadata metadata, Path target, boolean isNew) {
         try {
             FileModes.set(file, isNew && !metadata.hasMode() ? defaultMode(file, target) : metadata.mode());
             if (metadata.hasModifiedTime()) {

@@ -10,7 +10,6 @@ import java.nio.channels.FileChannel;
  */
 @FunctionalInterface
 public interface FileOpener extends AtomicFile.Opener {
-    /** Opens files directly on the file system. */
     FileOpener SYSTEM = FileChannel::open;
 
     /** Returns the strategy for renaming a file over another. */

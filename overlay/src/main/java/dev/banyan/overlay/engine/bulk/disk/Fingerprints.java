@@ -12,7 +12,6 @@ public final class Fingerprints {
     private final ByteBuffer digests;
     private final ByteBuffer sums;
 
-    /** Allocates space for the given number of chunks. */
     public Fingerprints(int chunks) {
         digests = ByteBuffer.allocate(chunks * Digests.DIGEST_BYTES);
         sums = ByteBuffer.allocate(chunks * ChunkSums.BYTES);

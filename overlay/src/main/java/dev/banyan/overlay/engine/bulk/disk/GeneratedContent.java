@@ -19,7 +19,7 @@ final class GeneratedContent {
      * The largest size that a generated file reports. Such files report 0 or the size of a memory page, which is 64 KiB
      * on some processors.
      */
-    private static final long SAID_BYTES_MAX = 64 << 10;
+    private static final long REPORTED_BYTES_MAX = 64 << 10;
 
     private static final int PIECE_BYTES = 64 << 10;
 
@@ -27,24 +27,19 @@ final class GeneratedContent {
 
     /**
      * Whether the file's content is generated on read. This is assumed if the file reports a size of 0 but has content,
-     * or has less content than it reports. Returns false if the reported size exceeds {@link #SAID_BYTES_MAX} or
+     * or has less content than it reports. Returns false if the reported size exceeds {@link #REPORTED_BYTES_MAX} or
      * changes during the check.
      */
     static boolean isIn(FileChannel file) throws IOException {
-        long said = file.size();
-        if (said > SAID_BYTES_MAX) {
+        long reported = file.size();
+        if (reported > REPORTED_BYTES_MAX) {
             return false;
         }
-        boolean hasByte = file.read(ByteBuffer.allocate(1), Math.max(0, said - 1)) > 0;
-        return hasByte == (said == 0) && file.size() == said;
+        boolean hasByte = file.read(ByteBuffer.allocate(1), Math.max(0, reported - 1)) > 0;
+        return hasByte == (reported == 0) && file.size() == reported;
     }
 
-    /**
-     * Copies the whole content.
-     *
-     * @param path for messages
-     * @return an open, unnamed file with the content
-     */
+    /** Copies the whole content into an open, unnamed file. The path is for messages. */
     static FileChannel copyOf(Path path, FileChannel file) throws IOException {
         FileChannel copy = Scratch.open("banyan-", ".spool");
         try {

@@ -33,14 +33,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A file that is being received. It is written to the hidden temporary file {@code .NAME.<hex>.part} in the receive
- * directory, and atomically renamed to {@code NAME} when complete. That step is the <em>commit</em>, and the final path
- * is the <em>target</em>. Readers see the previous file or the new one, never a partial or missing one. The content may
- * also be a directory, which {@link DirectoryCopy} unpacks next to the temporary file. <em>Piped input</em> is content
- * that the sender is still reading from a pipe, so that its length is not known in advance.
+ * directory, and committed by an atomic rename to {@code NAME}. Readers see the previous file or the new one, never a
+ * partial or missing one. The content may also be a directory, which {@link DirectoryCopy} unpacks next to the
+ * temporary file.
  *
  * <p>The temporary file is locked while it is open, and one that is locked by another transfer or node is left alone.
- * {@link #resume} continues an abandoned temporary file, called a <em>partial copy</em>, according to its state file,
- * {@code .NAME.<hex>.state}. {@link #open} truncates an abandoned file and keeps no state.
+ * {@link #resume} continues a partial copy according to its state file, {@code .NAME.<hex>.state}. {@link #open}
+ * truncates an abandoned file and keeps no state.
  *
  * <p>If {@link #resume} finds no partial copy, the file at the target may be identical to the incoming one ({@link
  * #existing}). If the two prove identical, {@link #finish} keeps the file at the target and deletes the temporary file.
@@ -53,13 +52,13 @@ public final class IncomingFile implements ChunkFile {
      * Serializes commits. The file system may treat two different names as equal, and the second commit must then see
      * the first file.
      */
-    private static final Object NAMING = new Object();
+    private static final Object COMMIT_LOCK = new Object();
 
     private static final Set<OpenOption> READ = Set.of(StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS);
 
     private final Path target;
     private final Path temporary;
-    /** The size of the content. For piped input, this is an upper bound until {@link #endsAt} is called. */
+    /** The size of the content; for piped input, an upper bound until {@link #endsAt} is called. */
     private volatile long sizeBytes;
 
     private final LockedFile part;
@@ -89,17 +88,16 @@ public final class IncomingFile implements ChunkFile {
      * The offset at which the deferred reservation of disk space takes place: the first write at or beyond this offset
      * reserves {@link #missingBytes}. The reservation is deferred if content that this node already stores may make it
      * unnecessary. The offset is 0 if there is an {@link #existing} copy. For a directory that may reuse stored files,
-     * it is the end of the list of files with which the content begins. The value is {@link Long#MAX_VALUE} if no
-     * reservation is pending.
+     * it is the end of the manifest. The value is {@link Long#MAX_VALUE} if no reservation is pending.
      */
-    private volatile long roomUpTo = Long.MAX_VALUE;
+    private volatile long reserveAtOffset = Long.MAX_VALUE;
 
     private volatile long missingBytes;
 
     private final AtomicBoolean hasRoomForEntries = new AtomicBoolean();
 
-    /** The stored file that was passed to {@link #reuse}. It may have any name. */
-    private volatile Optional<Path> twin = Optional.empty();
+    /** The stored file, of any name, that was passed to {@link #reuse}. */
+    private volatile Optional<Path> reused = Optional.empty();
 
     private volatile List<Path> sameLength = List.of();
 
@@ -309,9 +307,9 @@ public final class IncomingFile implements ChunkFile {
             if (header.bytesMin() > 0 && header.kind().sendsChunks()) {
                 store.missingBytes = header.bytesMin() - attempt.claimedBytes(header);
                 if (existing.isPresent()) {
-                    store.roomUpTo = 0;
+                    store.reserveAtOffset = 0;
                 } else if (tree != null && tree.adoptsFiles()) {
-                    store.roomUpTo =
+                    store.reserveAtOffset =
                             TransferKind.Directory.of(header).directory().manifestBytes();
                 } else {
                     room.require(store.missingBytes);
@@ -381,23 +379,20 @@ public final class IncomingFile implements ChunkFile {
         return hasPrevious;
     }
 
-    /**
-     * The other files on this node that had the same length as the incoming file when it was opened. They may have the
-     * same content.
-     */
+    /** The other files on this node that had the same length when this one was opened, and so may have its content. */
     public List<Path> sameLength() {
         return sameLength;
     }
 
     /** Uses a stored file as the previous version from which chunks are reused, in place of the file at the target. */
     public void reuse(Path stored) {
-        twin = Optional.of(stored);
+        reused = Optional.of(stored);
         hasPrevious = true;
     }
 
     /** Returns the file that was passed to {@link #reuse}; empty if there was no such call. */
     public Optional<Path> reused() {
-        return twin;
+        return reused;
     }
 
     /** The content as a directory; empty if it is a file. */
@@ -405,11 +400,11 @@ public final class IncomingFile implements ChunkFile {
         return Optional.ofNullable(tree);
     }
 
-    /** Reserves space for the bytes that remain to be written. Call once it is known which bytes are already stored. */
+    /** Reserves space for the bytes that remain to be written. Call once it is known which are already stored. */
     public void requireRoom(long bytes) throws StoreException {
         try {
             room.require(bytes);
-            roomUpTo = Long.MAX_VALUE;
+            reserveAtOffset = Long.MAX_VALUE;
         } catch (NoSpaceException e) {
             throw StoreException.of("prepare", temporary, e);
         }
@@ -429,8 +424,7 @@ public final class IncomingFile implements ChunkFile {
      * Records a written chunk in the state file. A failure only prevents resumption.
      *
      * @param index the chunk, whose {@link #write} has returned
-     * @param page supplies the chunk's digest page (the digests of a group of consecutive chunks) in its wire format;
-     *     called once per page
+     * @param page supplies the chunk's digest page in its wire format; called once per page
      */
     public void claim(int index, Supplier<byte[]> page) {
         if (state != null) {
@@ -438,7 +432,6 @@ public final class IncomingFile implements ChunkFile {
         }
     }
 
-    /** The path that the file has after the commit. */
     public Path target() {
         return target;
     }
@@ -463,13 +456,13 @@ public final class IncomingFile implements ChunkFile {
     public void write(long position, ByteBuf bytes) throws StoreException {
         checkRange(position, bytes.readableBytes());
         try {
-            if (position >= roomUpTo) {
+            if (position >= reserveAtOffset) {
                 requireRoom(missingBytes);
-            } else if (roomUpTo < Long.MAX_VALUE) {
+            } else if (reserveAtOffset < Long.MAX_VALUE) {
                 room.grow(bytes.readableBytes());
             }
             if (tree != null
-                    && roomUpTo == Long.MAX_VALUE
+                    && reserveAtOffset == Long.MAX_VALUE
                     && tree.entryBytes() > 0
                     && !hasRoomForEntries.getAndSet(true)) {
                 room.grow(tree.entryBytes());
@@ -524,7 +517,6 @@ public final class IncomingFile implements ChunkFile {
         }
     }
 
-    /** See {@link CopyContent#isUntouched}. */
     public boolean isUntouched() {
         ChangeWatch watching = watch;
         return watching == null ? content.isUntouched() : watching.isUntouched();
@@ -580,7 +572,7 @@ public final class IncomingFile implements ChunkFile {
             SourceFile whole = seal(metadata);
             admission.commit(false, () -> {
                 naming.about(target, temporary, false);
-                takeName();
+                moveToTarget();
                 whole.named(opener.replacement());
                 if (state != null) {
                     state.remove();
@@ -609,7 +601,7 @@ public final class IncomingFile implements ChunkFile {
         // Open the reader first, because the final mode may forbid reading.
         FileChannel reader = opener.open(temporary, READ);
         try {
-            FileAttributes.giveNew(temporary, metadata, target);
+            FileAttributes.applyToNew(temporary, metadata, target);
             channel.force(true);
             // Read the attributes after the sync, which changes the modification time on some file systems.
             SourceFile whole =
@@ -654,8 +646,8 @@ public final class IncomingFile implements ChunkFile {
         closeExisting();
     }
 
-    private void takeName() throws IOException {
-        synchronized (NAMING) {
+    private void moveToTarget() throws IOException {
+        synchronized (COMMIT_LOCK) {
             // A directory may have been received under this name meanwhile.
             requireNoDirectory(target);
             if (!replaces) {

@@ -63,10 +63,7 @@ public final class LockedFile implements Closeable {
         }
     }
 
-    /**
-     * Whether this JVM has the file open. Also returns true if the real path of the file's directory cannot be
-     * resolved.
-     */
+    /** Whether this JVM has the file open; also true if the real path of its directory cannot be resolved. */
     static boolean isOpen(Path path) {
         try {
             return NAMES_IN_USE.contains(realName(path));

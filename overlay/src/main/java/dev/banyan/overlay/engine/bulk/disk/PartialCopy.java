@@ -10,9 +10,9 @@ import java.util.TreeMap;
  * They must be read back and verified.
  *
  * @param claimed the indices of the chunks that are recorded as written to the temporary file; the set is copied
- * @param pages the digest pages that were stored for the current transfer, by page number. A digest page holds the
- *     digests of consecutive chunks. Pages of an earlier transfer are omitted, because that transfer may have had
- *     different content. A chunk without a page here can be verified only when its page has arrived from a peer
+ * @param pages the digest pages that were stored for the current transfer, by page number. Pages of an earlier transfer
+ *     are omitted, because its content may have differed. A chunk without a page here can be verified only when its
+ *     page has arrived from a peer
  */
 public record PartialCopy(BitSet claimed, SortedMap<Integer, byte[]> pages) {
     public PartialCopy {

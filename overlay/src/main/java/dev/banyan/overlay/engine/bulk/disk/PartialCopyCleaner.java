@@ -25,10 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes abandoned partial copies, the temporary files of transfers that did not finish. It also makes the remaining
- * partial copies unreadable for other users, unless they are locked by a transfer. A {@link #sweep} runs when a
- * directory is used to receive files. It runs at most once an hour, or once per {@code banyan.bulk.resume-keep} if that
- * time is shorter and not zero.
+ * Deletes abandoned partial copies. It also makes the remaining partial copies unreadable for other users, unless they
+ * are locked by a transfer. A {@link #sweep} runs when a directory is used to receive files. It runs at most once an
+ * hour, or once per {@code banyan.bulk.resume-keep} if that time is shorter and not zero.
  *
  * <p>A sweep deletes only files that have Banyan's temporary names, are directly in that directory, are unlocked, and
  * have not been written for {@code resume-keep}. {@link #removeOthers} and the delete actions that {@link #items}
@@ -36,19 +35,17 @@ import org.slf4j.LoggerFactory;
  * thread of the pool for disk I/O.
  */
 public final class PartialCopyCleaner {
-    /**
-     * A cleaner that disables resumption. Its clock always returns {@link Instant#MIN}, so no existing partial copy
-     * expires.
-     */
+    /** A cleaner that disables resumption. Its clock always returns {@link Instant#MIN}, so no partial copy expires. */
     public static final PartialCopyCleaner NONE = new PartialCopyCleaner(Duration.ZERO, () -> Instant.MIN);
 
     private static final Logger LOG = LoggerFactory.getLogger(PartialCopyCleaner.class);
-    private static final Pattern OURS = Pattern.compile("(\\..+\\.[0-9a-f]{16})\\.(part|state)", Pattern.DOTALL);
+    private static final Pattern TEMPORARY_NAME =
+            Pattern.compile("(\\..+\\.[0-9a-f]{16})\\.(part|state)", Pattern.DOTALL);
 
     /** The maximum number of remembered directories. A forgotten directory is merely scanned again. */
     private static final int DIRECTORIES_MAX = 1000;
 
-    private static final Duration AGAIN_AFTER = Duration.ofHours(1);
+    private static final Duration SWEEP_INTERVAL = Duration.ofHours(1);
 
     private final Duration keep;
     private final InstantSource clock;
@@ -77,9 +74,9 @@ public final class PartialCopyCleaner {
         Path real = directory.toAbsolutePath().normalize();
         Instant now = clock.instant();
         Instant last = seen.get(real);
-        boolean lately = last != null
-                && now.isBefore(last.plus(areKept() && keep.compareTo(AGAIN_AFTER) < 0 ? keep : AGAIN_AFTER));
-        if (!Files.isDirectory(real) || lately) {
+        boolean isRecent = last != null
+                && now.isBefore(last.plus(areKept() && keep.compareTo(SWEEP_INTERVAL) < 0 ? keep : SWEEP_INTERVAL));
+        if (!Files.isDirectory(real) || isRecent) {
             return;
         }
         seen.put(real, now);
@@ -87,7 +84,7 @@ public final class PartialCopyCleaner {
             seen.remove(seen.keySet().iterator().next());
         }
         Set<String> stems = new TreeSet<>();
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(real, PartialCopyCleaner::isOurs)) {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(real, PartialCopyCleaner::isTemporary)) {
             files.forEach(file -> stems.add(stem(file)));
         } catch (IOException | DirectoryIteratorException e) {
             LOG.warn("cannot scan for partial copies in {}: {}", real, e.toString());
@@ -134,7 +131,7 @@ public final class PartialCopyCleaner {
         List<StoredItem> items = new ArrayList<>();
         Set<String> stems = new TreeSet<>();
         for (Path entry : entries) {
-            if (isOurs(entry) && stems.add(stem(entry))) {
+            if (isTemporary(entry) && stems.add(stem(entry))) {
                 String stem = stem(entry);
                 Path part = entry.resolveSibling(stem + SafeName.PART);
                 Path state = part.resolveSibling(stem + SafeName.STATE);
@@ -153,8 +150,8 @@ public final class PartialCopyCleaner {
         return items;
     }
 
-    private static boolean isOurs(Path file) {
-        return OURS.matcher(String.valueOf(file.getFileName())).matches()
+    private static boolean isTemporary(Path file) {
+        return TEMPORARY_NAME.matcher(String.valueOf(file.getFileName())).matches()
                 && Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS);
     }
 

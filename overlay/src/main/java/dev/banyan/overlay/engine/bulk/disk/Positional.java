@@ -34,9 +34,8 @@ public final class Positional {
     }
 
     /**
-     * Appends {@code length} bytes, starting at {@code position}, to {@code into}, or fewer if the file ends.
-     *
-     * @return the number of bytes read
+     * Appends {@code length} bytes from {@code position} to {@code into}, or fewer if the file ends, and returns their
+     * number.
      */
     static int readUpToEnd(FileChannel channel, long position, int length, ByteBuf into) throws IOException {
         int done = 0;

@@ -9,12 +9,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The result of trying to resume a partly received copy of a file. Such a copy consists of a <em>temporary file</em>
- * with the chunks, and a <em>state file</em>. The state file holds <em>claims</em>, each of which records that one
- * chunk has been written. The copy is discarded if the temporary file is too long, or if the state file is missing,
- * corrupt, of another version or for another file. The reason is logged unless the temporary file is empty. If
- * accessing the state file causes an I/O error, the transfer still runs, but starts from the beginning and cannot be
- * resumed later.
+ * The result of trying to resume a partial copy. The copy is discarded if the temporary file is too long, or if the
+ * state file is missing, corrupt, of another version or for another file. The reason is logged unless the temporary
+ * file is empty. If accessing the state file causes an I/O error, the transfer still runs, but starts from the
+ * beginning and cannot be resumed later.
  *
  * @param state the open state file; null after an I/O error
  * @param earlier the partial copy to resume; empty if the transfer starts from the beginning
@@ -66,14 +64,12 @@ record ResumeAttempt(@Nullable ResumeFile state, Optional<PartialCopy> earlier) 
                 .orElse(0L);
     }
 
-    /** Closes the state file, if there is one, without deleting it. */
     void close() {
         if (state != null) {
             state.close();
         }
     }
 
-    /** Removes the state file, if there is one. */
     void remove() {
         if (state != null) {
             state.remove();

@@ -24,19 +24,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The state file next to a <em>partial copy</em>, the temporary file into which a transfer writes its chunks. The state
- * file records (<em>claims</em>) the written chunks, so that a restarted node or a later transfer of the file can
- * resume the copy. It also stores the <em>digest pages</em> of these chunks, each of which holds the digests of
- * consecutive chunks. A {@linkplain CopyName#keys key} is a string that identifies the transferred file across
- * transfers. For content of known length, the layout is:
+ * The state file of a partial copy. It records (<em>claims</em>) the written chunks, and stores their digest pages, so
+ * that a restarted node or a later transfer with the same {@linkplain CopyName#keys key} can resume the copy. For
+ * content of known length, the layout is:
  * <pre>
  * identity   magic, u32 version, SHA-256 of the key, u32 chunk size; 64 bytes in all
  * claims     one byte per chunk, 1 = written
  * pages      each digest page in wire format, and a SHA-256 over the transfer's header, page number and digests
  * </pre>
  *
- * <p>If the source reads the content from a pipe, its length is unknown. The state file then has another format
- * version, which stores each chunk's claim and digest together, so that the file can grow ({@link ResumeLayout}).
+ * <p>Piped input has another format version, which stores each chunk's claim and digest together, so that the file can
+ * grow ({@link ResumeLayout}).
  *
  * <p>No write is forced to disk. After a power failure, a claim may exist without its chunk, so claimed chunks are
  * always verified. The SHA-256 after a page detects a page that is incompletely written or belongs to another transfer.
@@ -178,10 +176,7 @@ final class ResumeFile {
         reset(new byte[0]);
     }
 
-    /**
-     * Rewrites the file with these claims. The identity is written last, so that an interrupted rewrite leaves an
-     * unusable file.
-     */
+    /** Rewrites the file with these claims. The identity comes last, so an interrupted rewrite leaves it unusable. */
     private void reset(byte[] claims) throws IOException {
         channel.truncate(0);
         write(layout.initialBytes() - 1, new byte[1]);
@@ -233,7 +228,6 @@ final class ResumeFile {
         }
     }
 
-    /** Closes and removes the file. */
     void remove() {
         close();
         try {
@@ -259,9 +253,8 @@ final class ResumeFile {
 
     private static byte[] digestOf(TransferHeader header) {
         if (header.kind().cacheKey().isPresent()) {
-            // The content is a download from a server outside the group, and is identified by a cache key. Equal keys
-            // mean equal content, so the digest omits the transfer and its source. The pages then remain valid when
-            // another member takes over the download.
+            // Equal cache keys mean equal content, so the digest omits the transfer and its source. The pages then
+            // remain valid when another member takes over the download.
             String content = header.fileKey() + "/" + header.chunkBytes();
             return Digests.ofAll(List.of(content.getBytes(StandardCharsets.UTF_8)));
         }

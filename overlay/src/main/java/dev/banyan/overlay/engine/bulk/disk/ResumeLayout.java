@@ -4,15 +4,10 @@ import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
 import java.io.IOException;
 import java.util.Optional;
 
-/**
- * The offsets of the claims and digest pages in a {@link ResumeFile}, the state file that lets an interrupted transfer
- * continue. A <em>claim</em> is a byte that marks one chunk of the content as written. A <em>digest page</em> holds the
- * digests of consecutive chunks. Below, "file" means the resume file, and "content" means the transferred data.
- */
+/** The offsets of the claims and digest pages in a {@link ResumeFile}, which is called "the file" below. */
 sealed interface ResumeLayout {
     int IDENTITY_BYTES = 64;
 
-    /** Reads a range of the file. */
     @FunctionalInterface
     interface Reader {
         byte[] read(long position, int length) throws IOException;
@@ -27,10 +22,9 @@ sealed interface ResumeLayout {
     /** Identifies the layout on disk. */
     int version();
 
-    /** Offset of the claim of a chunk. */
     long claimAt(int index);
 
-    /** Offset of a digest page. The page's checksum directly follows it. */
+    /** The offset of a digest page, which its checksum directly follows. */
     long pageAt(int page);
 
     /** Returns the length of a new file, in which no chunk is marked as written. */

@@ -17,7 +17,7 @@ public final class SafeName {
     /** The suffix of a temporary file. */
     static final String PART = ".part";
 
-    /** The suffix of the state file, which records the chunks that have been written to a temporary file. */
+    /** The suffix of a {@link ResumeFile}. */
     static final String STATE = ".state";
 
     /** The suffix of the directory into which a received directory is unpacked. */

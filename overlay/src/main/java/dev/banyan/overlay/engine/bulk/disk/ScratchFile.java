@@ -37,7 +37,6 @@ public final class ScratchFile implements Closeable {
         }
     }
 
-    /** Returns the ordinary channel. */
     public FileChannel channel() {
         return file.channel();
     }

@@ -106,7 +106,7 @@ public final class SourceFile implements SourceContent {
         DirectFile direct = DirectFile.reading(path, channel, sizeBytes, opener);
         try {
             // The path may have been given to another file since the first channel was opened.
-            if (hasItsName()) {
+            if (isAtItsPath()) {
                 reader = direct;
             }
         } finally {
@@ -134,11 +134,7 @@ public final class SourceFile implements SourceContent {
         return "cannot send " + path.toAbsolutePath() + ": ";
     }
 
-    /**
-     * Wraps an open file that has been unlinked.
-     *
-     * @param previous its former path; any file that is there now is unrelated
-     */
+    /** Wraps an open file that has been unlinked. Any file that is now at its {@code previous} path is unrelated. */
     public static SourceFile nameless(Path previous, FileChannel channel, long sizeBytes) {
         return new SourceFile(previous, channel, sizeBytes, FileMetadata.UNKNOWN, FileTime.fromMillis(0), new Object());
     }
@@ -268,14 +264,14 @@ public final class SourceFile implements SourceContent {
      * content. {@link #checkUnchanged} accepts the new modification time. No thread may read the file during this call.
      */
     @Override
-    public void keep(FileMetadata others) throws StoreException {
+    public void keep(FileMetadata incoming) throws StoreException {
         checkUnchanged();
-        if (!hasItsName()) {
+        if (!isAtItsPath()) {
             throw new StoreException(
                     Kind.SOURCE_CHANGED,
                     path + " was up to date, but was replaced or removed during the transfer; send it again");
         }
-        FileAttributes.give(path, others, path);
+        FileAttributes.apply(path, incoming, path);
         try {
             modified = Files.getLastModifiedTime(path);
             channel.force(true);
@@ -313,7 +309,7 @@ public final class SourceFile implements SourceContent {
     }
 
     /** Whether the path still refers to the open file. */
-    private boolean hasItsName() throws StoreException {
+    private boolean isAtItsPath() throws StoreException {
         try {
             return Files.exists(path)
                     && Objects.equals(

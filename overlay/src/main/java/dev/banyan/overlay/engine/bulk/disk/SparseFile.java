@@ -40,8 +40,7 @@ public final class SparseFile implements CopyContent {
      * Wraps an open file.
      *
      * @param channel the file, which may hold older content
-     * @param sizeBytes the final size. If the sender reads the content from a pipe, the size is not known in advance,
-     *     and this is an upper bound until {@link #endsAt} is called
+     * @param sizeBytes the final size; for piped input, an upper bound until {@link #endsAt} is called
      */
     public SparseFile(FileChannel channel, long sizeBytes) throws IOException {
         this(DirectFile.buffered(channel), sizeBytes);
@@ -61,7 +60,7 @@ public final class SparseFile implements CopyContent {
      * length.
      */
     void endsAt(long bytes) throws IOException {
-        requireUncut();
+        requireNotTruncated();
         sizeBytes = bytes;
         if (previousBytes > bytes) {
             channel.truncate(bytes);
@@ -75,7 +74,6 @@ public final class SparseFile implements CopyContent {
         writtenBytes.accumulateAndGet(bytes, Math::min);
     }
 
-    /** Writes all readable bytes at {@code position}, without changing the indices of {@code bytes}. */
     @Override
     public void write(long position, ByteBuf bytes) throws IOException {
         int from = 0;
@@ -106,7 +104,9 @@ public final class SparseFile implements CopyContent {
         return block.equals(ZEROS.slice(0, block.remaining()));
     }
 
-    /** Whether a range within one block already reads as zeros. Older content would remain if the write were skipped. */
+    /**
+     * Whether a range within one block already reads as zeros. Older content would remain if the write were skipped.
+     */
     private boolean readsAsZeros(long position, int length) throws IOException {
         if (position >= previousBytes) {
             return true;
@@ -116,29 +116,19 @@ public final class SparseFile implements CopyContent {
         return isZeros(previous.nioBuffer());
     }
 
-    /**
-     * Appends {@code length} bytes, starting at {@code position}, to {@code into}, whose capacity must suffice. The
-     * range must have been written.
-     *
-     * @throws EOFException if another process has truncated the file
-     */
+    /** As {@link CopyContent#read}; throws {@link EOFException} if another process has truncated the file. */
     @Override
     public void read(long position, int length, ByteBuf into) throws IOException {
         int missing = length - file.read(position, length, into);
         if (missing > 0) {
-            requireUncut();
+            requireNotTruncated();
             into.writeZero(missing);
         }
     }
 
-    /**
-     * Extends the file to its full length. Call after the last write.
-     *
-     * @throws IOException also if another process has changed its length
-     */
     @Override
     public void complete() throws IOException {
-        requireUncut();
+        requireNotTruncated();
         if (channel.size() < sizeBytes) {
             Positional.write(channel, sizeBytes - 1, Unpooled.wrappedBuffer(new byte[1]));
         }
@@ -155,7 +145,7 @@ public final class SparseFile implements CopyContent {
     }
 
     /** Fails if another process has truncated the file. */
-    private void requireUncut() throws IOException {
+    private void requireNotTruncated() throws IOException {
         // Read writtenBytes before the file's size, because a concurrent write extends the file before it raises
         // writtenBytes.
         long written = writtenBytes.get();

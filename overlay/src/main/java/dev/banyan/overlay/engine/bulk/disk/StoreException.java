@@ -21,10 +21,7 @@ public final class StoreException extends IOException {
         NAME_REFUSED,
         /** The receive directory is missing, not a directory or cannot be written. */
         DIRECTORY_UNUSABLE,
-        /**
-         * The disk has too little free space. This was detected before the first byte was written, or by a failed
-         * write.
-         */
+        /** The disk has too little free space, as detected in advance or by a failed write. */
         DISK_FULL,
         /** The file being sent has changed since the transfer began. */
         SOURCE_CHANGED,
@@ -38,19 +35,16 @@ public final class StoreException extends IOException {
 
     private final Kind kind;
 
-    /** Creates an exception without a cause. */
     public StoreException(Kind kind, String message) {
         super(message);
         this.kind = kind;
     }
 
-    /** Creates an exception that wraps a file system error. */
     public StoreException(Kind kind, String message, Throwable cause) {
         super(message, cause);
         this.kind = kind;
     }
 
-    /** The category of the failure. */
     public Kind kind() {
         return kind;
     }

@@ -11,9 +11,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Determines the names under which received files and directories are stored on disk. The <em>target</em> is the path
- * at which the user sees the content. The target of a received directory is a symbolic link to one of its stored
- * versions.
+ * Determines the names under which received files and directories are stored on disk. The target of a received
+ * directory is a symbolic link to one of its stored versions.
  */
 public final class StoredName {
     /** The subdirectory of a version that holds its files. */
@@ -97,10 +96,7 @@ public final class StoredName {
     }
 
     /**
-     * Returns the name under which the transfer's content is stored. Normally that is the file name that the sender
-     * chose. Content that was downloaded from an origin, such as a web server, has a <em>cache key</em>, which
-     * identifies the content. Its name is derived from that key instead, so that the content can be looked up by its
-     * key.
+     * Returns the name under which the content is stored: the file name, or for a download one derived from its key.
      */
     static String of(TransferHeader header) {
         return header.kind().cacheKey().map(StoredName::of).orElse(header.fileName());

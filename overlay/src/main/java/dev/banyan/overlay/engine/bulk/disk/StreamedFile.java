@@ -15,9 +15,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Spools the <em>input</em> of a transfer, which the sending node reads from a pipe, to an unnamed file. The first
- * chunks are sent while the rest of the input is still being read. The file lets the node send chunks again to members
- * that have missed them.
+ * Spools piped input to an unnamed file at the source. The first chunks are sent while the rest of the input is still
+ * being read. The file lets the node send chunks again to members that have missed them.
  *
  * <p>Blocking. One thread appends; any thread may read and close.
  */
@@ -50,7 +49,7 @@ public final class StreamedFile implements ChunkFile {
      * The events that occurred before a listener was attached. The listener is attached when the transfer starts, which
      * is after the first chunk has been read.
      */
-    private List<Consumer<Listener>> untold = new ArrayList<>();
+    private List<Consumer<Listener>> pendingEvents = new ArrayList<>();
 
     /**
      * Wraps an empty spool file.
@@ -102,7 +101,7 @@ public final class StreamedFile implements ChunkFile {
         byte[] digest = chunk.digest();
         all.update(digest);
         int index = chunkCount++;
-        tell(to -> to.chunk(index, digest));
+        emit(to -> to.chunk(index, digest));
     }
 
     /** Marks the end of the input. */
@@ -111,30 +110,30 @@ public final class StreamedFile implements ChunkFile {
         byte[] last = endsWithin ? chunk.digest() : new byte[0];
         all.update(last);
         BulkFrame.End end = BulkFrame.End.of(sizeBytes, HexFormat.of().formatHex(all.digest()));
-        tell(to -> to.ended(end));
+        emit(to -> to.ended(end));
         if (endsWithin) {
             int index = chunkCount++;
-            tell(to -> to.chunk(index, last));
+            emit(to -> to.chunk(index, last));
         }
     }
 
     /** Reports that the input has failed before its end. */
     public void fail(String reason) {
-        tell(to -> to.failed(reason));
+        emit(to -> to.failed(reason));
     }
 
-    private synchronized void tell(Consumer<Listener> news) {
+    private synchronized void emit(Consumer<Listener> event) {
         if (listener == null) {
-            untold.add(news);
+            pendingEvents.add(event);
         } else {
-            news.accept(listener);
+            event.accept(listener);
         }
     }
 
     /** Sets the listener, and first replays the earlier events to it. */
     public synchronized void attach(Listener sender) {
-        untold.forEach(news -> news.accept(sender));
-        untold = List.of();
+        pendingEvents.forEach(event -> event.accept(sender));
+        pendingEvents = List.of();
         listener = sender;
     }
 

@@ -30,7 +30,7 @@ public final class VerifiedFile implements ChunkFile {
     private final int chunkBytes;
     private final ChunkDigests digests;
 
-    /** Wraps a file. Closing this object also closes {@code file}. */
+    /** Wraps a file, which is closed with this object. */
     public VerifiedFile(ChunkFile file, long sizeBytes, int chunkBytes, ChunkDigests digests) {
         this.file = file;
         this.sizeBytes = sizeBytes;
@@ -54,12 +54,10 @@ public final class VerifiedFile implements ChunkFile {
         });
     }
 
-    /** The expected digests and checksums. */
     public ChunkDigests digests() {
         return digests;
     }
 
-    /** The length of the whole file. */
     public long sizeBytes() {
         return sizeBytes;
     }
@@ -69,12 +67,10 @@ public final class VerifiedFile implements ChunkFile {
         return chunkBytes;
     }
 
-    /** The number of chunks of the whole file. */
     public int chunkCount() {
         return Math.toIntExact((sizeBytes + chunkBytes - 1) / chunkBytes);
     }
 
-    /** The expected SHA-256 of a chunk. */
     public byte[] digest(int index) throws StoreException {
         return digests.of(index);
     }

@@ -6,12 +6,8 @@ import java.util.BitSet;
 import java.util.List;
 
 /**
- * The tokens of the <em>base</em> (the old version), divided into <em>spans</em> of consecutive deflate blocks.
- * <em>Tokens</em> are the literals and matches of a deflate block without their Huffman coding; see {@link Tokeniser}.
- *
- * <p>A patch builds the <em>target</em> (the new version) partly by copying ranges of these tokens. It
- * <em>declares</em> a span, that is, states its position, when a copy first reads from it. The decoder tokenises only
- * the declared spans.
+ * The tokens of the base, divided into <em>spans</em> of consecutive deflate blocks. A patch <em>declares</em> a span,
+ * that is, states its position, when a copy first reads from it. The decoder tokenises only the declared spans.
  */
 final class BaseSpans {
     private record Span(long startBit, long endBit, long tokenStart, long tokenEnd, long blockCount) {}

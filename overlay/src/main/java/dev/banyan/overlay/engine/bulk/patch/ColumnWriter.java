@@ -7,11 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.zip.Deflater;
 
-/**
- * Writes a <em>patch</em>, which describes a new version of a file (the target) relative to an old one (the base). The
- * numbers and bytes of the patch are collected in <em>columns</em>, one for each type of value, and are written in
- * compressed batches called <em>frames</em>. Writing stops once the patch exceeds a size limit.
- */
+/** Collects the values of a patch in columns, and writes them in frames until the patch exceeds a size limit. */
 final class ColumnWriter implements Closeable {
     private static final int FRAME_BYTES = PatchFormat.FRAME_BYTES_MAX / 2;
 

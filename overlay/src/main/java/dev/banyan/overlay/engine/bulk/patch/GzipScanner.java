@@ -4,12 +4,9 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds gzip members (RFC 1952) and large zip entries at any offset, and passes their deflate blocks to a {@link
- * Tokeniser}, which converts them to <em>tokens</em>: their literals and matches without the Huffman coding. Patches
- * are computed on tokens, because a small change of the content alters all later compressed bytes. Gzip members and zip
- * entries are both called <em>members</em> here. A member ends before the first block that cannot be reproduced from
- * its tokens; gzip headers and trailers remain raw bytes. The scanner has a work budget that is proportional to the
- * input. If false signature matches exhaust it, no more members are found.
+ * Finds members at any offset, and passes their deflate blocks to a {@link Tokeniser}. A member ends before the first
+ * block that cannot be reproduced from its tokens; gzip headers and trailers remain raw bytes. The scanner has a work
+ * budget that is proportional to the input. If false signature matches exhaust it, no more members are found.
  */
 final class GzipScanner {
     /** Shorter members gain nothing from tokenisation. */

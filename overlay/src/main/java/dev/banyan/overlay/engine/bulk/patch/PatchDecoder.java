@@ -4,19 +4,14 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 
-/**
- * Restores a target (the new version) from its base (the old version) and a patch of {@link PatchEncoder}.
- *
- * <p>Deflate data is restored from <em>tokens</em>: the literals and matches of its blocks, without their Huffman
- * coding.
- */
+/** Restores a target from its base and a patch of {@link PatchEncoder}. */
 public final class PatchDecoder {
     private static final int CACHE_BYTES_MAX = 4 << 20;
     private static final int TOKEN_CACHE_BYTES_MAX = 1 << 20;
 
     /**
-     * The maximum number of bytes by which a token can extend past the end of a window. A window is the part of the
-     * output that is assembled at a time, and has at most {@link PatchFormat#WINDOW_BYTES}.
+     * The maximum number of bytes by which a token can extend past the end of a {@linkplain PatchFormat#WINDOW_BYTES
+     * window}.
      */
     private static final int TOKEN_TAIL_BYTES = 3;
 

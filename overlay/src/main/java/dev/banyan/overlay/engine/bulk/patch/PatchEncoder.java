@@ -3,12 +3,7 @@ package dev.banyan.overlay.engine.bulk.patch;
 import java.io.IOException;
 import java.io.OutputStream;
 
-/**
- * Computes the patch from which {@link PatchDecoder} restores a target (the new version) from a base (the old version).
- * Both may contain <em>gzip members</em>, which are compressed streams in the gzip format. Changed members are compared
- * as <em>tokens</em>, the literals and matches of their deflate blocks without the Huffman coding; see {@link
- * Tokeniser}.
- */
+/** Computes the patch from which {@link PatchDecoder} restores a target from a base. */
 public final class PatchEncoder {
     private static final int SOURCE_CACHE_BYTES_MAX = 4 << 20;
     private static final int TARGET_CACHE_BYTES_MAX = 1 << 20;

@@ -6,7 +6,6 @@ import java.io.IOException;
 public class PatchException extends IOException {
     private static final long serialVersionUID = 1L;
 
-    /** Creates an exception whose message says what is wrong. */
     public PatchException(String message) {
         super(message);
     }

@@ -3,12 +3,6 @@ package dev.banyan.overlay.engine.bulk.patch;
 /**
  * The constants of patch format 1, which {@code docs/internals/patch-format.md} describes. Changing any of them makes a
  * new format.
- *
- * <p>A patch restores the new version of a file from the old version. It divides the new version into consecutive
- * <em>pieces</em>, such as a range of plain bytes or one deflate block. The patch consists of a header and
- * <em>frames</em>. A frame stores each type of value, such as the lengths of copied ranges, in a separately compressed
- * <em>column</em>. <em>Tokens</em> are the literals and matches of a deflate block without their Huffman coding; see
- * {@link Tokeniser}.
  */
 final class PatchFormat {
     /** The first four bytes of a patch: "BNYP" in ASCII. */

@@ -7,7 +7,6 @@ import java.io.IOException;
  * use. The encoder and the decoder read large ranges and cache them.
  */
 public interface PatchInput {
-    /** Returns the length of the content. */
     long sizeBytes();
 
     /** Reads exactly {@code length} bytes at {@code position}. An exception ends the encoding or decoding. */

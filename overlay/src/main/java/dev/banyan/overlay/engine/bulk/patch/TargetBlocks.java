@@ -4,12 +4,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/**
- * Finds the changed gzip members of the target (the new version of a file), and stores their deflate blocks and the
- * blocks' tokens in temporary files. A <em>member</em> is one compressed stream of the gzip format, with its header and
- * trailer. <em>Tokens</em> are a block's literals and matches without their Huffman coding; see {@link Tokeniser}. A
- * <em>run</em> is a range of bytes that is equal in the old and the new version.
- */
+/** Finds the changed members of the target, and stores their deflate blocks and tokens in temporary files. */
 final class TargetBlocks implements Closeable {
     private static final int RECORD_BYTES = 36;
 

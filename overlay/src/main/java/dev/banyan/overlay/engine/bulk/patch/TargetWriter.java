@@ -4,9 +4,8 @@ import java.io.IOException;
 import java.io.OutputStream;
 
 /**
- * Writes the <em>target</em>, the content that a patch restores, from bytes, bits and <em>tokens</em>. Tokens are the
- * literals and matches of a deflate block without their Huffman coding; see {@link Tokeniser}. This class applies the
- * block's Huffman codes to them again. It never writes more than the target's declared length.
+ * Writes the target from bytes, bits and tokens, to which it applies their block's Huffman codes again. It never writes
+ * more than the target's declared length.
  */
 final class TargetWriter {
     private static final int BUFFER_BYTES = 1 << 17;

@@ -4,8 +4,8 @@ import java.io.IOException;
 
 /**
  * Removes the Huffman coding from deflate blocks and writes their literals and matches to a file as byte-aligned
- * <em>tokens</em>. It accepts a block only if {@link TargetWriter} can reproduce the block exactly from the block's
- * header and its tokens.
+ * tokens. It accepts a block only if {@link TargetWriter} can reproduce the block exactly from the block's header and
+ * its tokens.
  */
 final class Tokeniser {
     /** A deflate block: its bits in the input and its bytes in the token file. */

@@ -8,11 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/**
- * Recognises gzip members that the base (the old version of a file) and the target (the new version) have in common, by
- * comparing their compressed bytes. A <em>member</em> is one compressed stream of the gzip format, with its header and
- * trailer.
- */
+/** Recognises members that the base and the target have in common, by comparing their compressed bytes. */
 final class UnchangedMembers {
     /** A range of bytes that is equal in base and target. It may end inside a member or cover several. */
     record Run(long baseStart, long targetStart, long targetEnd) {}
@@ -68,10 +64,7 @@ final class UnchangedMembers {
         return best;
     }
 
-    /**
-     * Records that the target contains a prefix of the run unchanged. The prefix ends at the target's position {@code
-     * targetEnd}.
-     */
+    /** Records that the target contains the run unchanged up to the target's position {@code targetEnd}. */
     void retain(Run run, long targetEnd) {
         retained.merge(run.baseStart(), run.baseStart() + targetEnd - run.targetStart(), Math::max);
     }

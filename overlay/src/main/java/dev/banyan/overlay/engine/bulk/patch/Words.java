@@ -6,10 +6,7 @@ import java.nio.ByteOrder;
 
 /** Accesses byte arrays eight bytes at a time, in little-endian order. */
 final class Words {
-    /**
-     * An odd multiplier for hashing. Multiplying a value by it mixes the value's bits into the high bits of the
-     * product.
-     */
+    /** An odd multiplier for hashing, which mixes a value's bits into the high bits of the product. */
     static final long SPREAD = 0x9E3779B97F4A7C15L;
 
     private static final long ONES = 0x0101010101010101L;

@@ -1,9 +1,17 @@
 /**
- * Computes a patch between two versions of any content, the <em>base</em> and the <em>target</em>, and restores the
- * target bit for bit. Gzip data is patched as <em>tokens</em>: the literals and matches of its deflate blocks, without
- * their Huffman coding. The format is described in {@code docs/internals/patch-format.md}.
+ * Computes a patch between two versions of any content, the base and the target, and restores the target bit for bit.
+ * The format is described in {@code docs/internals/patch-format.md}. The caller chooses the base, transfers the patch
+ * and verifies the digest of the result.
  *
- * <p>The caller chooses the base, transfers the patch and verifies the digest of the result.
+ * <dl>
+ *   <dt>Member<dd>One compressed stream of the gzip format (RFC 1952), or a large zip entry.
+ *   <dt>Tokens<dd>The literals and matches of a deflate block, without their Huffman coding. Members are patched as
+ *       tokens, because a small change of the content alters all later compressed bytes.
+ *   <dt>Run<dd>A range of bytes that is equal in the base and the target.
+ *   <dt>Piece<dd>A consecutive part of the target, such as a range of plain bytes or one deflate block.
+ *   <dt>Frame, column<dd>A patch consists of a header and frames. A frame stores each type of value, such as the
+ *       lengths of copied ranges, in a separately compressed column.
+ * </dl>
  */
 @NullMarked
 package dev.banyan.overlay.engine.bulk.patch;

@@ -18,15 +18,13 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Repairs a {@link StripePlan} so that every edge is a connection that one of its ends can dial (open). The plan has
- * one tree for each <em>stripe</em>, which is every n-th chunk of the file. These trees start at the <em>source</em>,
- * the member that sends the file. They are distinct from the <em>group's tree</em>, the spanning tree of all members. A
- * member's <em>path</em> leads from that member to the source in the group's tree, and "nearest" refers to the order on
- * this path.
+ * Repairs a {@link StripePlan} so that every edge is a connection that one of its ends can dial. A member's
+ * <em>path</em> leads from that member to the source in the group's tree, and "nearest" refers to the order on this
+ * path.
  *
  * <p>Normally a child dials its parent. If only the parent can dial, the parent dials the child. If neither can, or the
  * plan names no parent, the member gets a <em>detour</em>: a new parent on its path. If that parent is not yet in the
- * plan, it is added as an <em>extra relay</em>, which forwards the file without being a recipient.
+ * plan, it is added as an extra relay.
  *
  * <p>Neighbours in the group's tree can always connect, so a detour exists as long as that tree is intact. For a member
  * that was at either end of a failed dial, a new detour leads to the nearest reachable member of its path, because each
@@ -39,7 +37,7 @@ final class Detours {
      */
     private static final int CHILDREN_PER_RELAY = 16;
 
-    /** A mutable copy of a {@link Seat}, which is a member's record in the plan. */
+    /** A mutable copy of a {@link Seat}. */
     private static final class Vertex {
         final Seat seat;
         final int index;
@@ -49,8 +47,8 @@ final class Detours {
         final Set<Integer> adopted = new TreeSet<>();
 
         /**
-         * Whether the vertex is connected to the source. This field and {@link #children} refer to the stripe being
-         * repaired.
+         * Whether the vertex is connected to the source, in the stripe being repaired. {@link #children} is for that
+         * stripe too.
          */
         boolean supplied;
 
@@ -248,10 +246,9 @@ final class Detours {
     }
 
     /**
-     * Returns the candidates to consider for the vertex's parent. The stripe enters the vertex's site (its local
-     * network) at this vertex if the source is in another site, and the planned parent is absent or also in another
-     * site. In that case, only the candidates outside the vertex's site are returned, unless there are none. Otherwise,
-     * all candidates are returned.
+     * Returns the candidates to consider for the vertex's parent. The stripe enters the vertex's site at this vertex if
+     * the source is in another site, and the planned parent is absent or also in another site. In that case, only the
+     * candidates outside the vertex's site are returned, unless there are none. Otherwise, all candidates are returned.
      */
     private List<NodeId> preferOutside(Vertex vertex, int stripe, List<NodeId> all) {
         int parent = vertex.parents[stripe];

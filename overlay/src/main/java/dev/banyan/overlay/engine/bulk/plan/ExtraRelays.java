@@ -11,10 +11,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses members that relay a transfer although they are not among its recipients. Such relays serve recipients that
- * <em>only dial out</em>, that is, accept no connections. For every {@value #RECIPIENTS_PER_RELAY} of these recipients,
- * the transfer needs one member, other than the source, that can forward chunks. If the source also only dials out, it
- * cannot connect to these recipients, so at least one such member is needed. Relays are added if too few of the
- * recipients can forward chunks.
+ * only dial out. For every {@value #RECIPIENTS_PER_RELAY} of these recipients, the transfer needs one member, other
+ * than the source, that can forward chunks. If the source also only dials out, it cannot connect to these recipients,
+ * so at least one such member is needed. Relays are added if too few of the recipients can forward chunks.
  */
 public final class ExtraRelays {
     private static final int RECIPIENTS_PER_RELAY = 16;
@@ -28,7 +27,7 @@ public final class ExtraRelays {
      *
      * @param participants the source and the recipients; the chosen relays are added to this map
      * @param roster all members of the group
-     * @param current the transfer's current plan, which states who sends chunks to whom; null if there is none
+     * @param current the transfer's current plan; null if there is none
      */
     public static void addTo(
             NavigableMap<NodeId, RosterMember> participants,

@@ -5,7 +5,7 @@ import dev.banyan.tree.protocol.NodeId;
 import java.util.SortedMap;
 import java.util.function.ToLongFunction;
 
-/** The distribution of the uplink or downlink rates that members have reported. Unknown rates are excluded. */
+/** The distribution of the uplink or downlink rates that members have reported, without the unknown ones. */
 final class KnownRates {
     private final long[] ascending;
 
@@ -13,12 +13,7 @@ final class KnownRates {
         this.ascending = ascending;
     }
 
-    /**
-     * Collects one rate from each member.
-     *
-     * @param roster the members, by ID
-     * @param rate selects the uplink or downlink rate; returns 0 if it is unknown
-     */
+    /** Collects the rate that {@code rate} selects from each member; 0 means unknown. */
     static KnownRates of(SortedMap<NodeId, RosterMember> roster, ToLongFunction<AccessRate> rate) {
         return new KnownRates(roster.values().stream()
                 .mapToLong(m -> rate.applyAsLong(m.access()))
@@ -27,12 +22,7 @@ final class KnownRates {
                 .toArray());
     }
 
-    /**
-     * Returns a quantile of the known rates.
-     *
-     * @param part fraction of the members with a lower rate; at least 0 and less than 1
-     * @return bits per second; 0 if nothing is known
-     */
+    /** Returns a quantile (at least 0, less than 1) of the known rates in bits per second; 0 if there are none. */
     long quantile(double part) {
         return ascending.length == 0 ? 0 : ascending[(int) (part * ascending.length)];
     }

@@ -14,10 +14,7 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /**
- * Adds the recipients that only dial out (they accept no connections) to the plan of a file transfer, which so far
- * contains only the other members. A plan has one tree for each <em>stripe</em>, which is every n-th chunk of the file.
- * A <em>seat</em> is a member's record in the plan, and names its parent in each stripe. The <em>source</em> is the
- * node that sends the file, and a <em>relay</em> is a member that can forward chunks to others.
+ * Adds the recipients that only dial out to a plan, which so far contains only the other members.
  *
  * <p>These recipients forward nothing, and are spread evenly over the relays. First, every relay is assigned the same
  * number of them, preferably its own children in the group's tree. It serves them all stripes, so each of these
@@ -40,10 +37,7 @@ final class OutboundSeats {
         return !node.isDialable() && !node.equals(source);
     }
 
-    /**
-     * Returns the roster, which lists all participants, without the recipients that only dial out. Returns the same map
-     * if it has no such recipients.
-     */
+    /** Returns the roster without the recipients that only dial out; the same map if it has none. */
     SortedMap<NodeId, RosterMember> others(SortedMap<NodeId, RosterMember> roster) {
         if (roster.keySet().stream().noneMatch(this::isOutboundRecipient)) {
             return roster;

@@ -17,9 +17,6 @@ import java.util.stream.Stream;
  * The root's knowledge of which members can connect to which. A child can always dial its parent in the group's tree. A
  * member behind NAT can be dialled only from its own site. Any other dial is presumed to work, unless it has failed
  * before or several dials from or to the same member have failed. Immutable.
- *
- * <p>A <em>site</em> is a set of members that share a fast network, such as a data centre. The <em>roster</em> is the
- * root's list of the group's members.
  */
 public final class PairReachability {
     /** A member could not open a connection to a peer. */
@@ -110,12 +107,11 @@ public final class PairReachability {
         return involved.contains(node);
     }
 
-    /** Returns the node's roster entry; empty if the node is not in the group. */
     Optional<RosterMember> member(NodeId node) {
         return Optional.ofNullable(roster.get(node));
     }
 
-    /** Whether the first member is presumed to be able to connect to the second. False if either is not in the group. */
+    /** Whether the first member is presumed to be able to dial the second; false if either is not in the group. */
     boolean canDial(NodeId from, NodeId to) {
         RosterMember dialler = roster.get(from);
         RosterMember target = roster.get(to);
@@ -138,11 +134,9 @@ public final class PairReachability {
     }
 
     /**
-     * Whether the parent must open the link to the child. Here the parent is the member that sends chunks to the child
-     * in a transfer, and need not be its parent in the group's tree. Normally the child opens the link. The direction
-     * is reversed if the child cannot dial the parent, and the parent can dial the child. A parent that runs an earlier
-     * release (its roster entry has no connectivity) dials its children only if it is a transfer's source that accepts
-     * no connections.
+     * Whether a planned parent must open the link, because its child cannot dial it, and it can dial the child. A
+     * parent that runs an earlier release (its roster entry has no connectivity) dials its children only if it is a
+     * transfer's source that accepts no connections.
      */
     boolean isReversed(NodeId parent, NodeId child) {
         return !canDial(child, parent)

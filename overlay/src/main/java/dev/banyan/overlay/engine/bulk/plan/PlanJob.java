@@ -8,10 +8,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks whether a transfer needs a new {@link StripePlan}, which says which member relays which chunks to which
- * others, and computes that plan. In a large group this takes a good part of a second, so the job may run on any
- * thread, outside the group's event loop. No other thread may use the planner meanwhile, and {@link #run} must
- * happen-before any read of the results.
+ * Checks whether a transfer needs a new {@link StripePlan}, and computes it. In a large group this takes a good part of
+ * a second, so the job may run on any thread, outside the group's event loop. No other thread may use the planner
+ * meanwhile, and {@link #run} must happen-before any read of the results.
  */
 public final class PlanJob implements Runnable {
     private final StripePlanner planner;
@@ -19,7 +18,7 @@ public final class PlanJob implements Runnable {
     private final StripePlan.Version version;
     private final long intervals;
     private Optional<StripePlan> plan = Optional.empty();
-    private int patience;
+    private int deferralIntervals;
     private boolean forced;
     private @Nullable Predicate<NodeId> isRecipient;
     private List<Route> routes = List.of();
@@ -38,10 +37,7 @@ public final class PlanJob implements Runnable {
         this.intervals = intervals;
     }
 
-    /**
-     * Forces a new plan even if the planner's last plan is still adequate. This is needed when another member, acting
-     * as the root of the group's tree, has issued a newer plan than this node's. Call before {@link #run}.
-     */
+    /** Forces a new plan, because another root has issued a newer one than this node's. Call before {@link #run}. */
     public void force() {
         forced = true;
     }
@@ -59,8 +55,8 @@ public final class PlanJob implements Runnable {
     @Override
     public void run() {
         if (planner.isDue(roster) || forced) {
-            if (intervals < planner.patience() && !forced) {
-                patience = planner.patience();
+            if (intervals < planner.deferralIntervals() && !forced) {
+                deferralIntervals = planner.deferralIntervals();
             } else {
                 plan = planner.plan(roster, version);
                 plan.ifPresent(this::extractRoutes);
@@ -94,7 +90,7 @@ public final class PlanJob implements Runnable {
      * Returns the number of minimum plan intervals that must have passed since the last plan before the next one is
      * made. It is 0 unless this job has deferred a plan that is needed.
      */
-    public int patience() {
-        return patience;
+    public int deferralIntervals() {
+        return deferralIntervals;
     }
 }

@@ -12,9 +12,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Chooses the additional links that members open to <em>pull</em> (request) missing chunks. The regular links are those
- * of the {@link StripePlan}, which assigns each recipient the parents that send it chunks. Members pull only within
- * their <em>site</em>, a set of members that share a fast network.
+ * Chooses the pull peers, which are always in the member's own site.
  *
  * <p>In each site, the recipients that accept connections and have a parent in the plan form a ring. Each dials up to
  * {@link #COUNT} members in the half of the ring that follows it. Thus no two members dial each other, and each accepts
@@ -28,13 +26,10 @@ final class PullPeers {
 
     private final StripePlan plan;
 
-    /**
-     * For each site, the ring: the indices in {@link StripePlan#seats} (the plan's list of members) of the recipients
-     * that accept connections, in ascending order.
-     */
+    /** For each site, the ring: the seat indices of the recipients that accept connections, in ascending order. */
     private final Map<Site, List<Integer>> rings = new TreeMap<>();
 
-    /** For each site, the indices in {@link StripePlan#seats} of the recipients that only dial out. */
+    /** For each site, the seat indices of the recipients that only dial out. */
     private final Map<Site, List<Integer>> outbound = new TreeMap<>();
 
     PullPeers(StripePlan plan) {

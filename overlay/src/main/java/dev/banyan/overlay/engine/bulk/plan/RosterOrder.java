@@ -10,10 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 
-/**
- * Orders the members of a roster by their position in the group's tree. The roster is the list of members that the root
- * of that tree keeps.
- */
+/** Orders the members of a roster by their position in the group's tree. */
 final class RosterOrder {
     private RosterOrder() {}
 

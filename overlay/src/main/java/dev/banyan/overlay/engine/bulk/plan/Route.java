@@ -12,21 +12,15 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * One member's part of a {@link StripePlan}, the plan of who sends which chunks of a file to whom. The root of the
- * group computes the plan, which has one tree for each <em>stripe</em>. A stripe is every n-th chunk of the file. The
- * size of a route does not depend on the size of the group.
+ * One member's part of a {@link StripePlan}. The size of a route does not depend on the size of the group.
  *
  * @param seated whether the plan includes the member
- * @param recipient whether the member is a selected recipient, in a transfer whose list of recipients is too long to be
- *     announced to all members; false in any other transfer
+ * @param recipient whether the member belongs to the transfer's selection; false in any other transfer
  * @param candidates for each stripe, the parent followed by the backups that replace it if it is lost
  * @param children up to {@link #CHILDREN_MAX} of the member's children that accept connections. Most children are
  *     omitted, because a child normally dials its parent. A child is listed only if the member itself accepts no
- *     connections, if the child is also in {@code candidates}, or if the child is in another site (a location such as a
- *     data centre).
- * @param pullPeers the additional peers from which the member may request individual chunks; present only in a route
- *     that the member has requested from the root
- * @param reversals the links on which the parent dials the child, although normally the child dials
+ *     connections, if the child is also in {@code candidates}, or if the child is in another site
+ * @param pullPeers present only in a route that the member has requested from the root
  */
 public record Route(
         NodeId node,
@@ -47,10 +41,7 @@ public record Route(
         public static final Reversals NONE = new Reversals(List.of(), List.of());
     }
 
-    /**
-     * The maximum number of candidates per stripe. A member that has lost all of them requests a new route from the
-     * root.
-     */
+    /** The maximum number of candidates per stripe. A member that has lost all of them requests a new route. */
     public static final int CANDIDATES_MAX = 3;
 
     public static final int CHILDREN_MAX = 64;
@@ -61,11 +52,7 @@ public record Route(
         children = List.copyOf(children);
     }
 
-    /**
-     * Extracts a member's route.
-     *
-     * @param gone identifies the members of the plan that have left the group, which are skipped as candidates
-     */
+    /** Extracts a member's route. Members of the plan that are {@code gone} are skipped as candidates. */
     public static Route of(StripePlan plan, RosterMember member, boolean recipient, Predicate<NodeId> gone) {
         NodeId node = member.id();
         Routing whole = Routing.of(plan, node, member.site());

@@ -7,29 +7,22 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/**
- * One member's view of the plan of a file transfer. The root of the group's tree computes the plan, which has one tree
- * for each <em>stripe</em>. A stripe is every n-th chunk of the file.
- *
- * <p>The view is derived either from the whole {@link StripePlan} or from a {@link Route}, which is the part of the
- * plan that concerns one member.
- */
+/** One member's view of a plan, derived either from the whole {@link StripePlan} or from its {@link Route}. */
 public interface Routing {
     /**
      * Another member of the plan.
      *
      * @param dataAddress the {@code host:port} at which the member accepts links
-     * @param site the member's location, such as a data centre; absent if the plan has no sites
+     * @param site absent if the plan has no sites
      */
     record Peer(NodeId node, String dataAddress, Optional<Site> site) {}
 
-    /** Whether the plan includes this member. It does not if the member joined after the plan was made. */
+    /** Whether the plan includes this member, which it does not if the member joined later. */
     boolean seated();
 
     /**
-     * Returns, for each stripe, the upstream: the peer from which this member receives the stripe. That is the planned
-     * parent, or a replacement if the parent is in {@code lost}. An element is empty if the member has no parent in
-     * that stripe, or if no replacement remains.
+     * Returns, for each stripe, the planned parent, or a backup if the parent is in {@code lost}; empty if there is
+     * neither.
      */
     List<Optional<NodeId>> upstreams(Set<NodeId> lost);
 
@@ -47,16 +40,13 @@ public interface Routing {
      */
     List<NodeId> childrenToDial(Set<NodeId> lost);
 
-    /** Returns the children that this member dials because they cannot dial it. Normally the child dials the parent. */
+    /** Returns the children that this member dials because they cannot dial it. */
     List<NodeId> dialledChildren();
 
     /** Whether the peer is a parent that dials this member. */
     boolean isDialledBy(NodeId peer);
 
-    /**
-     * Returns the additional peers to dial in order to request individual chunks from them. The result is absent if
-     * this view is a {@link Route} that does not list these peers; the member must then ask the root for them.
-     */
+    /** Returns the pull peers; absent for a route that does not list them, so that the member must ask the root. */
     Optional<List<Peer>> pullPeers(TransferHeader header);
 
     /** Looks up another member; empty if this view of the plan does not contain it. */

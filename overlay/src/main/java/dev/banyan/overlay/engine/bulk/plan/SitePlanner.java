@@ -24,19 +24,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Plans a transfer site by site, so that each stripe enters each region and each site once. A <em>stripe</em> is every
- * n-th chunk of the file, and is distributed along its own tree. A <em>site</em> is a set of members that share a fast
- * network, such as a data centre. Site names are paths, and a <em>region</em> is a common prefix, such as "eu" in
- * "eu/west".
+ * Plans a transfer site by site, so that each stripe enters each region and each site once. Site names are paths, and a
+ * <em>region</em> is a common prefix, such as "eu" in "eu/west".
  *
  * <p>A large site is divided into <em>blocks</em> of nearby members. Regions, sites and blocks are nested
  * <em>units</em>, and the units directly inside a unit are its <em>parts</em>. {@link StripeTrees} connect the parts of
  * each unit, and the members of each block. Planning time is linear in the number of members.
  *
- * <p>A member <em>can send</em> if it has capacity for children; the source can send if it accepts connections. A
- * <em>relay</em> is a member, other than the source, that can send. A <em>branch</em> is a site, other than the
- * source's, whose relays are all behind NAT. It is planned separately from the other sites. All stripes enter it
- * through one member, its <em>gateway</em>, whose parent is chosen later by {@link Detours}.
+ * <p>A member <em>can send</em> if it has capacity for children; the source can send if it accepts connections. A relay
+ * is a member, other than the source, that can send. A <em>branch</em> is a site, other than the source's, whose relays
+ * are all behind NAT. It is planned separately from the other sites. All stripes enter it through one member, its
+ * <em>gateway</em>, whose parent is chosen later by {@link Detours}.
  */
 final class SitePlanner {
     /**
@@ -53,7 +51,7 @@ final class SitePlanner {
         final StripeTrees<String> partTrees = new StripeTrees<>(stripes);
         final StripeTrees<NodeId> memberTrees = new StripeTrees<>(stripes);
 
-        /** Whether this unit holds the blocks of a spoke, which is a site that cannot reach all other sites. */
+        /** Whether this unit holds the blocks of a {@linkplain PairReachability#spokes spoke}. */
         boolean spoke;
 
         /** The gateway if this unit is a branch; otherwise null. */
@@ -169,7 +167,7 @@ final class SitePlanner {
     }
 
     /**
-     * Plans the transfer, and returns each member's {@link Seat} (its parent in each stripe), grouped by site.
+     * Plans the transfer, and returns each member's seat, grouped by site.
      *
      * @param roster the participants of the transfer
      * @param weak slow members, which relay only if no other member of their block can
@@ -197,15 +195,15 @@ final class SitePlanner {
                 unit.collect(stripe, null, parents);
             }
         }
-        Map<NodeId, Integer> places = new LinkedHashMap<>();
-        parents.keySet().forEach(node -> places.put(node, places.size()));
+        Map<NodeId, Integer> seatIndices = new LinkedHashMap<>();
+        parents.keySet().forEach(node -> seatIndices.put(node, seatIndices.size()));
         List<Seat> seats = new ArrayList<>();
         parents.forEach((node, ofStripes) -> {
             Member member = Objects.requireNonNull(roster.get(node)).member();
             List<Integer> indices = new ArrayList<>();
             for (NodeId parent : ofStripes) {
                 boolean connects = parent != null && (parent.isDialable() || node.isDialable());
-                indices.add(connects ? places.getOrDefault(parent, StripePlan.NO_PARENT) : StripePlan.NO_PARENT);
+                indices.add(connects ? seatIndices.getOrDefault(parent, StripePlan.NO_PARENT) : StripePlan.NO_PARENT);
             }
             seats.add(new Seat(node, member.dataAddress(), indices, Optional.of(member.siteOrNone())));
         });

@@ -14,10 +14,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The plan for one transfer, computed by the root of the group's tree. The file's chunks are assigned round-robin to
- * <em>stripes</em>, and the plan has one tree for each stripe. All these trees begin at the <em>source</em>, the member
- * that sends the file, and span the same members. Each member has a record called its {@link Seat}, and seats refer to
- * each other by index.
+ * The plan for one transfer, which has one tree for each stripe. All these trees begin at the source and span the same
+ * members.
  *
  * <p>A plan is only a hint; members work around edges that fail. Its content never changes, but lazy caches make it not
  * thread-safe.
@@ -32,7 +30,7 @@ public final class StripePlan {
      * The seat index of each member. It is built eagerly, usually off the event loop, because a linear search of 10,000
      * members takes milliseconds.
      */
-    private final Map<NodeId, Integer> places;
+    private final Map<NodeId, Integer> indices;
     /** Built lazily, because most plans are executed without losing a member. */
     private @Nullable Substitutes substitutes;
 
@@ -49,17 +47,17 @@ public final class StripePlan {
     public StripePlan(Version version, List<Seat> seats) {
         this.version = version;
         this.seats = List.copyOf(seats);
-        this.places = new LinkedHashMap<>(2 * seats.size());
+        this.indices = new LinkedHashMap<>(2 * seats.size());
         int stripes = seats.isEmpty() ? 0 : seats.get(0).parents().size();
         if (stripes == 0) {
             throw new IllegalArgumentException("a plan must have members and stripes");
         }
-        for (int place = 0; place < seats.size(); place++) {
-            Seat seat = seats.get(place);
+        for (int index = 0; index < seats.size(); index++) {
+            Seat seat = seats.get(index);
             if (seat.parents().size() != stripes) {
                 throw new IllegalArgumentException("all members of a plan must have the same number of stripes");
             }
-            places.putIfAbsent(seat.node(), place);
+            indices.putIfAbsent(seat.node(), index);
         }
     }
 
@@ -94,8 +92,7 @@ public final class StripePlan {
      *
      * @param dataAddress the {@code host:port} at which the member accepts links
      * @param parents for each stripe, the seat index of the parent, or {@link #NO_PARENT}
-     * @param site the member's location, such as a data centre; absent if the plan has no sites, or was relayed by a
-     *     release that does not support sites
+     * @param site absent if the plan has no sites, or was relayed by a release that does not support sites
      * @param dialledChildren the seat indices of the children that this member dials, because they cannot dial it;
      *     absent if there are none
      */
@@ -107,7 +104,6 @@ public final class StripePlan {
             Optional<List<Integer>> dialledChildren) {
         private static final int ADDRESS_CHARS_MAX = 255;
 
-        /** The member's site; {@link Site#NONE} if it is unknown. */
         Site siteOrNone() {
             return site.orElse(Site.NONE);
         }
@@ -117,12 +113,10 @@ public final class StripePlan {
             return dialledChildren.isPresent() && dialledChildren.get().contains(child);
         }
 
-        /** Creates a seat for a member that dials none of its children. */
         public Seat(NodeId node, String dataAddress, List<Integer> parents, Optional<Site> site) {
             this(node, dataAddress, parents, site, Optional.empty());
         }
 
-        /** Creates a seat for a plan without sites. */
         public Seat(NodeId node, String dataAddress, List<Integer> parents) {
             this(node, dataAddress, parents, Optional.empty());
         }
@@ -138,12 +132,10 @@ public final class StripePlan {
 
     /** Returns the member's seat index; empty if the member is not in the plan. */
     public Optional<Integer> seatOf(NodeId node) {
-        return Optional.ofNullable(places.get(node));
+        return Optional.ofNullable(indices.get(node));
     }
 
-    /**
-     * Returns the seat's parent in each stripe. An element is empty if the seat has {@link #NO_PARENT} in that stripe.
-     */
+    /** Returns the seat's parent in each stripe; empty for {@link #NO_PARENT}. */
     public List<Optional<NodeId>> parentsOf(int seat) {
         List<Optional<NodeId>> parents = new ArrayList<>();
         for (int parent : seats.get(seat).parents()) {
@@ -156,8 +148,8 @@ public final class StripePlan {
     }
 
     /**
-     * Returns the member from which the seat receives each stripe. That is its parent or, if the parent is in {@code
-     * lost}, a replacement called its {@linkplain Substitutes backup}.
+     * Returns the seat's parent in each stripe, or its {@linkplain Substitutes backup} if the parent is in
+     * {@code lost}.
      */
     public List<Optional<NodeId>> parentsOf(int seat, Set<NodeId> lost) {
         return IntStream.range(0, stripeCount())
@@ -200,7 +192,7 @@ public final class StripePlan {
      * accepts no connections dials these members.
      */
     public List<Seat> childrenOf(NodeId parent, Set<NodeId> lost) {
-        int parentSeat = places.getOrDefault(parent, seats.size());
+        int parentSeat = indices.getOrDefault(parent, seats.size());
         return IntStream.range(0, seats.size())
                 .filter(seat -> seats.get(seat).node().isDialable())
                 .filter(seat -> isParent(parentSeat, seat)
@@ -209,10 +201,7 @@ public final class StripePlan {
                 .toList();
     }
 
-    /**
-     * Returns the member from which a newcomer, which joined after the plan was made, receives each stripe; see {@link
-     * Substitutes#forNewcomer}.
-     */
+    /** Returns the upstream of each stripe for a member that joined after the plan was made. */
     public List<Optional<NodeId>> parentsOf(NodeId newcomer, Site site, Set<NodeId> lost) {
         return IntStream.range(0, stripeCount())
                 .mapToObj(stripe -> substitutes().forNewcomer(newcomer, site, stripe, lost::contains))

@@ -22,9 +22,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes the {@link StripePlan} of one transfer. It runs at the root of the <em>group's tree</em>, the spanning tree
- * that connects all members of the group. The plan has a separate tree for each <em>stripe</em>, which is every n-th
- * chunk of the file. The input is the <em>roster</em>, the list of participating members.
+ * Computes the {@link StripePlan} of one transfer, on the root, from the roster of its participants.
  *
  * <p>The stripes' trees begin at the source and are interior-disjoint (a {@link Forest}): each member other than the
  * source has children in at most one tree, and sends about as much as it receives. All uplinks thus carry the same
@@ -36,14 +34,13 @@ import org.jspecify.annotations.Nullable;
  * that tree have already chosen nearby parents. Members repair the stripes' trees locally after departures and joins.
  * The planner replans when so many edges are affected that these repairs would degrade the trees.
  *
- * <p>A transfer to several <em>sites</em> (locations, such as data centres) or to very many members is <em>planned by
- * sites</em>, with {@link SitePlanner}. {@link Detours} replace the edges between members that cannot connect. A member
- * is <em>dialable</em> if it accepts connections.
+ * <p>A transfer to several sites or to very many members is planned by {@link SitePlanner}. {@link Detours} replace the
+ * edges between members that cannot connect.
  */
 public final class StripePlanner {
     /** The fraction of all edges that departures and joins must affect to trigger a new plan. */
-    private static final double RENEW_SHARE = 0.1;
-    /** The largest group whose forest is optimised after construction. The optimisation takes quadratic time. */
+    private static final double REPLAN_SHARE = 0.1;
+    /** The largest group whose forest is optimised after construction, which takes quadratic time. */
     private static final int IMPROVED_MEMBERS_MAX = 200;
 
     private static final int IMPROVEMENT_ROUNDS = 5;
@@ -66,24 +63,24 @@ public final class StripePlanner {
      * The first plan uses a stripe count other than the one in the transfer's header only if that saves more than this
      * fraction of the transfer time.
      */
-    private static final double DEAL_OTHERWISE_SHARE = 0.1;
+    private static final double INITIAL_RESTRIPE_SHARE = 0.1;
     /**
      * A later plan changes the stripe count only if that saves more than this fraction of the transfer time. The
      * threshold is higher than for the first plan, because the change gives every member new parents.
      */
-    private static final double DEAL_ANEW_SHARE = 0.25;
+    private static final double RESTRIPE_SHARE = 0.25;
     /**
      * The seconds that a change of the stripe count must also save during a transfer, because opening the new links
      * takes time.
      */
-    private static final double DEAL_ANEW_SECONDS = 10;
+    private static final double RESTRIPE_SECONDS = 10;
 
     private static final int DOUBLINGS_MAX = 5;
     /**
      * The factor by which the limit on children per member may be raised to keep the existing forest. Planning from
      * scratch gives every member new parents, and makes the source resend chunks that other members already have.
      */
-    private static final int WIDER = 2;
+    private static final int CHILD_LIMIT_FACTOR_MAX = 2;
 
     private final TransferHeader header;
     private final TreeMap<NodeId, Integer> indices = new TreeMap<>();
@@ -97,10 +94,7 @@ public final class StripePlanner {
      */
     private @Nullable Forest forest;
 
-    /**
-     * The planner for a transfer that has several sites, or too many members for a forest. Null until the transfer is
-     * first planned by sites.
-     */
+    /** The planner for several sites, or too many members for a forest; null until it is first needed. */
     private @Nullable SitePlanner sitePlanner;
 
     /** The last plan without its {@link Detours}. {@link #published} is the same plan with them. */
@@ -116,9 +110,7 @@ public final class StripePlanner {
 
     private PairReachability reachability = new PairReachability(new TreeMap<>(), List.of(), new TreeSet<>());
 
-    /**
-     * The {@linkplain PairReachability#spokes spokes} (sites that cannot reach all others) of the latest plan by sites.
-     */
+    /** The {@linkplain PairReachability#spokes spokes} of the latest plan by sites. */
     private Set<Site> plannedSpokes = new TreeSet<>();
 
     public StripePlanner(TransferHeader header) {
@@ -155,7 +147,7 @@ public final class StripePlanner {
         return Math.max(1, (receivers - 1 + interiors - 1) / interiors);
     }
 
-    /** Sets which members can connect to which. Initially, all can connect to every member that accepts connections. */
+    /** Sets which members can connect to which. Initially, all can reach every member that accepts connections. */
     public void reachability(PairReachability known) {
         reachability = known;
     }
@@ -165,7 +157,7 @@ public final class StripePlanner {
      * The result is 1 unless changed transfer rates are the only reason for the new plan. Such plans back off
      * exponentially, because the rates of the first seconds are unreliable and every plan replaces links.
      */
-    public int patience() {
+    public int deferralIntervals() {
         // Plans by sites always use the longest back-off. If a new plan changes the member through which a stripe
         // enters a site, the site receives the chunks in flight twice. Such a change pays off only in a long transfer.
         int doublings = sitePlanner == null ? Math.min(plansForRates, DOUBLINGS_MAX) : DOUBLINGS_MAX;
@@ -181,14 +173,14 @@ public final class StripePlanner {
         if (!roster.containsKey(header.source())) {
             return false;
         }
-        boolean spoilt = isSpoilt(planned, roster)
+        boolean affected = hasManyAffectedEdges(planned, roster)
                 || isCutOff(planned, roster)
                 || missesSite(planned, roster)
                 || (sitePlanner != null && !plannedSpokes.containsAll(reachability.spokes()))
                 || needsDetours(roster)
                 || hasLostCrossing(planned, roster);
-        onlyForRates = !spoilt;
-        return spoilt || weakMembers.areOthers(outbound.others(roster));
+        onlyForRates = !affected;
+        return affected || weakMembers.haveChanged(outbound.others(roster));
     }
 
     /**
@@ -255,23 +247,23 @@ public final class StripePlanner {
                                 && !(roster.containsKey(parent.node()) && roster.containsKey(seat.node()))));
     }
 
-    private static boolean isSpoilt(StripePlan planned, SortedMap<NodeId, RosterMember> roster) {
+    private static boolean hasManyAffectedEdges(StripePlan planned, SortedMap<NodeId, RosterMember> roster) {
         List<StripePlan.Seat> seats = planned.seats();
         BitSet gone = new BitSet();
         for (int seat = 0; seat < seats.size(); seat++) {
             gone.set(seat, !roster.containsKey(seats.get(seat).node()));
         }
         int added = roster.size() - (seats.size() - gone.cardinality());
-        int spoilt = planned.stripeCount() * (gone.cardinality() + added);
+        int affected = planned.stripeCount() * (gone.cardinality() + added);
         for (StripePlan.Seat seat : seats) {
             for (int parent : seat.parents()) {
-                spoilt += parent != StripePlan.NO_PARENT && gone.get(parent) ? 1 : 0;
+                affected += parent != StripePlan.NO_PARENT && gone.get(parent) ? 1 : 0;
             }
         }
         // A plan with one stripe is replaced after any departure or join. Its tree is a chain, and a local repair that
         // gives a member two children halves the rate.
-        double least = planned.stripeCount() == 1 ? 0 : RENEW_SHARE * planned.stripeCount() * (roster.size() - 1);
-        return spoilt > 0 && spoilt >= least;
+        double least = planned.stripeCount() == 1 ? 0 : REPLAN_SHARE * planned.stripeCount() * (roster.size() - 1);
+        return affected > 0 && affected >= least;
     }
 
     /** Computes a plan for the roster; empty if the roster lacks the source or contains no other member. */
@@ -292,7 +284,7 @@ public final class StripePlanner {
     }
 
     /**
-     * Whether to use the {@link SitePlanner}. A transfer never switches back, because that would give every member new
+     * Whether to use the {@link SitePlanner}. A transfer never switches back, which would give every member new
      * parents.
      */
     private boolean isBySites(SortedMap<NodeId, RosterMember> roster) {
@@ -323,33 +315,33 @@ public final class StripePlanner {
     }
 
     private List<StripePlan.Seat> inStripes(SortedMap<NodeId, RosterMember> roster, Set<NodeId> weak) {
-        List<NodeId> willing = roster.values().stream()
+        List<NodeId> eligible = roster.values().stream()
                 .filter(m -> m.member().slots() > 0 && !m.id().equals(header.source()) && !weak.contains(m.id()))
                 .map(RosterMember::id)
                 .toList();
-        deal(willing.size(), roster);
-        int interiors = willing.size() / stripes;
+        chooseStripeCount(eligible.size(), roster);
+        int interiors = eligible.size() / stripes;
         boolean wasForest = isForest;
         isForest = interiors > 1;
         if (wasForest && !isForest && latest != null) {
             relays.continueFrom(latest);
         }
-        return isForest ? inForest(roster, weak, interiors) : relays.seats(roster, willing);
+        return isForest ? inForest(roster, weak, interiors) : relays.seats(roster, eligible);
     }
 
     /** Switches to the stripe count with the shortest estimated transfer time, if the saving is large enough. */
-    private void deal(int willing, SortedMap<NodeId, RosterMember> roster) {
+    private void chooseStripeCount(int eligible, SortedMap<NodeId, RosterMember> roster) {
         int receivers = roster.size() - 1;
         int best = stripes;
-        for (int count = 2; count <= Math.min(willing, OWN_STRIPES_MAX); count++) {
-            boolean better = time(count, willing, receivers) < time(best, willing, receivers);
+        for (int count = 2; count <= Math.min(eligible, OWN_STRIPES_MAX); count++) {
+            boolean better = estimatedTime(count, eligible, receivers) < estimatedTime(best, eligible, receivers);
             best = better ? count : best;
         }
-        double now = time(stripes, willing, receivers);
-        double saved = now - time(best, willing, receivers);
+        double now = estimatedTime(stripes, eligible, receivers);
+        double saved = now - estimatedTime(best, eligible, receivers);
         boolean worthIt = latest == null
-                ? saved > DEAL_OTHERWISE_SHARE * now
-                : saved > DEAL_ANEW_SHARE * now && saved * copySeconds(roster) > DEAL_ANEW_SECONDS;
+                ? saved > INITIAL_RESTRIPE_SHARE * now
+                : saved > RESTRIPE_SHARE * now && saved * copySeconds(roster) > RESTRIPE_SECONDS;
         if (worthIt) {
             stripes = best;
             relays = new StripeRelays(header.source(), stripes);
@@ -367,14 +359,14 @@ public final class StripePlanner {
 
     /**
      * Estimates the transfer time with {@code count} stripes, as a multiple of the time to send one copy of the file.
-     * Considers only the uplinks. {@code willing} is the number of recipients that may forward chunks.
+     * Considers only the uplinks. {@code eligible} is the number of recipients that may forward chunks.
      */
-    private static double time(int count, int willing, int receivers) {
-        if (willing == 0) {
+    private static double estimatedTime(int count, int eligible, int receivers) {
+        if (eligible == 0) {
             return receivers;
         }
-        int stripesEach = (count + willing - 1) / willing;
-        return Math.max(1, (double) childLimit(receivers, Math.max(1, willing / count)) * stripesEach / count);
+        int stripesEach = (count + eligible - 1) / eligible;
+        return Math.max(1, (double) childLimit(receivers, Math.max(1, eligible / count)) * stripesEach / count);
     }
 
     private List<StripePlan.Seat> inForest(SortedMap<NodeId, RosterMember> roster, Set<NodeId> weak, int interiors) {
@@ -391,7 +383,7 @@ public final class StripePlanner {
         ForestSettings settings = new ForestSettings(stripes, small ? IMPROVEMENT_ROUNDS : 0, small ? CHANGE_SHARE : 0);
         DelayFunction delays = new TreeDistance(roster, indices);
         Optional<Forest> kept = Optional.empty();
-        for (int wider = limit; forest != null && kept.isEmpty() && wider <= WIDER * limit; wider++) {
+        for (int wider = limit; forest != null && kept.isEmpty() && wider <= CHILD_LIMIT_FACTOR_MAX * limit; wider++) {
             kept = forest.keep(delays, limits(roster, wider), settings);
         }
         Forest planned = kept.orElseGet(() -> Forest.plan(delays, limits(roster, limit), settings));

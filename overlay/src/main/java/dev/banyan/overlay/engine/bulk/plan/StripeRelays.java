@@ -9,16 +9,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Plans a transfer that has fewer than two <em>eligible</em> members per stripe. The caller passes the eligible members
- * to {@link #seats}, and the relays are chosen from them. The file is divided into <em>stripes</em>, each of which is
- * every n-th chunk. Each stripe has one <em>relay</em>, which receives the stripe from the source and forwards it to
- * all other recipients. Every member is therefore at most two hops from the source. One member may be the relay of
- * several stripes.
+ * Plans a transfer that has fewer than two members per stripe that are eligible as relays. Each stripe has one relay,
+ * which receives the stripe from the source and forwards it to all other recipients. Every member is therefore at most
+ * two hops from the source. One member may be the relay of several stripes.
  */
 final class StripeRelays {
     private final NodeId source;
     private final int stripes;
-    /** The relay of each stripe. A relay keeps its stripe as long as it is eligible. */
+    /** The relay of each stripe, which keeps its stripe as long as it is eligible. */
     private final TreeMap<Integer, NodeId> relays = new TreeMap<>();
 
     StripeRelays(NodeId source, int stripes) {
@@ -29,12 +27,12 @@ final class StripeRelays {
     /**
      * Assigns each member's parent in each stripe.
      *
-     * @param willing the eligible members: those other than the source that may have children. If there are none, the
+     * @param eligible the eligible members: those other than the source that may have children. If there are none, the
      *     source sends to all members itself
      * @return the assignments in the order of {@code roster}, the list of members
      */
-    List<StripePlan.Seat> seats(SortedMap<NodeId, RosterMember> roster, List<NodeId> willing) {
-        appoint(willing);
+    List<StripePlan.Seat> seats(SortedMap<NodeId, RosterMember> roster, List<NodeId> eligible) {
+        appoint(eligible);
         List<NodeId> nodes = List.copyOf(roster.keySet());
         int sourceSeat = nodes.indexOf(source);
         List<Integer> relaySeats = new ArrayList<>();
@@ -73,10 +71,10 @@ final class StripeRelays {
     }
 
     /** Assigns each stripe without a relay to the eligible member that relays the fewest stripes. */
-    private void appoint(List<NodeId> willing) {
-        relays.values().retainAll(willing);
+    private void appoint(List<NodeId> eligible) {
+        relays.values().retainAll(eligible);
         TreeMap<NodeId, Integer> loads = new TreeMap<>();
-        willing.forEach(node -> loads.put(node, 0));
+        eligible.forEach(node -> loads.put(node, 0));
         relays.values().forEach(node -> loads.merge(node, 1, Integer::sum));
         for (int stripe = 0; stripe < stripes && !loads.isEmpty(); stripe++) {
             if (!relays.containsKey(stripe)) {

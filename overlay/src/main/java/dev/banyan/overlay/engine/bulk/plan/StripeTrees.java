@@ -14,13 +14,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One tree for each stripe (every n-th chunk of a file) over the same vertices. {@link SitePlanner} divides the members
- * into nested <em>units</em>, such as regions and data centres, and uses an instance of this class for each unit. The
- * vertices are therefore either members or smaller units.
+ * One tree for each stripe over the vertices of one of the {@link SitePlanner}'s units, which are members or smaller
+ * units.
  *
  * <p>A stripe enters the unit at one vertex, its <em>entry</em>. It may leave through <em>exports</em>, which are extra
- * leaves that represent targets outside the unit. A <em>relay</em> is a vertex that forwards chunks to other vertices.
- * Each relay takes children mainly in one stripe, its <em>home</em>, so that it sends about as much as it receives.
+ * leaves that represent targets outside the unit. Each relay takes children mainly in one stripe, its <em>home</em>, so
+ * that it sends about as much as it receives.
  *
  * <p>An update keeps the entries and edges that are still valid, and takes time linear in the number of vertices. Not
  * thread-safe.
@@ -41,13 +40,12 @@ final class StripeTrees<T> {
         /** A slow vertex, which relays only if there is no {@link #RELAY} or {@link #HOLDER}. */
         WEAK,
         LEAF,
-        /** A leaf that only dials out, that is, accepts no connections. */
+        /** A leaf that only dials out. */
         OUTBOUND
     }
 
     /**
-     * The lower bound of a relay's child limit, which otherwise equals the stripe count. Narrower trees would be too
-     * deep.
+     * The lower bound of a relay's child limit, which is otherwise the stripe count. Narrower trees would be too deep.
      */
     private static final int CHILDREN_MIN = 4;
 
@@ -66,7 +64,7 @@ final class StripeTrees<T> {
         /** The number of children, summed over all stripes. */
         int load;
 
-        /** The number of free child slots. This field and {@link #keptChildren} refer to the stripe being planned. */
+        /** The number of free child slots in the stripe being planned. {@link #keptChildren} is for that stripe too. */
         int room;
 
         final List<Vertex> keptChildren = new ArrayList<>(0);

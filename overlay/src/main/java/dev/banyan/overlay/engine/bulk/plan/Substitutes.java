@@ -15,17 +15,14 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
- * Finds an upstream (the peer from which a stripe is received) for a member that has lost its planned parent, or for a
- * <em>newcomer</em>, which is not in the plan. A <em>stripe</em> is every n-th chunk of the file, and is distributed
- * along its own tree. The replacement of a lost parent is the member's <em>backup</em>. Members are identified by their
- * <em>seat</em>, which is their index in {@link StripePlan#seats}. A <em>relay</em> has children in some stripe of the
- * plan, and a <em>leaf</em> has none.
+ * Finds the backup of a member that has lost its planned parent, and the upstream of a <em>newcomer</em>, which is not
+ * in the plan. A <em>relay</em> has children in some stripe of the plan, and a <em>leaf</em> has none.
  *
  * <p>The children of a lost member, its <em>orphans</em>, form a chain below their grandparent. The grandparent thus
- * still sends the stripe once, and each orphan sends it once more. The chain is ordered by site (location), starting
- * with the lost member's site, and then by seat. Leaves come last in their site, because they may be unwilling to
- * forward chunks. If some orphans in a site are relays, the leaves in that site receive the stripe directly from these
- * relays instead of extending the chain; see {@link #inFront}.
+ * still sends the stripe once, and each orphan sends it once more. The chain is ordered by site, starting with the lost
+ * member's site, and then by seat. Leaves come last in their site, because they may be unwilling to forward chunks. If
+ * some orphans in a site are relays, the leaves in that site receive the stripe directly from these relays instead of
+ * extending the chain; see {@link #siblingBackup}.
  *
  * <p>A backup always precedes its member in one total order of the stripe's members, so members that know of different
  * losses cannot form a cycle.
@@ -36,10 +33,8 @@ final class Substitutes {
     /** Maps each parent's seat to its children in any stripe, in seat order. */
     private final Map<Integer, List<Integer>> children = new LinkedHashMap<>();
 
-    /** The seats that have children. */
     private final BitSet relaying = new BitSet();
 
-    /** The site of each seat. */
     private final Site[] sites;
 
     /** Caches, for each site, the members that serve its newcomers if no member is lost. */
@@ -64,7 +59,6 @@ final class Substitutes {
         }
     }
 
-    /** The children of a seat in any stripe. */
     List<Integer> childrenOf(int seat) {
         return children.getOrDefault(seat, List.of());
     }
@@ -98,7 +92,7 @@ final class Substitutes {
                 return Optional.empty();
             }
             Optional<NodeId> found =
-                    lost.test(node(parent)) ? inFront(orphan, stripe, lost) : Optional.of(node(parent));
+                    lost.test(node(parent)) ? siblingBackup(orphan, stripe, lost) : Optional.of(node(parent));
             if (found.isPresent()) {
                 return found;
             }
@@ -112,7 +106,7 @@ final class Substitutes {
      * A relay uses the nearest relay before it in the chain. Leaves are instead spread over the siblings in their site
      * that are relays, if there are any.
      */
-    private Optional<NodeId> inFront(int seat, int stripe, Predicate<NodeId> lost) {
+    private Optional<NodeId> siblingBackup(int seat, int stripe, Predicate<NodeId> lost) {
         int parent = parent(seat, stripe);
         List<Integer> relays = new ArrayList<>();
         List<Integer> leavesInFront = new ArrayList<>();

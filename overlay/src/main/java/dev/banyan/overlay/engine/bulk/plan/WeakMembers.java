@@ -16,10 +16,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Identifies the <em>weak</em> members, whose reported rates are far below those of the others. As relays, they would
  * slow down all their descendants.
- *
- * <p>A transfer's <em>plan</em> specifies which member relays chunks to which. A <em>site</em> is a set of members that
- * share a fast network, such as a data centre. The <em>roster</em> is the list of the group's members that the root of
- * the tree keeps.
  */
 final class WeakMembers {
     /**
@@ -39,16 +35,12 @@ final class WeakMembers {
      * Hysteresis: a weak member must exceed the threshold by this factor to recover, so that borderline rates do not
      * change every plan.
      */
-    private static final double STRONG_AGAIN = 1.5;
+    private static final double RECOVERY_FACTOR = 1.5;
 
     private final NodeId source;
     private NavigableSet<NodeId> chosen = new TreeSet<>();
 
-    /**
-     * Creates an instance for one transfer.
-     *
-     * @param source never counts as weak, because it cannot be replaced
-     */
+    /** Creates an instance for one transfer. Its source never counts as weak, because it cannot be replaced. */
     WeakMembers(NodeId source) {
         this.source = source;
     }
@@ -60,7 +52,7 @@ final class WeakMembers {
     }
 
     /** Whether the weak members differ from those of the latest plan, ignoring members that have left. */
-    boolean areOthers(SortedMap<NodeId, RosterMember> roster) {
+    boolean haveChanged(SortedMap<NodeId, RosterMember> roster) {
         NavigableSet<NodeId> left = new TreeSet<>(chosen);
         left.retainAll(roster.keySet());
         return !find(roster).equals(left);
@@ -91,10 +83,10 @@ final class WeakMembers {
         roster.forEach((node, m) -> {
             AccessRate access = m.access();
             boolean sendsLittle = access.upFull() && access.up() < slack(node) * least;
-            boolean itself = access.onlyTo()
+            boolean isOwnBottleneck = access.onlyTo()
                     .map(peer -> !receivingLittle.contains(peer) && canReceiveMore(roster.get(peer), access.up()))
                     .orElse(true);
-            if (sendsLittle && itself && !node.equals(source)) {
+            if (sendsLittle && isOwnBottleneck && !node.equals(source)) {
                 weak.add(node);
             }
         });
@@ -114,15 +106,15 @@ final class WeakMembers {
     }
 
     private double slack(NodeId node) {
-        return chosen.contains(node) ? STRONG_AGAIN : 1;
+        return chosen.contains(node) ? RECOVERY_FACTOR : 1;
     }
 
     /**
-     * Whether the member has reported a downlink rate above {@link #STRONG_AGAIN} times {@code rate}. If not, a peer
+     * Whether the member has reported a downlink rate above {@link #RECOVERY_FACTOR} times {@code rate}. If not, a peer
      * that sent only to this member at {@code rate} may have been limited by the member's downlink rather than by its
      * own uplink.
      */
     private static boolean canReceiveMore(@Nullable RosterMember member, long rate) {
-        return member != null && member.access().down() > STRONG_AGAIN * rate;
+        return member != null && member.access().down() > RECOVERY_FACTOR * rate;
     }
 }

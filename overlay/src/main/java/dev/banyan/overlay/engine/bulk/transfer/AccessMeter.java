@@ -8,8 +8,8 @@ import java.util.Optional;
 
 /**
  * Measures this node's receive and send rates for one transfer, and detects a saturated uplink. The uplink counts as
- * saturated if every downstream peer (a peer to which this node pushes chunks) had chunks waiting throughout a
- * measurement window. With a single such peer, the bottleneck may be that peer's downlink instead.
+ * saturated if every downstream peer had chunks waiting throughout a measurement window. With a single such peer, the
+ * bottleneck may be that peer's downlink instead.
  */
 final class AccessMeter {
     private final TransferState state;
@@ -43,10 +43,10 @@ final class AccessMeter {
     void update() {
         for (BulkPeer link : state.links.values()) {
             link.everPushed |= link.downstream.isOn();
-            link.keptUp = link.keptUp || (!waits(link) && counts(link));
+            link.keptUp = link.keptUp || (!hasWaitingChunks(link) && counts(link));
         }
         if (begun && state.nowNanos - beganNanos >= AccessRate.WINDOW_NANOS) {
-            tell();
+            report();
             begun = false;
             receivedBytes = 0;
             sentBytes = 0;
@@ -61,11 +61,11 @@ final class AccessMeter {
         return link.downstream.isOn() || (link.everPushed && link.peerHas.nextClearBit(0) >= state.header.chunkCount());
     }
 
-    private boolean waits(BulkPeer link) {
+    private boolean hasWaitingChunks(BulkPeer link) {
         return link.downstream.toPushCount() > 0 && !state.load.hasRoom(link);
     }
 
-    private void tell() {
+    private void report() {
         List<NodeId> peers = new ArrayList<>();
         boolean full = true;
         for (BulkPeer link : state.links.values()) {

@@ -30,7 +30,6 @@ public record AccessRate(long down, long up, boolean upFull, Optional<NodeId> on
         }
     }
 
-    /** Creates rates without {@code onlyTo}. */
     public AccessRate(long down, long up, boolean upFull) {
         this(down, up, upFull, Optional.empty());
     }

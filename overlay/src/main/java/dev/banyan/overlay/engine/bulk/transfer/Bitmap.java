@@ -24,12 +24,10 @@ public final class Bitmap {
         return new Bitmap(size, (BitSet) bits.clone());
     }
 
-    /** The empty set below {@code size}. */
     public static Bitmap none(int size) {
         return of(size, new BitSet());
     }
 
-    /** All indexes below {@code size}. */
     public static Bitmap all(int size) {
         BitSet bits = new BitSet(size);
         bits.set(0, size);
@@ -68,12 +66,10 @@ public final class Bitmap {
         return bits.cardinality();
     }
 
-    /** Whether every index is in the set. */
     public boolean isFull() {
         return cardinality() == size;
     }
 
-    /** Whether the bit is set. */
     public boolean get(int index) {
         return bits.get(index);
     }

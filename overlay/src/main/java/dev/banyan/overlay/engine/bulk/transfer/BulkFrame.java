@@ -5,20 +5,13 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
- * A control frame of a bulk link, the connection over which two members exchange the chunks of one transfer. Chunks and
- * digest pages (the SHA-256 digests of consecutive chunks) travel on the same link, but are not represented by this
+ * A control frame of a bulk link. Chunks and digest pages travel on the same link, but are not represented by this
  * type. Delivery is reliable and ordered while the link is open. A new link starts without state, so both ends send
  * their state again.
  *
- * <p>"Sender" and "receiver" refer to the frame; the <em>source</em> is the member from which the file originates. A
- * <em>stripe</em> is every n-th chunk of the file, and is distributed along its own tree. The <em>plan</em>, which the
- * group's root computes, assigns each member a parent in each stripe. An <em>upstream</em> peer <em>pushes</em> a
- * stripe to a <em>downstream</em> peer: it sends the chunks without individual requests. <em>Credit</em> is the chunk
- * payload that a peer is allowed to send; see {@link Grant}. <em>Piped input</em> is a file that is sent while the
- * source still reads it from a pipe.
+ * <p>"Sender" and "receiver" refer to the frame, not to the file.
  */
 public sealed interface BulkFrame {
-    /** Calls the visitor's method for this kind of frame. */
     <R> R accept(Visitor<R> visitor);
 
     /**
@@ -30,10 +23,10 @@ public sealed interface BulkFrame {
     }
 
     /**
-     * Lists the sender's verified chunks and its digest pages. Each end sends this frame, the <em>have-map</em>, when
-     * the link opens. A later have-map replaces the earlier state, so it can retract chunks. The bitmaps cover the
-     * whole file, except for piped input. There, each bitmap ends with its last set bit, because the members learn the
-     * length at different times.
+     * The have-map, which lists the sender's verified chunks and its digest pages. Each end sends it when the link
+     * opens. A later have-map replaces the earlier state, so it can retract chunks. The bitmaps cover the whole file,
+     * except for piped input. There, each bitmap ends with its last set bit, because the members learn the length at
+     * different times.
      *
      * @param supportsPulls whether the sender understands {@link Status}, {@link Pull}, {@link Decline} and {@link
      *     HaveList}
@@ -244,7 +237,6 @@ public sealed interface BulkFrame {
         }
     }
 
-    /** One method per kind. */
     interface Visitor<R> {
         R haveMap(HaveMap frame);
 

@@ -7,10 +7,6 @@ import java.util.Optional;
 /**
  * Handles the control frames that peers send during one file transfer. A protocol violation closes the link with a
  * reason, and changes nothing else.
- *
- * <p>A <em>have-map</em> lists the chunks that a member has. A <em>pull</em> is a low-priority request for a chunk. A
- * peer may also <em>push</em> chunks, that is, send them unrequested. <em>Credit</em> is the number of bytes that the
- * receiver of chunks permits the peer to send; pulled chunks consume none.
  */
 final class BulkFrameHandler {
     private final TransferState state;
@@ -69,9 +65,8 @@ final class BulkFrameHandler {
         }
 
         /**
-         * Drops indexes beyond the end of the file. The have-map of a {@link PureRelay} (a member that cannot store the
-         * file) lists all chunks that the member does not want. If the source reads the file from a pipe, the length is
-         * unknown at first. Until the member learns the length, its have-map includes chunks that do not exist.
+         * Drops indexes beyond the end of the file. The have-map of a pure relay lists all chunks that it does not
+         * want. Until it learns the length of piped input, these include chunks that do not exist.
          */
         private BitSet existing(Bitmap chunks) {
             BitSet some = chunks.toBitSet();
@@ -113,9 +108,7 @@ final class BulkFrameHandler {
 
         @Override
         public Optional<String> status(BulkFrame.Status frame) {
-            // A status frame reports the peer's load, which is used only within a site (a set of members on one fast
-            // network). The two ends may disagree on whether they share a site. Ignore the load if this node regards
-            // the peer as being in another site.
+            // The load matters only within a site, and the two ends may disagree on whether they share one.
             link.status = link.sharesLoad ? frame : BulkFrame.Status.quiet(frame.lossy());
             link.hasSeenPulls |= link.isPulling();
             link.hasServed |= link.status.serves();
@@ -235,7 +228,7 @@ final class BulkFrameHandler {
         public Optional<String> end(BulkFrame.End frame) {
             return state.isSource && !state.end.isKnown()
                     ? Optional.of("it announced the end of the stream before the source reached it")
-                    : state.end.heard(frame);
+                    : state.end.apply(frame);
         }
     }
 }

@@ -7,16 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/**
- * The state of one bulk link, the connection to one peer of a file transfer: the peer's chunks, the chunks to send to
- * it, and its flow-control {@link Credit}.
- *
- * <p>A <em>stripe</em> is every n-th chunk of the file, and is distributed along its own tree. An <em>upstream</em>
- * pushes the chunks of a stripe without being asked for each. A <em>pull</em> is a low-priority request for a chunk,
- * and a node <em>serves</em> pulls if it is willing to answer them. A <em>pure relay</em> is a member that cannot store
- * the file and only forwards chunks from memory. A <em>site</em> is a set of members that share a fast network, such as
- * a data centre. A <em>digest page</em> holds the digests of consecutive chunks.
- */
+/** The state of one bulk link: the peer's chunks, the chunks to send to it, and its credit. */
 final class BulkPeer {
     final int number;
     final NodeId peer;
@@ -24,7 +15,6 @@ final class BulkPeer {
     /** Whether the peer is in another site. */
     boolean remote;
 
-    /** Whether the peer is the source of the transfer. */
     boolean toSource;
 
     final Downstream downstream = new Downstream();
@@ -33,15 +23,11 @@ final class BulkPeer {
     /** This node's outstanding pulls from the peer. */
     final PullWindow pulls = new PullWindow();
 
-    /**
-     * The peer's pulls that this node has not answered yet, oldest first. Maps each chunk index to the pull's deadline.
-     */
+    /** The deadline of each pull of the peer that this node has not answered yet, by chunk index, oldest first. */
     final Map<Integer, Long> pullQueue = new LinkedHashMap<>();
 
     /**
-     * Whether the two ends exchange load reports ({@link BulkFrame.Status}). They do if the peer supports these reports
-     * and the transfer is {@linkplain TransferHeader#isPlanned planned}, that is, its chunks follow trees that were
-     * computed for this transfer.
+     * Whether the ends exchange {@link BulkFrame.Status} frames: the peer supports them, and the transfer is planned.
      */
     boolean takesStatus;
 
@@ -58,24 +44,21 @@ final class BulkPeer {
 
     boolean hasServed;
 
-    /**
-     * Whether packet loss has limited this link, so that this node asks the peer to open additional connections ({@link
-     * ParallelLinks}).
-     */
+    /** Whether packet loss has limited this link, so that the peer is asked to open {@link ParallelLinks}. */
     boolean lossy;
 
     BulkFrame.Status status = BulkFrame.Status.NONE;
-    BulkFrame.Status toldStatus = BulkFrame.Status.NONE;
+    BulkFrame.Status sentStatus = BulkFrame.Status.NONE;
 
     /**
-     * The chunks that the peer need not be sent: it has them, they were sent, or it is a {@link PureRelay} that does
-     * not want them.
+     * The chunks that the peer need not be sent: it has them, they were sent, or it is a pure relay that does not want
+     * them.
      */
     final BitSet peerHas = new BitSet();
 
     final BitSet peerPages = new BitSet();
     /** The chunks that this node has yet to report to the peer in a {@link BulkFrame.Have}. */
-    final BitSet news = new BitSet();
+    final BitSet unreported = new BitSet();
 
     /** The chunks that this node, as a pure relay, has reported to the peer as wanted. */
     final BitSet wanted = new BitSet();
@@ -88,21 +71,17 @@ final class BulkPeer {
      */
     boolean keptUp;
 
-    /**
-     * The time at which this node last sent the peer a chunk, or last received the peer's choice of stripes to push
-     * ({@link BulkFrame.Upstream}), whichever is later.
-     */
+    /** When this node last sent the peer a chunk, or received an {@link BulkFrame.Upstream} frame from it. */
     long sentNanos;
 
     /** When the peer last delivered a chunk of a stripe of which it was the upstream. */
     long pushedNanos = Long.MIN_VALUE;
 
     boolean mapReceived;
-    /** Whether the final length of the content ({@link BulkFrame.End}) has been sent to the peer. */
-    boolean toldEnd;
-    /** The number of pages of chunk digests that the peer has requested with {@link BulkFrame.PagesWanted}. */
+    boolean endSent;
+    /** The number of digest pages that the peer has requested early. */
     int pagesWanted;
-    /** The number of digest pages that this node has requested from the peer. */
+    /** The number of digest pages that this node has requested early from the peer. */
     int pagesAsked;
     /** Whether the peer has reported that it has the whole file. */
     boolean complete;
@@ -120,7 +99,7 @@ final class BulkPeer {
      * The chunks from the peer that failed verification. The peer considers them delivered, and sends them again only
      * on request.
      */
-    final BitSet wrong = new BitSet();
+    final BitSet corrupt = new BitSet();
 
     int badChunks;
     /**
@@ -141,7 +120,7 @@ final class BulkPeer {
      */
     int stopsDue;
     /** The stripes that this node last asked the peer to push ({@link BulkFrame.Upstream}). */
-    StripeSet toldStripes = StripeSet.NONE;
+    StripeSet requestedStripes = StripeSet.NONE;
 
     /**
      * The stripes that the peer was last instructed to stop pushing. {@link #stoppedNanos} is the time of that
@@ -157,15 +136,12 @@ final class BulkPeer {
         this.role = role;
     }
 
-    /**
-     * Discards the state of chunks beyond the end of the content. This is for content that the source reads from a
-     * pipe, whose length is known only when it ends.
-     */
+    /** Discards the state of chunks beyond the end of piped input. */
     void endsAt(int chunkCount) {
-        for (BitSet chunks : List.of(peerHas, news, wanted)) {
+        for (BitSet chunks : List.of(peerHas, unreported, wanted)) {
             chunks.clear(chunkCount, Math.max(chunkCount, chunks.length()));
         }
-        downstream.countAnew();
+        downstream.chunkCountChanged();
     }
 
     /** The credit that remains after the chunks received so far, in bytes. */
@@ -185,10 +161,7 @@ final class BulkPeer {
         return stopsDue > 0 || receivedBytes < settledBytes;
     }
 
-    /**
-     * Whether the peer has sent its list of chunks ({@link BulkFrame.HaveMap}), and the link is not suspected of having
-     * failed.
-     */
+    /** Whether the peer has sent its have-map, and is not suspected of having failed. */
     boolean isUsable() {
         return mapReceived && !suspected;
     }

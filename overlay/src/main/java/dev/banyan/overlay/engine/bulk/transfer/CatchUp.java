@@ -4,20 +4,16 @@ import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the source from sending chunks twice after a repair of the group's tree. It applies to <em>unplanned</em>
- * transfers, in which all chunks follow that tree.
+ * Keeps the source of an unplanned transfer from sending chunks twice after a repair of the group's tree.
  *
  * <p>When a repair connects this node to the source, other members often have chunks that this node lacks. One example
- * is this node's previous <em>upstream</em> (the neighbour that pushed chunks to it), whose process may only be paused.
- * This node therefore leaves the new link unused for a <em>grace period</em>, in which it waits for links to such
- * members. For a limited time after that, it prefers a neighbour that offers missing chunks over the source. The node
- * is <em>catching up</em> from the start of the grace period until that time is over.
+ * is its previous upstream, whose process may only be paused. This node therefore leaves the new link unused for a
+ * <em>grace period</em>, in which it waits for links to such members. For a limited time after that, it prefers a
+ * neighbour that offers missing chunks over the source. The node is <em>catching up</em> from the start of the grace
+ * period until that time is over.
  */
 final class CatchUp {
-    /**
-     * The index in the arrays that are kept per stripe (a subset of the chunks with its own tree). An unplanned
-     * transfer has only one stripe.
-     */
+    /** An unplanned transfer has only this stripe. */
     private static final int STRIPE = 0;
 
     /** There is no grace period if fewer bytes are lacking, because sending them twice costs less than waiting. */
@@ -58,9 +54,8 @@ final class CatchUp {
     }
 
     /**
-     * Starts a grace period if a repair has created a new link to the source. None starts if no data has arrived since
-     * the last one began, if this node lacks fewer than {@link #REMAINDER_BYTES_MIN} bytes, or if it only relays the
-     * file without storing it.
+     * Starts a grace period if a repair has created a new link to the source. None starts at a pure relay, or if fewer
+     * than {@link #REMAINDER_BYTES_MIN} bytes are lacking.
      *
      * @param current this node's current upstream; null if it has none
      */
@@ -108,7 +103,7 @@ final class CatchUp {
     }
 
     private long lastProgressNanos() {
-        return Math.max(beganNanos, state.cameNanos[STRIPE]);
+        return Math.max(beganNanos, state.arrivalNanos[STRIPE]);
     }
 
     private boolean isRemainderLarge() {
@@ -143,7 +138,7 @@ final class CatchUp {
         }
         BitSet missing = state.chunks.missing();
         if (current != null && current != chosen && current.offersOf(missing) > 0) {
-            if (mayReplaceSource(current) && state.nowNanos < patienceEndsNanos()) {
+            if (mayReplaceSource(current) && state.nowNanos < stallDeadlineNanos()) {
                 return current;
             }
             current.stalled |= !current.suspected;
@@ -159,7 +154,7 @@ final class CatchUp {
      * Returns when the current upstream counts as stalled. A busy neighbour may be silent for the length of a grace
      * period.
      */
-    private long patienceEndsNanos() {
+    private long stallDeadlineNanos() {
         return state.activeNanos[STRIPE] + graceNanos;
     }
 

@@ -7,33 +7,25 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * The state of every chunk of one file transfer on this node. The table holds sets of chunk indexes, and no payload. A
- * chunk is first <em>received</em>, then <em>verified</em> against its digest, and then <em>stored</em> in the file. A
- * chunk is <em>lacking</em> if this node wants it and has not received it. A lacking chunk that has not been requested
- * is <em>missing</em>.
- *
- * <p>A <em>stripe</em> is every n-th chunk of the file. A <em>link</em> is a connection to a peer, identified by a
- * number. <em>Piped input</em> is content that the source reads from a pipe. Until it ends, the transfer's header
- * states only an upper bound of its length.
+ * The state of every chunk of one file transfer on this node. A chunk is first <em>received</em>, then
+ * <em>verified</em> against its digest, and then <em>stored</em> in the file. A chunk is <em>lacking</em> if this node
+ * wants it and has not received it. A lacking chunk that has not been requested is <em>missing</em>.
  */
 final class ChunkTable {
     /** An outstanding request for a chunk. */
-    record Asked(int link, long deadlineNanos) {}
+    record Request(int link, long deadlineNanos) {}
 
     private TransferHeader header;
     /** The received chunks, whether verified or still being verified. */
-    private final BitSet inHand = new BitSet();
+    private final BitSet received = new BitSet();
 
     private final BitSet verified = new BitSet();
     private final BitSet stored = new BitSet();
-    /**
-     * The chunks that this node does not want. The set is empty unless this node cannot store the file and only
-     * forwards chunks ({@link PureRelay}).
-     */
+    /** The chunks that this node does not want; empty unless it is a pure relay. */
     private final BitSet unwanted = new BitSet();
 
     private final TreeMap<Integer, Integer> verifyingFrom = new TreeMap<>();
-    private final NavigableMap<Integer, Asked> asked = new TreeMap<>();
+    private final NavigableMap<Integer, Request> asked = new TreeMap<>();
     /** The number of lacking chunks in each stripe. */
     private int[] lackingOf;
 
@@ -54,8 +46,7 @@ final class ChunkTable {
         count();
     }
 
-    /** Changes the number of stripes. */
-    void deal(int stripes) {
+    void setStripeCount(int stripes) {
         lackingOf = new int[stripes];
         count();
     }
@@ -70,7 +61,7 @@ final class ChunkTable {
         Arrays.setAll(lackingOf, stripe -> (chunks + stripes - 1 - stripe) / stripes);
         // While the length of piped input is unknown, the header may state a million chunks. Iterate only over the set
         // bits.
-        BitSet others = (BitSet) inHand.clone();
+        BitSet others = (BitSet) received.clone();
         others.or(unwanted);
         others.stream().takeWhile(index -> index < chunks).forEach(index -> lackingOf[stripeOf(index)]--);
     }
@@ -79,20 +70,17 @@ final class ChunkTable {
         if (lacks(index)) {
             lackingOf[stripeOf(index)]--;
         }
-        inHand.set(index);
+        received.set(index);
     }
 
     private void lose(int index) {
-        inHand.clear(index);
+        received.clear(index);
         if (lacks(index)) {
             lackingOf[stripeOf(index)]++;
         }
     }
 
-    /**
-     * Adds verified chunks that are already in the file. They come from an interrupted transfer or from a previous
-     * version of the file, or this node is the source of the transfer.
-     */
+    /** Adds verified chunks that are already in the file: reused local data, or the content at the source. */
     void addStored(BitSet chunks) {
         chunks.stream().forEach(index -> {
             take(index);
@@ -113,17 +101,17 @@ final class ChunkTable {
     int verified(int index) {
         verified.set(index);
         verifiedBytes += header.chunkLength(index);
-        return cameFrom(index);
+        return takeDeliveringLink(index);
     }
 
     /** Records that a chunk failed verification, and returns the link that delivered it. */
     int rejected(int index) {
         lose(index);
         unstoredBytes -= header.chunkLength(index);
-        return cameFrom(index);
+        return takeDeliveringLink(index);
     }
 
-    private int cameFrom(int index) {
+    private int takeDeliveringLink(int index) {
         Integer link = verifyingFrom.remove(index);
         if (link == null) {
             throw new IllegalStateException("chunk " + index + " of " + header.id() + " is not being verified");
@@ -131,7 +119,6 @@ final class ChunkTable {
         return link;
     }
 
-    /** Returns the number of consecutive stored chunks at the start of the file. */
     int storedFromBegin() {
         return stored.nextClearBit(0);
     }
@@ -172,39 +159,38 @@ final class ChunkTable {
         unwanted.andNot(chunks);
         asked.keySet().removeIf(unwanted::get);
         changed.xor(unwanted);
-        changed.andNot(inHand);
+        changed.andNot(received);
         // Adjust the counts only for the chunks that have changed, because the file may have a million chunks.
         changed.stream().forEach(index -> lackingOf[stripeOf(index)] += unwanted.get(index) ? -1 : 1);
     }
 
     void ask(int index, int link, long deadlineNanos) {
-        asked.put(index, new Asked(link, deadlineNanos));
+        asked.put(index, new Request(link, deadlineNanos));
     }
 
-    void unask(int index) {
+    void cancelRequest(int index) {
         asked.remove(index);
     }
 
-    Map<Integer, Asked> asked() {
+    Map<Integer, Request> asked() {
         return asked;
     }
 
-    /** Whether the link has outstanding requests. */
-    boolean isAsked(int link) {
+    boolean hasRequests(int link) {
         return !asked.isEmpty() && asked.values().stream().anyMatch(open -> open.link() == link);
     }
 
     /** Returns the live set of received chunks. Callers must not modify it. */
-    BitSet inHand() {
-        return inHand;
+    BitSet received() {
+        return received;
     }
 
-    boolean isInHand(int index) {
-        return inHand.get(index);
+    boolean isReceived(int index) {
+        return received.get(index);
     }
 
     boolean lacks(int index) {
-        return !inHand.get(index) && !unwanted.get(index);
+        return !received.get(index) && !unwanted.get(index);
     }
 
     boolean lacksAnyOf(int stripe) {
@@ -238,7 +224,7 @@ final class ChunkTable {
     BitSet lacking() {
         BitSet lacking = new BitSet(header.chunkCount());
         lacking.set(0, header.chunkCount());
-        lacking.andNot(inHand);
+        lacking.andNot(received);
         lacking.andNot(unwanted);
         return lacking;
     }
@@ -256,9 +242,8 @@ final class ChunkTable {
         return stored.length() == header.chunkCount() && storedFromBegin() == header.chunkCount();
     }
 
-    /** Whether this node holds no chunk, verified or not. */
     boolean hasNone() {
-        return inHand.isEmpty();
+        return received.isEmpty();
     }
 
     long verifiedBytes() {

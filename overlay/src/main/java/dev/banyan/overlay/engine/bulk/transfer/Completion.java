@@ -3,9 +3,9 @@ package dev.banyan.overlay.engine.bulk.transfer;
 import dev.banyan.tree.protocol.LinkRole;
 
 /**
- * Ends the links (connections) of a transfer that are no longer needed. Once this node has the whole file, it sends all
- * neighbours the full list of its chunks ({@link BulkFrame.HaveMap}). They cannot infer completion from this node's
- * earlier reports of new chunks, because a chunk is not reported to the peer that sent it.
+ * Closes the links of a transfer that are no longer needed. Once this node has the whole file, it sends all neighbours
+ * its have-map. They cannot infer completion from this node's earlier reports of new chunks, because a chunk is not
+ * reported to the peer that sent it.
  *
  * <p>When both ends of a link have the whole file, this node closes the link if the peer has the role {@code PARENT}.
  * The peer has that role on every link that this node opened. On a link that the peer opened, it can have that role
@@ -14,7 +14,7 @@ import dev.banyan.tree.protocol.LinkRole;
  */
 final class Completion {
     private final TransferState state;
-    private boolean told;
+    private boolean mapsSent;
 
     Completion(TransferState state) {
         this.state = state;
@@ -24,8 +24,8 @@ final class Completion {
         if (!state.isComplete()) {
             return;
         }
-        if (!told) {
-            told = true;
+        if (!mapsSent) {
+            mapsSent = true;
             state.links.values().forEach(state::sendMap);
         }
         for (BulkPeer link : state.links.values()) {

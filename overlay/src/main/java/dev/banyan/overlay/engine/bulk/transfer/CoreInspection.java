@@ -2,10 +2,7 @@ package dev.banyan.overlay.engine.bulk.transfer;
 
 /** Exposes the internals of a {@link TransferCore} to tests and the simulator's invariants. Nodes do not use it. */
 public record CoreInspection(TransferCore core) {
-    /**
-     * Returns the chunks that this node has verified. If it cannot store the file and only forwards chunks ({@link
-     * PureRelay}), these are the verified chunks that are still in memory.
-     */
+    /** Returns the verified chunks; for a pure relay, those that are still in memory. */
     public Bitmap verifiedChunks() {
         return Bitmap.of(core.state.header.chunkCount(), core.state.chunks.verified());
     }

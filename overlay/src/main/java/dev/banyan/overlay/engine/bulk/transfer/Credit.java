@@ -1,18 +1,13 @@
 package dev.banyan.overlay.engine.bulk.transfer;
 
 /**
- * Implements flow control. The <em>window</em> bounds the bytes that are received but not yet stored, and this class
- * divides it among the links as credit ({@link BulkFrame.Grant}).
+ * Implements flow control: divides the window among the links as credit ({@link BulkFrame.Grant}).
  *
- * <p>A <em>stripe</em> is every n-th chunk of the file, and an <em>upstream</em> is a peer that pushes stripes to this
- * node. The upstreams share up to three quarters of the window, in proportion to their stripes. The last quarter is
- * reserved for chunks that this node requests or <em>pulls</em> (requests at low priority). It also serves a new
- * upstream while the upstream that it replaces has not yet returned its credit. A <em>dealing</em> source, which pushes
- * chunks regardless of stripes ({@link FreshChunks}), is granted up to a quarter of the window.
+ * <p>The upstreams share up to three quarters of the window, in proportion to their stripes. The last quarter is
+ * reserved for requests and pulls, and for a new upstream while its predecessor has not yet returned its credit. A
+ * dealing source is granted up to a quarter of the window.
  *
- * <p>A <em>cross-site limit</em> caps the rate between this node's site, such as a data centre, and other sites. Under
- * that limit, credit for a peer in another site is deducted from the <em>allowance</em> ({@link SiteAllowance}), this
- * transfer's budget of bytes.
+ * <p>Under a cross-site limit, credit for a remote peer is deducted from the {@link SiteAllowance}.
  */
 final class Credit {
     private static final int GRANT_STEPS = 16;
@@ -26,7 +21,7 @@ final class Credit {
 
     private static final int REMOTE_CREDIT_CHUNKS_MIN = 2;
 
-    /** Only a source on a fast LAN chooses such chunks, or one whose file has more than a terabyte. */
+    /** Only a source on a fast LAN, or with a file of more than a terabyte, chooses chunks of this size. */
     private static final int LAN_CHUNK_BYTES_MIN = 2 << 20;
 
     private static final int AHEAD_CHUNKS_MAX = 4;
@@ -44,9 +39,7 @@ final class Credit {
         this.holdBack = holdBack;
     }
 
-    /**
-     * Extends the credit of each upstream and of a dealing source, if the increase is large enough to justify a frame.
-     */
+    /** Extends the credit of each upstream and of a dealing source, if the increase justifies a frame. */
     void update() {
         for (BulkPeer link : state.links.values()) {
             if (!state.inbound.appliesTo(link)) {
@@ -65,7 +58,7 @@ final class Credit {
         for (BulkPeer link : state.inbound.linksInTurn()) {
             if (link.unusedBytes() > 0 && link.stopsDue == 0) {
                 state.stop(link);
-                link.toldStripes = StripeSet.NONE;
+                link.requestedStripes = StripeSet.NONE;
             }
         }
     }

@@ -3,8 +3,8 @@ package dev.banyan.overlay.engine.bulk.transfer;
 import java.util.regex.Pattern;
 
 /**
- * Describes one version of a directory. A directory is transferred as its <em>manifest</em> (the list of the
- * directory's entries and their metadata), followed by the contents of all files.
+ * Describes one version of a directory. A directory is transferred as its manifest, followed by the contents of all
+ * files.
  *
  * @param format the format number of the manifest; a member rejects a format that it does not know
  * @param version SHA-256 of the manifest, as 64 hexadecimal digits; does not cover the contents of the files

@@ -28,10 +28,9 @@ public enum Distribution {
     }
 
     /**
-     * Whether the transfer is <em>open</em>: any member can join or leave it at any time. A member then does not know
-     * which of its tree neighbours are recipients, so it opens links only to the peers that the group's root assigns to
-     * it. Members also need not keep an open transfer available after its source has gone, because the next request for
-     * the content starts a new transfer.
+     * Whether the transfer is open. A member then does not know which of its tree neighbours are recipients, so it
+     * opens links only to the peers that the group's root assigns to it. Members also need not keep an open transfer
+     * available after its source has gone, because the next request for the content starts a new transfer.
      */
     public boolean isOpen() {
         return isOpen;

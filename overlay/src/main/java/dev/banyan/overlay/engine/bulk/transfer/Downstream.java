@@ -5,13 +5,11 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The queue of chunks for one peer, and the credit (flow-control allowance) for sending them. The peer can make this
- * node its {@linkplain BulkFrame.Upstream upstream} for some <em>stripes</em>, each of which is every n-th chunk of the
- * file. This node then pushes all chunks of these <em>pushed stripes</em> that the peer lacks. The peer can also
- * request individual chunks. The <em>link</em> is the connection to the peer.
+ * The queue of chunks for one peer, and the credit for sending them. The <em>pushed stripes</em> are those for which
+ * the peer has made this node its upstream.
  *
  * <p>Requested chunks are sent before pushed ones. The lowest index is always pushed first, because a peer with a
- * partial copy on disk grants credit only up to the first chunk that it may already have (see {@link HoldBack}).
+ * partial copy grants credit only up to the first chunk that it may already have (see {@link HoldBack}).
  */
 final class Downstream {
     /** The chunks of all stripes that this node has and the peer lacks. */
@@ -33,17 +31,15 @@ final class Downstream {
     private long grantBytes;
     private long sentBytes;
 
-    /** Whether the peer has made this node its upstream for at least one stripe. */
     boolean isOn() {
         return !stripes.isEmpty();
     }
 
-    /** Whether the peer has made this node its upstream for the chunk's stripe. */
+    /** Whether the chunk belongs to a pushed stripe. */
     boolean pushes(int index) {
         return stripes.has(index);
     }
 
-    /** Whether the peer has made this node its upstream for all stripes. */
     boolean pushesAll() {
         return isOn() && stripes.size() == stripes.count();
     }
@@ -63,8 +59,7 @@ final class Downstream {
         return known;
     }
 
-    /** Invalidates the cached chunks of the pushed stripes after the chunk count has changed. */
-    void countAnew() {
+    void chunkCountChanged() {
         ofPushedStripes = null;
     }
 
@@ -129,7 +124,6 @@ final class Downstream {
         return toSend.isEmpty();
     }
 
-    /** The number of chunks that wait to be pushed. */
     int toPushCount() {
         return toPushCount;
     }
@@ -166,7 +160,6 @@ final class Downstream {
         return toPush.nextSetBit(0);
     }
 
-    /** Returns the pushed stripes. */
     StripeSet stripes() {
         return stripes;
     }
@@ -175,12 +168,7 @@ final class Downstream {
         return sentBytes + bytes <= grantBytes;
     }
 
-    /**
-     * Records that a chunk was handed to the link.
-     *
-     * @param creditBytes the credit that the chunk uses; 0 if the peer requested it with a {@link BulkFrame.Pull},
-     *     which needs no credit
-     */
+    /** Records that a chunk was handed to the link; {@code creditBytes} is 0 for a pulled chunk. */
     void sending(int index, int creditBytes) {
         remove(index);
         unsent.put(index, creditBytes);

@@ -1,24 +1,20 @@
 package dev.banyan.overlay.engine.bulk.transfer;
 
 /**
- * Obtains digest pages (the digests and checksums of consecutive chunks) far ahead of their chunks, so that this node
- * or a peer can search a previous version of the file for those chunks. Each member forwards the request to its
- * upstream, the neighbour that pushes chunks to it, until the request reaches the source.
+ * Obtains digest pages far ahead of their chunks, so that this node or a peer can search a previous version of the file
+ * for those chunks. Each member forwards the request to its upstream until it reaches the source.
  */
 final class EarlyPages {
-    /**
-     * The stripe (a subset of the chunks with its own tree) whose upstream is asked for the pages. The tree of every
-     * stripe begins at the source, so any stripe would do.
-     */
+    /** The stripe whose upstream is asked for the pages. Any would do, because every stripe begins at the source. */
     private static final int STRIPE = 0;
 
     /**
      * The maximum number of pages that are requested and have not arrived. They take 170 KB, which every link can
      * buffer.
      */
-    private static final int TOGETHER = 64;
+    private static final int OUTSTANDING_PAGES_MAX = 64;
     /** Pages are requested in steps: after this number of pages has arrived, the same number is requested again. */
-    private static final int STEP = 32;
+    private static final int STEP_PAGES = 32;
 
     private final TransferState state;
     private int wantedHere;
@@ -37,7 +33,7 @@ final class EarlyPages {
         int end = 0;
         if (wantedHere > 0) {
             int held = state.pages.nextClearBit(0);
-            end = Math.min(wantedHere, held / STEP * STEP + TOGETHER);
+            end = Math.min(wantedHere, held / STEP_PAGES * STEP_PAGES + OUTSTANDING_PAGES_MAX);
         }
         for (BulkPeer link : state.links.values()) {
             end = Math.max(end, link.pagesWanted);

@@ -8,11 +8,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Keeps one slow neighbour from delaying the <em>end game</em>, the phase in which only the last few chunks of a file
- * are lacking. A <em>stripe</em> is every n-th chunk of the file, and its <em>upstream</em> is the neighbour that
- * pushes those chunks to this node. This class identifies the chunks that are late from their upstream, so that {@link
- * Repairs} can request them from a second neighbour. The first copy to arrive is used, and the upstreams are notified
- * at once so that they do not send another.
+ * Keeps one slow neighbour from delaying the end game, the phase in which only the last few chunks are lacking. This
+ * class identifies the chunks that are late from their upstream, so that {@link Repairs} can request them from a second
+ * neighbour. The first copy to arrive is used, and the upstreams are notified at once so that they do not send another.
  *
  * <p>The deadline of a chunk is derived from the average interval between chunks over the whole transfer. Recent
  * intervals would not work: an upstream that has been slow for a while would never appear late.
@@ -24,27 +22,27 @@ final class EndGame {
      * A chunk is late after this multiple of the time that the remaining chunks of its stripe take at the average rate,
      * but never sooner than {@link TransferSettings#upstreamIdle}.
      */
-    private static final int LATE_TIMES = 3;
+    private static final int LATE_FACTOR = 3;
 
     /** The link of the upstream that should push a chunk, and the time at which the chunk becomes late. */
-    private record Turn(int link, long lateNanos) {}
+    private record Deadline(int link, long lateNanos) {}
 
     private final TransferState state;
-    private final TreeMap<Integer, Turn> turns = new TreeMap<>();
+    private final TreeMap<Integer, Deadline> deadlines = new TreeMap<>();
     /** The chunks that are being verified and were expected from two neighbours. */
-    private final BitSet cameFirst = new BitSet();
+    private final BitSet expectedTwice = new BitSet();
 
     private long receivedCount;
     /**
      * The start of the period over which the average interval between chunks is measured. It lies just before the
      * arrival of the first chunk, and is moved forward by any time that this node spends without an upstream. The
-     * period ends at {@link #cameNanos}, the arrival of the latest chunk.
+     * period ends at {@link #arrivalNanos}, the arrival of the latest chunk.
      */
     private long beganNanos;
 
-    private long cameNanos;
-    private long lookedNanos;
-    private boolean alone;
+    private long arrivalNanos;
+    private long updatedNanos;
+    private boolean lacksUpstream;
 
     EndGame(TransferState state) {
         this.state = state;
@@ -54,11 +52,11 @@ final class EndGame {
     void update() {
         measure();
         if (!isOn()) {
-            turns.clear();
+            deadlines.clear();
             return;
         }
         BitSet lacking = state.chunks.lacking();
-        turns.keySet().removeIf(index -> !lacking.get(index));
+        deadlines.keySet().removeIf(index -> !lacking.get(index));
         lacking.stream().forEach(this::update);
     }
 
@@ -66,21 +64,20 @@ final class EndGame {
         long count = state.counters.receivedBytes / state.header.chunkBytes();
         if (count > receivedCount) {
             receivedCount = count;
-            cameNanos = state.nowNanos;
+            arrivalNanos = state.nowNanos;
         }
-        if (alone || count == 0) {
-            beganNanos += state.nowNanos - lookedNanos;
-            cameNanos = Math.max(cameNanos, beganNanos);
+        if (lacksUpstream || count == 0) {
+            beganNanos += state.nowNanos - updatedNanos;
+            arrivalNanos = Math.max(arrivalNanos, beganNanos);
         }
-        lookedNanos = state.nowNanos;
-        alone = !state.hasUpstream();
+        updatedNanos = state.nowNanos;
+        lacksUpstream = !state.hasUpstream();
     }
 
     /**
      * Whether the end game has begun. At least as many chunks must have arrived as are lacking, so that the rate is
-     * known. A node that only relays the file because it cannot store it ({@link PureRelay}) has no end game. Such a
-     * node counts as lacking only the chunks that its peers currently need, so that count can be small long before the
-     * end of the transfer.
+     * known. A pure relay has no end game, because it lacks only the chunks that its peers currently need, which can be
+     * few long before the end of the transfer.
      */
     private boolean isOn() {
         int count = state.chunks.lackingCount();
@@ -90,19 +87,19 @@ final class EndGame {
 
     private void update(int index) {
         BulkPeer upstream = state.upstreams[state.stripeOf(index)];
-        Turn turn = turns.get(index);
-        if (upstream == null || upstream.wrong.get(index)) {
-            turns.remove(index);
-        } else if (turn == null || turn.link() != upstream.number) {
-            turns.put(index, new Turn(upstream.number, state.nowNanos + patienceNanos(state.stripeOf(index))));
+        Deadline deadline = deadlines.get(index);
+        if (upstream == null || upstream.corrupt.get(index)) {
+            deadlines.remove(index);
+        } else if (deadline == null || deadline.link() != upstream.number) {
+            deadlines.put(index, new Deadline(upstream.number, state.nowNanos + timeoutNanos(state.stripeOf(index))));
         }
     }
 
     /** Returns the timeout for the remaining chunks of the stripe. */
-    private long patienceNanos(int stripe) {
-        long gapNanos = (cameNanos - beganNanos) / receivedCount * state.stripeCount();
+    private long timeoutNanos(int stripe) {
+        long gapNanos = (arrivalNanos - beganNanos) / receivedCount * state.stripeCount();
         return Math.max(
-                state.settings.upstreamIdle().toNanos(), LATE_TIMES * gapNanos * state.chunks.lackingCountOf(stripe));
+                state.settings.upstreamIdle().toNanos(), LATE_FACTOR * gapNanos * state.chunks.lackingCountOf(stripe));
     }
 
     /**
@@ -111,9 +108,9 @@ final class EndGame {
      */
     NavigableSet<Integer> late() {
         TreeSet<Integer> late = new TreeSet<>(Comparator.reverseOrder());
-        turns.forEach((index, turn) -> {
+        deadlines.forEach((index, deadline) -> {
             boolean asked = state.chunks.asked().containsKey(index) || state.refetch.containsKey(index);
-            if (!asked && isLate(index, turn.link())) {
+            if (!asked && isLate(index, deadline.link())) {
                 late.add(index);
             }
         });
@@ -125,19 +122,20 @@ final class EndGame {
      * without a request.
      */
     boolean isLate(int index, int link) {
-        Turn turn = turns.get(index);
-        return turn != null && turn.link() == link && turn.lateNanos() <= state.nowNanos;
+        Deadline deadline = deadlines.get(index);
+        return deadline != null && deadline.link() == link && deadline.lateNanos() <= state.nowNanos;
     }
 
     /** Records the arrival of a lacking chunk, before its verification. */
-    void came(int index) {
-        cameFirst.set(index, turns.containsKey(index) && state.chunks.asked().containsKey(index));
+    void arrived(int index) {
+        expectedTwice.set(
+                index, deadlines.containsKey(index) && state.chunks.asked().containsKey(index));
     }
 
     /** Notifies the upstreams at once if a valid chunk was expected from two neighbours, to prevent a duplicate. */
     void verified(int index) {
-        if (cameFirst.get(index)) {
-            cameFirst.clear(index);
+        if (expectedTwice.get(index)) {
+            expectedTwice.clear(index);
             ProgressNotifier.flushToUpstreams(state);
         }
     }
@@ -145,9 +143,9 @@ final class EndGame {
     /** When the next chunk becomes late, or {@link TreeProtocol#NEVER}. */
     long nextWakeNanos() {
         long next = TreeProtocol.NEVER;
-        for (Turn turn : turns.values()) {
-            if (turn.lateNanos() > state.nowNanos) {
-                next = Math.min(next, turn.lateNanos());
+        for (Deadline deadline : deadlines.values()) {
+            if (deadline.lateNanos() > state.nowNanos) {
+                next = Math.min(next, deadline.lateNanos());
             }
         }
         return next;

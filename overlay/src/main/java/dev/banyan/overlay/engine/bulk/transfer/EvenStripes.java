@@ -3,8 +3,7 @@ package dev.banyan.overlay.engine.bulk.transfer;
 import dev.banyan.tree.protocol.TreeProtocol;
 
 /**
- * Makes the source advance through all stripes at about the same pace. A <em>stripe</em> is every n-th chunk of the
- * file, and the source sends each stripe to a member that relays it.
+ * Makes the source advance through all stripes at about the same pace.
  *
  * <p>A host's connections do not share its uplink evenly, so a stripe can fall behind. Once the other stripes were
  * finished, that stripe would have the source's whole uplink. The member that relays it would then receive faster than
@@ -16,18 +15,14 @@ final class EvenStripes {
      * A stripe that has sent nothing for this long has stalled, and delays no other stripe. The value exceeds the time
      * that a full send buffer needs to accept more data.
      */
-    private static final long STILL_NANOS = 250_000_000L;
+    private static final long STALL_NANOS = 250_000_000L;
     /**
-     * A stripe may be ahead of the slowest stripe by this value times {@code unsentChunksLimit} of its own chunks.
-     * That setting is the number of chunks that one link may have queued. The value is large enough that no connection
-     * runs out of data.
+     * A stripe may lead the slowest by this many link queues ({@code unsentChunksLimit} chunks each), which is enough
+     * that no connection runs out of data.
      */
-    private static final int AHEAD_LINKS = 2;
-    /**
-     * A stripe that is this far behind the leading one counts as having started late, and delays no other stripe. The
-     * unit is that of {@link #AHEAD_LINKS}.
-     */
-    private static final int LATE_LINKS = 4 * AHEAD_LINKS;
+    private static final int AHEAD_QUEUES = 2;
+    /** A stripe that trails the leading one by this many link queues has started late, and delays no other stripe. */
+    private static final int LATE_QUEUES = 4 * AHEAD_QUEUES;
 
     private final TransferState state;
     private int limit = Integer.MAX_VALUE;
@@ -50,25 +45,25 @@ final class EvenStripes {
         }
         for (BulkPeer link : state.links.values()) {
             int first = link.downstream.firstToPush();
-            long stillNanos = link.sentNanos + STILL_NANOS;
+            long stallsNanos = link.sentNanos + STALL_NANOS;
             if (!takesAll(link)
                     && first >= 0
-                    && first > lead - chunks(state, LATE_LINKS, link)
-                    && state.nowNanos < stillNanos) {
-                limit = Math.min(limit, first + chunks(state, AHEAD_LINKS, link));
-                wakeNanos = Math.min(wakeNanos, stillNanos);
+                    && first > lead - chunks(state, LATE_QUEUES, link)
+                    && state.nowNanos < stallsNanos) {
+                limit = Math.min(limit, first + chunks(state, AHEAD_QUEUES, link));
+                wakeNanos = Math.min(wakeNanos, stallsNanos);
             }
         }
     }
 
     /**
-     * Whether the next chunk to push on the link is far behind the highest chunk that the source has sent to a peer in
-     * the source's site (its local network). The threshold is {@code AHEAD_LINKS * unsentChunksLimit - 2} chunks of
-     * one stripe. Always false for a peer that takes all stripes.
+     * Whether the next chunk to push on the link is far behind the highest chunk that the source has sent within its
+     * site. The threshold is {@code AHEAD_QUEUES * unsentChunksLimit - 2} chunks of one stripe. Always false for a peer
+     * that takes all stripes.
      */
     static boolean trails(TransferState state, BulkPeer link) {
         int limit = link.downstream.firstToPush()
-                + chunks(state, AHEAD_LINKS, link)
+                + chunks(state, AHEAD_QUEUES, link)
                 - 2 * link.downstream.stripes().count();
         return !takesAll(link)
                 && state.links.values().stream().anyMatch(other -> !other.remote && other.downstream.sentEnd() > limit);
@@ -82,10 +77,7 @@ final class EvenStripes {
         return link.downstream.pushesAll();
     }
 
-    /**
-     * Converts a distance of {@code links * unsentChunksLimit} chunks within one stripe to a difference between chunk
-     * indexes of the file.
-     */
+    /** Converts a number of link queues within one stripe to a difference between chunk indexes. */
     private static int chunks(TransferState state, int links, BulkPeer link) {
         return links
                 * state.settings.unsentChunksLimit()
@@ -97,10 +89,7 @@ final class EvenStripes {
         return limit;
     }
 
-    /**
-     * The earliest time at which one of the stripes that {@link #update} considered for {@link #limit} counts as
-     * stalled.
-     */
+    /** The earliest time at which a stripe that restricts {@link #limit} counts as stalled. */
     long nextWakeNanos() {
         return wakeNanos;
     }

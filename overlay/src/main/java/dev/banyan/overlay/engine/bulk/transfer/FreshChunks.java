@@ -3,15 +3,12 @@ package dev.banyan.overlay.engine.bulk.transfer;
 import java.util.BitSet;
 
 /**
- * Tracks <em>fresh</em> chunks: those that this node has, but that no other relay in its site has yet. A <em>relay</em>
- * is a member that forwards chunks, and a <em>site</em> is a set of members that share a fast network. At the source
- * (the member that sends the file), the fresh chunks are those that it has not sent to a relay. At a neighbour of the
- * source, they are the chunks from the source that the neighbour has not forwarded to a relay.
+ * Tracks <em>fresh</em> chunks: those that this node has, but no other relay in its site. At the source, they are the
+ * chunks that it has not sent to a relay. At a neighbour of the source, they are the chunks from the source that it has
+ * not forwarded to a relay.
  *
- * <p>The source normally follows the <em>plan</em> made by the root of the tree, which assigns each stripe (every n-th
- * chunk) to one relay. If a relay falls behind, the source stops following the plan and <em>deals</em> instead: it
- * sends each fresh chunk to whichever relay can take it (Mutualcast: Li, Chou and Zhang 2005). The source serves the
- * {@linkplain BulkFrame.Pull pulls} (low-priority chunk requests) of relays only when no fresh chunk is left.
+ * <p>If a relay falls behind, the source stops following the plan and deals instead (Mutualcast: Li, Chou and Zhang
+ * 2005). It then serves the pulls of relays only when no fresh chunk is left.
  */
 final class FreshChunks {
     private static final int PUSHED_SOON_CHUNKS = 16;
@@ -50,10 +47,7 @@ final class FreshChunks {
         }
     }
 
-    /**
-     * Handles a {@link BulkFrame.HaveMap}, in which the peer lists the chunks that it has. If the peer is a relay,
-     * those chunks are no longer fresh, unless it keeps them only temporarily in memory ({@link PureRelay}).
-     */
+    /** Handles a have-map. The chunks of a relay are no longer fresh, unless it is a pure relay. */
     void mapReceived(BulkPeer link) {
         if (isRelay(link) && !link.pureRelay) {
             fresh.andNot(link.peerHas);
@@ -62,8 +56,8 @@ final class FreshChunks {
     }
 
     /**
-     * Handles a closed link. A dealing source marks that peer's chunks as fresh again if no other relay has them. It
-     * does not do so if any relay has reported that it has the whole file.
+     * Handles a closed link. Unless a relay has reported the whole file, a dealing source marks that peer's chunks as
+     * fresh again if no other relay has them.
      */
     void lost(BulkPeer link) {
         if (dealing && !hasCompleteCopy) {
@@ -87,7 +81,6 @@ final class FreshChunks {
         return fresh.cardinality();
     }
 
-    /** Whether this node is a source that deals chunks instead of following the plan. */
     boolean isDealing() {
         return dealing;
     }
@@ -110,7 +103,6 @@ final class FreshChunks {
         dealing = behind;
     }
 
-    /** Whether the source deals to this peer. */
     boolean dealsTo(BulkPeer link) {
         return dealing
                 && link.isPulling()

@@ -8,20 +8,19 @@ import java.util.BitSet;
  * the chunks' digests. Otherwise a fast network would deliver all of these chunks before a busy disk has returned the
  * first one.
  *
- * <p>An <em>upstream</em> is a neighbour that pushes a <em>stripe</em> (every n-th chunk of the file) to this node. It
- * sends its chunks in ascending order, so this node grants flow-control {@link Credit} only for the chunks before the
- * first one that may be on disk. If there is no {@linkplain #progressed progress} for the time {@code
- * banyan.bulk.compare-patience}, the node accepts all chunks while the comparison continues.
+ * <p>An upstream sends its chunks in ascending order, so it is granted credit only for those before the first one that
+ * may be on disk. After {@code banyan.bulk.compare-patience} without progress, the node accepts all chunks while the
+ * comparison continues.
  */
 final class HoldBack {
     private final TransferState state;
-    private final long patienceNanos;
+    private final long timeoutNanos;
     private BitSet mayHave = new BitSet();
     private long progressNanos;
 
     HoldBack(TransferState state) {
         this.state = state;
-        this.patienceNanos = state.settings.comparePatience().toNanos();
+        this.timeoutNanos = state.settings.comparePatience().toNanos();
     }
 
     /** Replaces the set of chunks that may be on disk. */
@@ -30,17 +29,14 @@ final class HoldBack {
         progressed();
     }
 
-    /**
-     * Restarts the timeout. Called when a batch of chunk digests or a chunk has arrived, or when data on disk has been
-     * compared with the digests.
-     */
+    /** Restarts the timeout after a page or chunk has arrived, or local data has been compared. */
     void progressed() {
         progressNanos = state.nowNanos;
     }
 
     /** Stops holding back chunks once the timeout has expired. */
     void update() {
-        if (state.nowNanos - progressNanos >= patienceNanos) {
+        if (state.nowNanos - progressNanos >= timeoutNanos) {
             mayHave.clear();
         }
     }
@@ -67,11 +63,11 @@ final class HoldBack {
         if (mayHave.isEmpty()) {
             return mostBytes;
         }
-        BitSet inHand = state.chunks.inHand();
+        BitSet received = state.chunks.received();
         long bytes = 0;
-        for (int index = inHand.nextClearBit(0);
+        for (int index = received.nextClearBit(0);
                 index < state.header.chunkCount() && bytes < mostBytes;
-                index = inHand.nextClearBit(index + 1)) {
+                index = received.nextClearBit(index + 1)) {
             if (stripes.has(index)) {
                 if (mayHave.get(index)) {
                     return bytes;
@@ -84,6 +80,6 @@ final class HoldBack {
 
     /** When the timeout expires, or {@link TreeProtocol#NEVER} if nothing is held back. */
     long nextWakeNanos() {
-        return mayHave.isEmpty() ? TreeProtocol.NEVER : progressNanos + patienceNanos;
+        return mayHave.isEmpty() ? TreeProtocol.NEVER : progressNanos + timeoutNanos;
     }
 }

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The status of a member's hook: the program that its operator has configured to run for each received file.
+ * The status of a member's hook.
  *
  * @param over whether the hook has ended, or will not run
  * @param exitCode the program's exit code; -1 while it runs, or if it produced none; -2 if it was {@link #skipped}
@@ -12,14 +12,12 @@ import java.util.List;
  *     #LINES_MAX} lines and about {@value #CHARS_MAX} characters in all
  */
 public record HookRun(boolean over, int exitCode, List<String> output) {
-    /** Maximum number of lines in {@link #output}. */
     public static final int LINES_MAX = 5;
-    /** Approximate maximum number of characters in {@link #output}. */
     public static final int CHARS_MAX = 400;
     /** The hook is running or queued. */
     public static final HookRun UNDER_WAY = new HookRun(false, -1, List.of());
 
-    /** Negative, which older nodes report as a failure without an exit code. */
+    /** Negative, so that older nodes report it as a failure without an exit code. */
     private static final int SKIPPED = -2;
 
     public HookRun {
@@ -31,11 +29,7 @@ public record HookRun(boolean over, int exitCode, List<String> output) {
         return new HookRun(true, exitCode, output);
     }
 
-    /**
-     * Returns the status of a hook that failed without an exit code.
-     *
-     * @param output the program's output, if it was started
-     */
+    /** Returns the status of a hook that failed without an exit code; {@code output} is empty if it did not start. */
     public static HookRun failed(String why, List<String> output) {
         List<String> lines = new ArrayList<>(output);
         lines.add(why);
@@ -47,7 +41,6 @@ public record HookRun(boolean over, int exitCode, List<String> output) {
         return new HookRun(true, SKIPPED, List.of("not run: banyan.receive.hook-from does not name " + source));
     }
 
-    /** Whether the hook was {@link #skipped}. */
     public boolean wasSkipped() {
         return exitCode == SKIPPED;
     }

@@ -3,22 +3,16 @@ package dev.banyan.overlay.engine.bulk.transfer;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/**
- * Validates incoming chunks and digest pages (the SHA-256 digests of consecutive chunks). Each is accepted, or dropped
- * with a reason. A protocol violation also closes the link.
- */
+/** Accepts or drops incoming chunks and digest pages. A protocol violation also closes the link. */
 final class Intake {
-    /**
-     * Multiplied by {@code badChunkLimit}, this gives the number of failed verifications of one chunk at
-     * which the transfer fails on this node.
-     */
-    private static final int WRONG_LIMITS = 10;
+    /** The transfer fails on this node when one chunk has failed verification this many times {@code badChunkLimit}. */
+    private static final int CHUNK_FAILURES_FACTOR = 10;
 
     private final TransferState state;
     private final Repairs repairs;
     private final AccessMeter meter;
     /** The number of failed verifications of each chunk of which no valid copy has arrived yet. */
-    private final TreeMap<Integer, Integer> wrong = new TreeMap<>();
+    private final TreeMap<Integer, Integer> failureCounts = new TreeMap<>();
 
     Intake(TransferState state, Repairs repairs, AccessMeter meter) {
         this.state = state;
@@ -26,11 +20,7 @@ final class Intake {
         this.meter = meter;
     }
 
-    /**
-     * Handles a received digest page.
-     *
-     * @return whether the page is kept
-     */
+    /** Handles a received digest page, and returns whether it is kept. */
     boolean page(int number, int page, int bytes, long handle) {
         BulkPeer link = state.links.get(number);
         if (link == null) {
@@ -54,11 +44,7 @@ final class Intake {
         return true;
     }
 
-    /**
-     * Handles a received chunk.
-     *
-     * @return whether the chunk is passed on for verification
-     */
+    /** Handles a received chunk, and returns whether it is passed on for verification. */
     boolean chunk(int number, int index, int bytes, int wireBytes, long handle) {
         BulkPeer link = state.links.get(number);
         if (link == null) {
@@ -72,13 +58,13 @@ final class Intake {
         }
         link.receivedBytes += link.pulls.delivered(index, state.nowNanos) ? 0 : bytes;
         state.inbound.refund(link, bytes - wireBytes);
-        came(link, state.stripeOf(index));
+        arrived(link, state.stripeOf(index));
         link.peerHas.set(index);
-        link.news.clear(index);
+        link.unreported.clear(index);
         link.downstream.remove(index);
         state.counters.receivedBytes += bytes;
         meter.received(wireBytes);
-        if (state.chunks.isInHand(index)) {
+        if (state.chunks.isReceived(index)) {
             state.counters.duplicateBytes += bytes;
             return drop(handle, TransferEffect.DropReason.DUPLICATE);
         }
@@ -87,16 +73,16 @@ final class Intake {
             return drop(handle, TransferEffect.DropReason.NOT_WANTED);
         }
         state.refetch.remove(index);
-        repairs.came(index, number);
+        repairs.arrived(index, number);
         state.puller.received(index);
         state.chunks.received(index, number);
         state.emit(new TransferEffect.Verify(index, handle, !state.pureRelay));
         return true;
     }
 
-    private void came(BulkPeer link, int stripe) {
+    private void arrived(BulkPeer link, int stripe) {
         if (state.upstreams[stripe] == link) {
-            state.came(stripe);
+            state.arrived(stripe);
             link.pushedNanos = state.nowNanos;
         }
     }
@@ -130,9 +116,9 @@ final class Intake {
         state.counters.rejectedChunks++;
         state.refetch.put(index, from);
         BulkPeer link = state.links.get(from);
-        int times = wrong.merge(index, 1, Integer::sum);
-        if (times >= WRONG_LIMITS * state.settings.badChunkLimit()) {
-            wrong.remove(index);
+        int times = failureCounts.merge(index, 1, Integer::sum);
+        if (times >= CHUNK_FAILURES_FACTOR * state.settings.badChunkLimit()) {
+            failureCounts.remove(index);
             return Optional.of("chunk " + index + " failed verification " + times + " times"
                     + (link == null ? "" : ", most recently from " + link.peer) + "; send the file again");
         }
@@ -144,11 +130,11 @@ final class Intake {
 
     /** Resets the failure count of a chunk that has passed verification. */
     void verified(int index) {
-        wrong.remove(index);
+        failureCounts.remove(index);
     }
 
     private void blame(BulkPeer link, int index) {
-        link.wrong.set(index);
+        link.corrupt.set(index);
         link.badChunks++;
         if (link.badChunks >= state.settings.badChunkLimit()) {
             state.close(

@@ -4,21 +4,14 @@ import dev.banyan.tree.protocol.LinkRole;
 import java.util.Optional;
 
 /**
- * Bounds the number of links (connections to peers) of one transfer. Each class of peers has its own limit, so that the
- * recipients that this node serves cannot displace the links over which it receives the file. There are three classes:
- *
- * <ul>
- *   <li>recipients that accept no connections;
- *   <li>peers that are not in the first class and have dialled this node from another <em>site</em> (a location, such
- *       as a data centre);
- *   <li>all remaining peers.
- * </ul>
+ * Bounds the number of links of one transfer. Each class of peers has its own limit, so that the recipients that this
+ * node serves cannot displace the links over which it receives the file. The classes are recipients that accept no
+ * connections, other peers that have dialled this node from another site, and all remaining peers.
  */
 final class LinkLimits {
     /**
      * The factor by which the limit is higher for links that peers in other sites have dialled. A central site may
-     * serve many branch sites. Each link to a branch is much slower than this node's own network connection, so this
-     * node can serve more such links.
+     * serve many branch sites, whose links are much slower than its own network connection.
      */
     private static final int OTHER_SITES_FACTOR = 4;
 
@@ -30,10 +23,7 @@ final class LinkLimits {
 
     private LinkLimits() {}
 
-    /**
-     * Whether there is room for another link. The group's root assigns this node the parents from which it receives the
-     * file, and the first link to such a parent is always admitted.
-     */
+    /** Whether there is room for another link. The first link to a planned parent is always admitted. */
     static boolean admit(TransferState state, BulkPeer link) {
         PeerClass own = classOf(link);
         long count = state.links.values().stream()

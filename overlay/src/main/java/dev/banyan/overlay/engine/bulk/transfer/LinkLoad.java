@@ -2,7 +2,7 @@ package dev.banyan.overlay.engine.bulk.transfer;
 
 /**
  * Measures how quickly one link sends the chunks that this node hands to it. Only recent behaviour counts, and a new
- * link to the same peer starts without history. A <em>period</em> is {@link SendLoad#PERIOD_NANOS}.
+ * link to the same peer starts without history. A period is {@link SendLoad#PERIOD_NANOS}.
  */
 final class LinkLoad {
 
@@ -23,22 +23,13 @@ final class LinkLoad {
     /** The number of chunks sent in the current period. */
     int sentCount;
 
-    /**
-     * One bit for each of the latest periods, set if the link had chunks that were waiting for the network when it was
-     * checked in that period. Bit 0 is the current period.
-     */
+    /** One bit per period, set if the link's chunks were waiting for the network. Bit 0 is the current period. */
     int limitedHistory;
 
-    /**
-     * One bit for each of the latest periods, set if the peer reported that it receives chunks faster than it can
-     * forward them ({@link BulkFrame.Status#backlogged}). Bit 0 is the period that ended last.
-     */
+    /** One bit per period, set if the peer reported that it is backlogged. Bit 0 is the period that ended last. */
     int backloggedHistory;
 
-    /**
-     * The number of consecutive periods in which the link had a backlog of chunks to push, that is, to send without a
-     * request from the peer.
-     */
+    /** The number of consecutive periods in which the link had a backlog of chunks to push. */
     int backlogPeriods;
 
     /** The number of chunks that the peer had at the end of the last period. */

@@ -2,15 +2,7 @@ package dev.banyan.overlay.engine.bulk.transfer;
 
 import java.util.BitSet;
 
-/**
- * The state of this node's copy of the file in one transfer. The copy begins with <em>recovery</em>, the check for a
- * partial copy from before a restart. It ends when it is <em>committed</em> (given its final name), abandoned or
- * cancelled.
- *
- * <p>The <em>source</em> is the member that sends the file, and a <em>link</em> is a connection to a peer. A <em>digest
- * page</em> holds the SHA-256 digests of consecutive chunks. A <em>have-map</em> lists the chunks that a member has. A
- * <em>pure relay</em> is a member that cannot store the file and only forwards chunks from memory.
- */
+/** The state of this node's copy of the file, from recovery until it is committed, abandoned or cancelled. */
 final class LocalCopy {
     private static final int NO_LINK = -1;
 
@@ -21,7 +13,7 @@ final class LocalCopy {
     private final HoldBack holdBack;
     private final PureRelay relay;
     private final PageMaker pageMaker;
-    private final ProgressNotifier news;
+    private final ProgressNotifier notifier;
     private MemberState memberState;
     private boolean finishing;
 
@@ -33,7 +25,7 @@ final class LocalCopy {
             HoldBack holdBack,
             PureRelay relay,
             PageMaker pageMaker,
-            ProgressNotifier news) {
+            ProgressNotifier notifier) {
         this.state = state;
         this.intake = intake;
         this.pusher = pusher;
@@ -41,11 +33,10 @@ final class LocalCopy {
         this.holdBack = holdBack;
         this.relay = relay;
         this.pageMaker = pageMaker;
-        this.news = news;
+        this.notifier = notifier;
         this.memberState = state.isSource ? new MemberState.Verified() : new MemberState.Receiving(0);
     }
 
-    /** Returns this node's progress or result. */
     MemberState memberState() {
         return memberState instanceof MemberState.Receiving
                 ? new MemberState.Receiving(state.chunks.verifiedBytes())
@@ -84,10 +75,7 @@ final class LocalCopy {
         state.links.values().forEach(state::sendMap);
     }
 
-    /**
-     * Keeps peers from sending these chunks, which may already be on disk, until the local data has been compared with
-     * the digests; see {@link HoldBack}.
-     */
+    /** Keeps peers from sending these chunks, which may already be on disk; see {@link HoldBack}. */
     void mayHave(Bitmap chunks) {
         if (!state.over && !state.pureRelay) {
             holdBack.set(chunks.toBitSet());
@@ -108,7 +96,7 @@ final class LocalCopy {
         state.chunks.addStored(found);
         found.stream().forEach(index -> {
             intake.verified(index);
-            state.chunks.unask(index);
+            state.chunks.cancelRequest(index);
             pusher.verified(index, NO_LINK);
         });
         state.puller.reconsider();
@@ -177,7 +165,7 @@ final class LocalCopy {
 
     private void becomes(MemberState next) {
         memberState = next;
-        news.progressEnded();
+        notifier.progressEnded();
         state.emit(new TransferEffect.Progressed(next));
     }
 

@@ -4,7 +4,6 @@ import java.util.Optional;
 
 /** A member's progress or result in a transfer. */
 public sealed interface MemberState {
-    /** Calls the visitor's method for this state. */
     <R> R accept(Visitor<R> visitor);
 
     /** The member has not reported on the transfer yet. */
@@ -23,7 +22,6 @@ public sealed interface MemberState {
      *     empty. Only a transfer to selected members, rather than to the whole group, reports this
      */
     record Receiving(long verifiedBytes, Optional<Boolean> cutOff) implements MemberState {
-        /** Creates the state of a member that is not cut off. */
         public Receiving(long verifiedBytes) {
             this(verifiedBytes, Optional.empty());
         }
@@ -35,28 +33,24 @@ public sealed interface MemberState {
     }
 
     /**
-     * A final state: the member has verified the whole file and stored it under its final name. In a <em>dry run</em>,
-     * which sends no chunks, the member has only determined how much data it would need.
+     * A final state: the member has verified the whole file and stored it under its final name. In a dry run, the
+     * member has only determined how much data it would need.
      *
-     * @param hook the status of the member's <em>hook</em>, the program that it runs for each received file; empty if
-     *     it runs none for this file
+     * @param hook empty if the member runs no hook for this file
      * @param lackingBytes in a dry run, the bytes that the member would need; otherwise empty
      * @param saved the bytes that the member did not have to receive, for example because it found them in a previous
      *     version of the file
      */
     record Verified(Optional<HookRun> hook, Optional<Long> lackingBytes, Optional<SavedBytes> saved)
             implements MemberState {
-        /** Creates the state of a member that runs no hook. */
         public Verified() {
             this(Optional.empty());
         }
 
-        /** Creates the state with only the status of a hook. */
         public Verified(Optional<HookRun> hook) {
             this(hook, Optional.empty(), Optional.empty());
         }
 
-        /** Returns this state with the member's savings. */
         public Verified with(SavedBytes savings) {
             return new Verified(hook, lackingBytes, Optional.of(savings));
         }
@@ -110,7 +104,6 @@ public sealed interface MemberState {
                         && verified.hook().filter(run -> !run.over()).isPresent());
     }
 
-    /** One method per kind. */
     interface Visitor<R> {
         R waiting(Waiting state);
 

@@ -3,10 +3,9 @@ package dev.banyan.overlay.engine.bulk.transfer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * One download from an origin, such as a web server or a registry. The root of the group's tree grants one member a
- * lease to download the content, and that member becomes the source of the transfer.
+ * One download from an origin. The holder of its lease is the source of the transfer.
  *
- * @param key the cache key: equal keys mean equal content, whichever member downloads it; 1 to 1024 bytes of UTF-8
+ * @param key the cache key; 1 to 1024 bytes of UTF-8
  * @param grant the epoch of the lease, which starts at 1 and increases when the download is reassigned to another
  *     member
  * @param preloaded whether the recipients that the transfer's header names receive the content without requesting it

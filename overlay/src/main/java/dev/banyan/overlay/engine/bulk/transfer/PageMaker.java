@@ -1,10 +1,9 @@
 package dev.banyan.overlay.engine.bulk.transfer;
 
 /**
- * Schedules the computation of digest pages (the SHA-256 digests of consecutive chunks) at the source, the node that
- * sends the file. Pages are computed one at a time. The computation stays {@link TransferState#pagesAhead} pages ahead
- * of the chunks that the source sends. It runs further ahead if a recipient asks for pages before their chunks ({@link
- * EarlyPages}).
+ * Schedules the computation of digest pages at the source, one at a time. The computation stays
+ * {@link TransferState#pagesAhead} pages ahead of the chunks that the source sends. It runs further ahead if a
+ * recipient asks for pages before their chunks ({@link EarlyPages}).
  */
 final class PageMaker {
     private final TransferState state;
@@ -17,10 +16,7 @@ final class PageMaker {
         this.early = early;
     }
 
-    /**
-     * Records that a page has been computed. Returns false, without effect, unless it is the page that this class was
-     * waiting for.
-     */
+    /** Records a computed page. Returns false, without effect, unless it is the page that was requested. */
     boolean made(int page) {
         boolean expected = making && page == next;
         if (expected) {
@@ -30,7 +26,6 @@ final class PageMaker {
         return expected;
     }
 
-    /** Requests the computation of the next page if that page is needed and no other page is being computed. */
     void update() {
         if (state.isSource && !making && next < state.header.pageCount() && isDue()) {
             making = true;
@@ -42,7 +37,7 @@ final class PageMaker {
         return next < state.pagesAhead()
                 || next < early.end()
                 || (state.fresh.isDealing() && state.fresh.count() < state.pagesAhead() * state.header.chunksPerPage())
-                || state.links.values().stream().anyMatch(this::waits);
+                || state.links.values().stream().anyMatch(this::needsPage);
     }
 
     /**
@@ -52,7 +47,7 @@ final class PageMaker {
      * source can offer. That applies even if the peer gets its chunks from other members, because it can switch to the
      * source only if the source has more chunks to offer.
      */
-    private boolean waits(BulkPeer link) {
+    private boolean needsPage(BulkPeer link) {
         boolean runsDry = link.downstream.isOn()
                 && link.downstream.toPushCount() < state.pagesAhead() * state.header.chunksPerPage();
         return runsDry || (link.mapReceived && !link.pureRelay && link.downstream.isEmpty());

@@ -9,13 +9,11 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Spreads a stripe over several connections (<em>links</em>) if packet loss keeps a single connection from using the
- * available bandwidth. A <em>stripe</em> is every n-th chunk of the file, and is distributed along its own tree. The
- * <em>plan</em>, which the group's root computes, assigns each member a parent in each stripe.
+ * Spreads a stripe over several links if packet loss keeps a single connection from using the available bandwidth.
  *
  * <p>The parent, which sends the stripe, detects the loss. The child opens the additional links and splits each of its
- * stripes into {@link #COUNT} smaller ones. That needs no new plan, because the frame with which the child requests
- * stripes ({@link BulkFrame.Upstream}) states the stripe count.
+ * stripes into {@link #COUNT} smaller ones. That needs no new plan, because {@link BulkFrame.Upstream} states the
+ * stripe count.
  */
 public final class ParallelLinks {
     /** The number of links to one peer, including the first. */
@@ -39,10 +37,7 @@ public final class ParallelLinks {
         this.state = state;
     }
 
-    /**
-     * Records that packet loss limits this node's send rate on the link, so that the loss is reported to the peer. No
-     * loss is reported if {@link #PEERS_MAX} other peers have been recorded already.
-     */
+    /** Records that packet loss limits the link. It is reported to at most {@link #PEERS_MAX} peers. */
     void lossLimited(BulkPeer link) {
         if (receivers.size() < PEERS_MAX) {
             receivers.add(link.peer);

@@ -9,10 +9,8 @@ import java.util.List;
  * collected, and sent at most once per {@code haveInterval}, unless another class calls {@link #flush} or {@link
  * #flushToUpstreams}.
  *
- * <p>A peer can have this node push whole <em>stripes</em> (a stripe is every n-th chunk of the file), or can
- * <em>pull</em> individual chunks from whichever neighbour has them. A peer gets no reports for the stripes that this
- * node pushes to it, because it gets the chunks themselves. The exception is a link that <em>lags</em>: the chunks to
- * push accumulate faster than the link carries them.
+ * <p>A peer gets no reports for the stripes that this node pushes to it, because it gets the chunks themselves, unless
+ * the link lags.
  */
 final class ProgressNotifier {
     /** Maximum number of ranges reported to one peer at a time. The rest wait for the next interval. */
@@ -30,14 +28,13 @@ final class ProgressNotifier {
     private final TransferState state;
     private long lastFlushNanos;
     private int flushCount;
-    private long toldBytes;
+    private long reportedBytes;
     private boolean begun;
 
     ProgressNotifier(TransferState state) {
         this.state = state;
     }
 
-    /** Sends the reports that are due. */
     void update() {
         if (!begun) {
             begun = true;
@@ -54,8 +51,8 @@ final class ProgressNotifier {
             }
         }
         if (progressIsDue()) {
-            toldBytes = state.chunks.verifiedBytes();
-            state.emit(new TransferEffect.Progressed(new MemberState.Receiving(toldBytes)));
+            reportedBytes = state.chunks.verifiedBytes();
+            state.emit(new TransferEffect.Progressed(new MemberState.Receiving(reportedBytes)));
         }
     }
 
@@ -64,7 +61,7 @@ final class ProgressNotifier {
      * because a later progress report would override that result.
      */
     void progressEnded() {
-        toldBytes = state.chunks.verifiedBytes();
+        reportedBytes = state.chunks.verifiedBytes();
     }
 
     long nextWakeNanos() {
@@ -83,10 +80,7 @@ final class ProgressNotifier {
         return false;
     }
 
-    /**
-     * Reports at once to all peers that push stripes to this node, because they may be about to push chunks that this
-     * node already has.
-     */
+    /** Reports at once to all upstreams, because they may be about to push chunks that this node already has. */
     static void flushToUpstreams(TransferState state) {
         state.links.values().stream().filter(state::isUpstream).forEach(link -> flush(state, link));
     }
@@ -101,14 +95,14 @@ final class ProgressNotifier {
                 && due.cardinality() <= LISTED_MAX) {
             List<Integer> indexes = due.stream().boxed().toList();
             state.send(link, new BulkFrame.HaveList(indexes));
-            indexes.forEach(link.news::clear);
+            indexes.forEach(link.unreported::clear);
             return true;
         }
         int first = due.nextSetBit(0);
         for (int ranges = 0; first >= 0 && ranges < RANGES_MAX; ranges++) {
             int end = endOfRange(state, link, first);
             state.send(link, new BulkFrame.Have(first, end - 1));
-            link.news.clear(first, end);
+            link.unreported.clear(first, end);
             first = due.nextSetBit(end);
         }
         return first < 0;
@@ -120,44 +114,43 @@ final class ProgressNotifier {
      * operations.
      */
     private static BitSet due(TransferState state, BulkPeer link) {
-        // If this node has told the peer that the link lags, also report the chunks of the pushed stripes. The peer is
-        // about to pull, and must know which chunks are available.
-        if (link.news.isEmpty() || !link.downstream.isOn() || link.toldStatus.lagging()) {
-            return link.news;
+        // A peer whose link lags is about to pull, and must also know the available chunks of the pushed stripes.
+        if (link.unreported.isEmpty() || !link.downstream.isOn() || link.sentStatus.lagging()) {
+            return link.unreported;
         }
         BitSet due = new BitSet();
         if (!link.downstream.pushesAll()) {
-            due.or(link.news);
+            due.or(link.unreported);
             due.andNot(link.downstream.ofPushedStripes(state.header.chunkCount()));
         }
         return due;
     }
 
     /**
-     * Returns the exclusive end of the range of chunks to report that begins at {@code first}. If this node stores the
-     * file, instead of only forwarding chunks from memory, the range extends over verified chunks that were already
-     * reported. This merges the short ranges that interleaved stripes would otherwise produce.
+     * Returns the exclusive end of the range of chunks to report that begins at {@code first}. Except at a pure relay,
+     * the range extends over verified chunks that were already reported. This merges the short ranges that interleaved
+     * stripes would otherwise produce.
      */
     private static int endOfRange(TransferState state, BulkPeer link, int first) {
         return state.pureRelay
-                ? link.news.nextClearBit(first)
+                ? link.unreported.nextClearBit(first)
                 : state.chunks.verified().nextClearBit(first);
     }
 
     private boolean progressIsDue() {
-        return !state.isSource && !state.pureRelay && !state.over && state.chunks.verifiedBytes() != toldBytes;
+        return !state.isSource && !state.pureRelay && !state.over && state.chunks.verifiedBytes() != reportedBytes;
     }
 
     private boolean isUrgent(BulkPeer link) {
         if (!link.isPulling() || state.isUpstream(link)) {
             return true;
         }
-        BitSet useful = (BitSet) link.news.clone();
+        BitSet useful = (BitSet) link.unreported.clone();
         useful.andNot(link.peerHas);
         return !useful.isEmpty();
     }
 
     private boolean isDue(BulkPeer link) {
-        return !link.news.isEmpty() && !due(state, link).isEmpty();
+        return !link.unreported.isEmpty() && !due(state, link).isEmpty();
     }
 }

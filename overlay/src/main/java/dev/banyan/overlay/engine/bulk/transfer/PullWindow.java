@@ -4,15 +4,11 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * The pulls (low-priority chunk requests, {@link BulkFrame.Pull}) that this node has sent on one link and that are
- * still outstanding. The <em>window</em> is the limit on their number. It grows while the peer delivers the chunks, and
- * shrinks when the peer declines a pull.
+ * The outstanding pulls of this node on one link. Their limit grows while the peer delivers the chunks, and shrinks
+ * when it declines a pull.
  */
 final class PullWindow {
-    /**
-     * The maximum number of outstanding pulls on a link. This node disconnects a peer that has more than twice as many
-     * pulls waiting to be served here.
-     */
+    /** The maximum number of outstanding pulls on a link. A peer that queues twice as many here is disconnected. */
     static final int SIZE_MAX = 256;
 
     private static final int SIZE_FIRST = 2;

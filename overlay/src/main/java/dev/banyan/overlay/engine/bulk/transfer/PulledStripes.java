@@ -7,23 +7,17 @@ import java.time.Duration;
 import java.util.BitSet;
 
 /**
- * Decides which stripes this node {@linkplain BulkFrame.Pull pulls} chunk by chunk, instead of having one neighbour,
- * the stripe's <em>upstream</em>, push them. A <em>stripe</em> is every n-th chunk of the file.
+ * Decides which stripes this node pulls chunk by chunk, instead of having an upstream push them.
  *
- * <p>A stripe is pulled once its upstream reports that it has fallen behind in pushing, or that it pulls the stripe
- * itself. It is also pulled once the source has begun to send chunks regardless of their stripes (see {@link
- * FreshChunks}). Pulling requires a peer other than the source that supports pulls and is in this node's <em>site</em>
- * (its local network). The source never pulls, nor does a node that only relays chunks for others. For further
- * exceptions, see {@link #update} and {@link #needsParent}.
+ * <p>A stripe is pulled once its upstream reports that it lags, or that it pulls the stripe itself. It is also pulled
+ * once the source deals. Pulling requires a peer in this site, other than the source, that supports pulls. The source
+ * and pure relays never pull.
  *
  * <p>If the pulls stall, all stripes are pushed again for a while. {@link UpstreamChoice} then chooses their upstreams,
  * and can also use peers that do not serve this node's pulls, such as those in other sites.
  */
 final class PulledStripes {
-    /**
-     * The minimum time without a chunk after which the pulls count as stalled. The timeout is three times the longest
-     * recent interval between the chunks of a stripe if that is longer; see {@link TransferState#patienceNanos(long)}.
-     */
+    /** The minimum time without a chunk after which the pulls count as stalled. Slow links extend it. */
     private static final long STALL_NANOS = 4_000_000_000L;
 
     /**
@@ -132,10 +126,7 @@ final class PulledStripes {
         return chosen;
     }
 
-    /**
-     * Whether the stripe must stay pushed, because this node cannot pull it from the parent that the group's root has
-     * assigned for the stripe.
-     */
+    /** Whether the stripe must stay pushed, because this node cannot pull it from its planned parent. */
     private boolean needsParent(int stripe, boolean sourceDeals) {
         NodeId parent = state.plannedParents.get(stripe).orElse(null);
         for (BulkPeer link : state.links.values()) {
@@ -153,12 +144,12 @@ final class PulledStripes {
         if (stripes.isEmpty() || state.lackingBytes(stripes) == 0) {
             return TreeProtocol.NEVER;
         }
-        long patienceNanos = state.patienceNanos(STALL_NANOS);
+        long timeoutNanos = state.timeoutNanos(STALL_NANOS);
         for (BulkPeer link : state.links.values()) {
             if (link.isUsable() && !link.pulls.outstanding.isEmpty()) {
-                return progressNanos + Math.max(patienceNanos, OUTSTANDING_STALL_NANOS);
+                return progressNanos + Math.max(timeoutNanos, OUTSTANDING_STALL_NANOS);
             }
         }
-        return progressNanos + patienceNanos;
+        return progressNanos + timeoutNanos;
     }
 }

@@ -10,13 +10,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * <em>Pulls</em> chunks, that is, requests them at low priority ({@link BulkFrame.Pull}) from all neighbours that have
- * them, rarest first. A <em>stripe</em> is every n-th chunk of the file. Normally one neighbour <em>pushes</em> a
- * stripe: it sends the chunks without being asked for each. This class covers only the stripes that are not pushed
- * ({@link PulledStripes}).
+ * Pulls the chunks of the {@link PulledStripes} from all neighbours that have them, rarest first.
  *
  * <p>A chunk is pulled from a second peer only if the first pull is overdue; see {@link #STUCK_FACTOR}. Chunks are
- * pulled from the source (the node that sends the file) only if the other peers cannot supply them fast enough.
+ * pulled from the source only if the other peers cannot supply them fast enough.
  */
 final class Puller {
     /**
@@ -26,8 +23,7 @@ final class Puller {
     private static final int CANDIDATES = 64;
 
     /**
-     * If members can join the transfer on demand ({@link TransferHeader#isOpen}), clients read the file while it
-     * arrives. This many chunks, starting at the first missing one, are then pulled first, regardless of their rarity.
+     * Clients read an open transfer while it arrives, so this many chunks from the first missing one are pulled first.
      */
     private static final int READ_AHEAD = 4;
 
@@ -69,12 +65,10 @@ final class Puller {
         return stripes.get();
     }
 
-    /** See {@link PulledStripes#progressNanos}. */
     long progressNanos() {
         return stripes.progressNanos();
     }
 
-    /** See {@link PulledStripes#update}. */
     void chooseStripes(boolean needsPush) {
         if (stripes.update(needsPush)) {
             reconsider();
@@ -127,8 +121,7 @@ final class Puller {
         }
         holders.sort(Comparator.comparingLong(link -> link.pulls.latencyNanos));
         long freeCount = holders.isEmpty() ? 0 : credit.pullableBytes() / state.header.chunkBytes();
-        // Limit each peer to half of the receive window (the maximum number of bytes that are received but not yet
-        // stored), so that no single peer can occupy all of it.
+        // Limit each peer to half of the window, so that no single peer can occupy all of it.
         long linkCountMax = state.windowBytes() / 2 / state.header.chunkBytes();
         for (BulkPeer link : holders) {
             int room = (int)
@@ -195,9 +188,8 @@ final class Puller {
                     keys[i] += link.peerHas.get(candidates[i]) ? weight << 48 : 0;
                 }
             }
-            // Clients that read the file while it arrives read it from its start. Rarest-first alone would make them
-            // wait until the end of the transfer for a chunk that many peers have.
-            int urgentEnd = state.header.isOpen() ? state.chunks.inHand().nextClearBit(0) + READ_AHEAD : 0;
+            // Clients read from the start. With rarest-first alone, they would wait until the end for a common chunk.
+            int urgentEnd = state.header.isOpen() ? state.chunks.received().nextClearBit(0) + READ_AHEAD : 0;
             for (int i = 0; i < found && candidates[i] < urgentEnd; i++) {
                 keys[i] = candidates[i];
             }

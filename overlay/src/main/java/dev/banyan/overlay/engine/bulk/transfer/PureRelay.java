@@ -6,12 +6,8 @@ import java.util.List;
 
 /**
  * Lets a recipient that can no longer store the file continue to relay it from memory, so that its subtree still
- * receives the file. Such a <em>pure relay</em> wants exactly the chunks that its downstream peers (those to which it
- * pushes) lack. It keeps each chunk in memory until it has been sent to all of them, and therefore runs at the rate of
- * the slowest one.
- *
- * <p>An <em>upstream</em> is a peer that pushes chunks to this node. Each upstream pushes certain <em>stripes</em>; a
- * stripe is every n-th chunk of the file.
+ * receives the file. Such a pure relay wants exactly the chunks that its downstream peers lack. It keeps each chunk in
+ * memory until it has been sent to all of them, and therefore runs at the rate of the slowest one.
  */
 final class PureRelay {
     private final TransferState state;
@@ -21,9 +17,7 @@ final class PureRelay {
         this.state = state;
     }
 
-    /**
-     * Makes this node a pure relay: discards the stored chunks, and tells all peers that this node is now a pure relay.
-     */
+    /** Makes this node a pure relay: discards the stored chunks, and notifies all peers. */
     void begin() {
         BitSet lacking = state.chunks.lacking();
         state.pureRelay = true;
@@ -31,7 +25,7 @@ final class PureRelay {
         state.refetch.clear();
         state.emit(new TransferEffect.AbandonFile());
         for (BulkPeer link : state.links.values()) {
-            link.news.clear();
+            link.unreported.clear();
             link.wanted.clear();
             link.wanted.or(lacking);
             link.downstream.retain(state.chunks.verified());
@@ -53,33 +47,30 @@ final class PureRelay {
 
     private void wantWhatIsNeeded() {
         state.chunks.want(state.neededByReceivers(null));
-        state.links.values().stream().filter(state::isUpstream).forEach(this::tell);
+        state.links.values().stream().filter(state::isUpstream).forEach(this::sendWantedChanges);
     }
 
     /**
-     * Tells an upstream how the set of chunks that this node wants from it has changed. Newly wanted chunks are
+     * Notifies an upstream of changes in the set of chunks that this node wants from it. Newly wanted chunks are
      * requested now. Chunks that are no longer wanted are queued for a {@link BulkFrame.Have}, which stops the upstream
      * from sending them. Sending the whole set ({@link BulkFrame.HaveMap}) would make the upstream resend the chunks
      * that are in flight.
      */
-    private void tell(BulkPeer upstream) {
+    private void sendWantedChanges(BulkPeer upstream) {
         BitSet wanted = state.wantedFrom(upstream);
         BitSet less = (BitSet) upstream.wanted.clone();
-        less.andNot(state.chunks.inHand());
+        less.andNot(state.chunks.received());
         less.andNot(wanted);
         BitSet more = (BitSet) wanted.clone();
         more.andNot(upstream.wanted);
         upstream.wanted.clear();
         upstream.wanted.or(wanted);
-        upstream.news.andNot(more);
-        upstream.news.or(less);
+        upstream.unreported.andNot(more);
+        upstream.unreported.or(less);
         ask(upstream, more);
     }
 
-    /**
-     * Requests the given chunks from the upstream. Skips chunks that are not in the upstream's stripes, and chunks that
-     * are already requested or queued for a retry.
-     */
+    /** Requests those of the chunks that are in the upstream's stripes, and not yet requested or queued for a retry. */
     private void ask(BulkPeer upstream, BitSet chunks) {
         List<Integer> asked = new ArrayList<>();
         for (int index = chunks.nextSetBit(0); index >= 0; index = chunks.nextSetBit(index + 1)) {

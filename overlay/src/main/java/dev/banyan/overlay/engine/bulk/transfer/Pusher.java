@@ -1,10 +1,9 @@
 package dev.banyan.overlay.engine.bulk.transfer;
 
 /**
- * Pushes chunks to the peers that have subscribed to them by making this node their {@linkplain BulkFrame.Upstream
- * upstream}, and sends requested chunks to any peer. Three limits apply: the flow-control {@link Credit} that the peer
- * has granted, {@code unsentChunksLimit}, and the budget for traffic to other sites ({@link
- * SiteAllowance}). Links are served independently, so a slow peer blocks no other.
+ * Pushes chunks to downstream peers, and sends requested chunks to any peer. Three limits apply: the peer's credit,
+ * {@code unsentChunksLimit}, and the {@link SiteAllowance}. Links are served independently, so a slow peer blocks no
+ * other.
  */
 final class Pusher {
     private final TransferState state;
@@ -46,10 +45,9 @@ final class Pusher {
     }
 
     /**
-     * Queues a verified chunk for the peers that lack it. Also schedules a report that this node has the chunk, unless
-     * this node cannot store the file and only forwards chunks from memory ({@link PureRelay}). The report goes to
-     * every peer except the one that delivered the chunk. A peer that already has the chunk needs the report too,
-     * because it would otherwise push the chunk if it became this node's upstream.
+     * Queues a verified chunk for the peers that lack it. Unless this node is a pure relay, it also schedules a report
+     * of the chunk to every peer except the one that delivered it. A peer that already has the chunk needs the report
+     * too, because it would otherwise push the chunk if it became this node's upstream.
      *
      * @param from the number of the link that delivered the chunk; an unused link number if the chunk was not received
      *     from a peer
@@ -64,7 +62,7 @@ final class Pusher {
                 link.downstream.add(index);
             }
             if (!state.pureRelay && link.number != from) {
-                link.news.set(index);
+                link.unreported.set(index);
             }
         }
     }
@@ -80,8 +78,7 @@ final class Pusher {
             if (index < 0) {
                 return;
             }
-            // The peer verifies chunks against digests, which are sent in groups called pages. Send the pages even
-            // without credit, because the peer needs them to find out which chunks it already has on disk.
+            // Send the pages even without credit: the peer needs them to find out which chunks it already has on disk.
             int page = state.header.pageOf(index);
             state.sendPages(link, page, Math.min(page + state.pagesAhead(), state.header.pageCount()));
             int bytes = state.header.chunkLength(index);

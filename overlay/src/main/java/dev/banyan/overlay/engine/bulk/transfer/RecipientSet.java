@@ -9,13 +9,12 @@ import java.util.stream.Stream;
 
 /**
  * The members that a transfer is addressed to. Other members forward the transfer's control messages. They see its
- * content only if they are chosen to relay that content ({@code ExtraRelays}), or if the content is small enough to
- * travel in the <em>announcement</em>, the message that notifies all members of the transfer.
+ * content only if they are extra relays, or if it is an inline file.
  *
- * <p>A set with too many names for an announcement is a <em>selection</em>. Only its size and its <em>selector</em>,
- * the expression with which the user selected the members, are announced. The source sends the names to the group's
- * root, which notifies each recipient. The size and the selector are encoded as one extra name that no member can have.
- * An older release that does not support selections therefore finds no recipient in the announced set.
+ * <p>A set with too many names for an announcement is a selection. Only its size and its <em>selector</em>, the
+ * expression with which the user selected the members, are announced. The source sends the names to the group's root,
+ * which notifies each recipient. The size and the selector are encoded as one extra name that no member can have. An
+ * older release that does not support selections therefore finds no recipient in the announced set.
  *
  * @param names distinct and sorted, including the extra name of a selection; empty for all members
  */
@@ -67,7 +66,6 @@ public record RecipientSet(List<String> names) {
         return selector().map(selector -> new RecipientSet(List.of(selector))).orElse(this);
     }
 
-    /** Returns this set with one more name. */
     public RecipientSet plus(String name) {
         return new RecipientSet(Stream.concat(names.stream(), Stream.of(name)).toList());
     }
@@ -91,7 +89,6 @@ public record RecipientSet(List<String> names) {
                 .orElse(names.size());
     }
 
-    /** Whether every member is a recipient. */
     public boolean areAll() {
         return names.isEmpty();
     }

@@ -3,8 +3,7 @@ package dev.banyan.overlay.engine.bulk.transfer;
 import java.util.Comparator;
 
 /**
- * The position of a transfer in the total order of all transfers of one file or directory name. The order covers
- * transfers of single files, transfers of a version of a directory (releases), and rollbacks to an earlier version.
+ * The position of a transfer in the total order of all transfers of one file or directory name.
  *
  * @param millis the send time according to the sender's clock; 0 if it is unknown
  * @param transfer the text form of the transfer's ID, which breaks ties
@@ -16,7 +15,6 @@ public record ReleaseStamp(long millis, String transfer) implements Comparable<R
     private static final Comparator<ReleaseStamp> ORDER =
             Comparator.comparingLong(ReleaseStamp::millis).thenComparing(ReleaseStamp::transfer);
 
-    /** Whether the clock reading is known. */
     public boolean isKnown() {
         return millis != 0;
     }

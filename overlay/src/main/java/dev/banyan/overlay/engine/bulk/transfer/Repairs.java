@@ -12,9 +12,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Requests the chunks that will not be pushed (sent without a request) to this node in time. A <em>stripe</em> is every
- * n-th chunk of the file, and its <em>upstream</em> is the neighbour that pushes those chunks; see {@link
- * UpstreamChoice}. The <em>source</em> is the member from which the file originates. There are three cases:
+ * Requests the chunks that will not be pushed to this node in time. There are three cases:
  *
  * <ul>
  *   <li>A chunk was corrupt, or its request failed. It is requested again at once, from another peer if possible.
@@ -38,7 +36,7 @@ final class Repairs {
      * The number of times that requests have expired since a request was last served, up to {@link #DOUBLINGS_MAX}. The
      * timeout is doubled this many times, because otherwise every request on a slow link would expire.
      */
-    private int lateInARow;
+    private int timeoutDoublings;
 
     Repairs(TransferState state, Credit credit, UpstreamChoice upstreams, EndGame endGame, HoldBack holdBack) {
         this.state = state;
@@ -56,11 +54,11 @@ final class Repairs {
                 late.add(index);
             }
         });
-        lateInARow = late.isEmpty() ? lateInARow : Math.min(lateInARow + 1, DOUBLINGS_MAX);
+        timeoutDoublings = late.isEmpty() ? timeoutDoublings : Math.min(timeoutDoublings + 1, DOUBLINGS_MAX);
         for (int index : late) {
-            ChunkTable.Asked asked = state.chunks.asked().get(index);
+            ChunkTable.Request asked = state.chunks.asked().get(index);
             if (asked != null) {
-                state.chunks.unask(index);
+                state.chunks.cancelRequest(index);
                 state.refetch.put(index, asked.link());
                 state.counters.expiredRequests++;
                 state.settle(state.links.get(asked.link()));
@@ -72,12 +70,12 @@ final class Repairs {
      * Records the arrival of a chunk. If the chunk was requested on that link, the timeout returns to its initial
      * value.
      */
-    void came(int index, int link) {
-        ChunkTable.Asked asked = state.chunks.asked().get(index);
+    void arrived(int index, int link) {
+        ChunkTable.Request asked = state.chunks.asked().get(index);
         if (asked != null && asked.link() == link) {
-            lateInARow = 0;
+            timeoutDoublings = 0;
         }
-        endGame.came(index);
+        endGame.arrived(index);
     }
 
     /** Sends the requests that are due. */
@@ -85,18 +83,18 @@ final class Repairs {
         settleIdle();
         NavigableMap<Integer, List<Integer>> requests = new TreeMap<>();
         if (!state.refetch.isEmpty()) {
-            askAgain(requests);
+            requestRetries(requests);
         }
         for (int stripe = 0; stripe < state.upstreams.length; stripe++) {
             BulkPeer current = state.upstreams[stripe];
             if (current != null && state.links.size() > 1 && upstreams.isIdle(stripe, current)) {
-                askForHoles(stripe, current, requests);
+                requestGaps(stripe, current, requests);
             }
         }
         endGame.update();
         for (int index : endGame.late()) {
             if (!holdBack.holds(index)) {
-                askTwice(index, requests);
+                requestFromSecondPeer(index, requests);
             }
         }
         requests.forEach((number, indexes) -> {
@@ -107,7 +105,7 @@ final class Repairs {
         });
     }
 
-    private void askAgain(NavigableMap<Integer, List<Integer>> requests) {
+    private void requestRetries(NavigableMap<Integer, List<Integer>> requests) {
         state.refetch.keySet().removeIf(index -> !state.chunks.lacks(index));
         for (Map.Entry<Integer, Integer> entry : new TreeMap<>(state.refetch).entrySet()) {
             BulkPeer link = linkFor(entry.getKey(), entry.getValue());
@@ -117,13 +115,10 @@ final class Repairs {
         }
     }
 
-    /**
-     * Reclaims the unused flow-control credit of peers that push nothing and have no outstanding request, for example
-     * because another peer delivered the requested chunks.
-     */
+    /** Reclaims the unused credit of peers that push nothing and have no outstanding request. */
     private void settleIdle() {
         for (BulkPeer link : state.links.values()) {
-            if (link.unusedBytes() > 0 && !state.chunks.isAsked(link.number)) {
+            if (link.unusedBytes() > 0 && !state.chunks.hasRequests(link.number)) {
                 state.settle(link);
             }
         }
@@ -131,18 +126,18 @@ final class Repairs {
 
     long nextWakeNanos() {
         long next = TreeProtocol.NEVER;
-        for (ChunkTable.Asked asked : state.chunks.asked().values()) {
+        for (ChunkTable.Request asked : state.chunks.asked().values()) {
             next = Math.min(next, asked.deadlineNanos());
         }
         return next;
     }
 
-    private void askForHoles(int stripe, BulkPeer current, NavigableMap<Integer, List<Integer>> requests) {
+    private void requestGaps(int stripe, BulkPeer current, NavigableMap<Integer, List<Integer>> requests) {
         BitSet missing = state.ofStripe(state.chunks.missing(), stripe);
         if (current.offersOf(missing) > 0) {
             return;
         }
-        for (BulkPeer link : worstLast()) {
+        for (BulkPeer link : linksByPreference()) {
             boolean tooSoon = link.toSource && !upstreams.mayUseSource(stripe);
             if (link == current || tooSoon || !canAsk(link) || upstreams.isSparedLeaf(stripe, link)) {
                 continue;
@@ -168,13 +163,13 @@ final class Repairs {
      * this node is skipped, because it may be slow itself and serves other members too. The source is not asked while
      * such a busy neighbour has the chunk.
      */
-    private void askTwice(int index, NavigableMap<Integer, List<Integer>> requests) {
-        boolean othersWill = false;
-        for (BulkPeer link : worstLast()) {
-            if (othersWill && link.toSource) {
+    private void requestFromSecondPeer(int index, NavigableMap<Integer, List<Integer>> requests) {
+        boolean awaitsBusyPeer = false;
+        for (BulkPeer link : linksByPreference()) {
+            if (awaitsBusyPeer && link.toSource) {
                 return;
             }
-            boolean tried = endGame.isLate(index, link.number) || link.wrong.get(index);
+            boolean tried = endGame.isLate(index, link.number) || link.corrupt.get(index);
             if (tried
                     || !link.isUsable()
                     || link.isLeaf()
@@ -182,8 +177,8 @@ final class Repairs {
                     || !state.border.allows(state.stripeOf(index), link)) {
                 continue;
             }
-            if (link.stopsDue > 0 || state.chunks.isAsked(link.number)) {
-                othersWill = true;
+            if (link.stopsDue > 0 || state.chunks.hasRequests(link.number)) {
+                awaitsBusyPeer = true;
             } else if (ask(index, link, requests)) {
                 return;
             }
@@ -195,13 +190,12 @@ final class Repairs {
             return false;
         }
         long bytes = state.header.chunkLength(index);
-        for (Map.Entry<Integer, ChunkTable.Asked> open : state.chunks.asked().entrySet()) {
+        for (Map.Entry<Integer, ChunkTable.Request> open : state.chunks.asked().entrySet()) {
             if (open.getValue().link() == link.number) {
                 bytes += state.header.chunkLength(open.getKey());
             }
         }
-        // A peer needs flow-control credit to send a chunk. An upstream already receives credit for its stripes, so
-        // only other peers must be granted credit for a request.
+        // An upstream already receives credit for its stripes, so only other peers need credit for a request.
         if (!state.isUpstream(link) && !credit.cover(link, bytes)) {
             return false;
         }
@@ -210,9 +204,9 @@ final class Repairs {
                 link.number,
                 state.nowNanos
                         + Backoff.doubled(
-                                state.patienceNanos(
+                                state.timeoutNanos(
                                         state.settings.requestTimeout().toNanos()),
-                                lateInARow));
+                                timeoutDoublings));
         state.counters.requestedChunks++;
         requests.computeIfAbsent(link.number, number -> new ArrayList<>()).add(index);
         return true;
@@ -220,15 +214,14 @@ final class Repairs {
 
     /**
      * Chooses the peer for a retry, or returns null to wait. The peer that was tried last and peers that sent a corrupt
-     * copy are chosen only if no other eligible peer has the chunk. A <em>pure relay</em> (a peer that cannot store the
-     * file and only forwards chunks) qualifies only if it is the stripe's upstream. An upstream that is late with the
-     * chunk is skipped, because it pushes the chunk anyway.
+     * copy are chosen only if no other eligible peer has the chunk. A pure relay qualifies only if it is the stripe's
+     * upstream. An upstream that is late with the chunk is skipped, because it pushes the chunk anyway.
      */
     private @Nullable BulkPeer linkFor(int index, int lastTried) {
         BulkPeer again = null;
-        boolean othersWill = false;
-        for (BulkPeer link : worstLast()) {
-            boolean gives = link.offers(index) || mayBring(link, index);
+        boolean awaitsBusyPeer = false;
+        for (BulkPeer link : linksByPreference()) {
+            boolean gives = link.offers(index) || mayDeliver(link, index);
             if (!gives
                     || !link.isUsable()
                     || endGame.isLate(index, link.number)
@@ -236,20 +229,19 @@ final class Repairs {
                     || !state.border.allows(state.stripeOf(index), link)) {
                 continue;
             }
-            if (link.number == lastTried || link.wrong.get(index)) {
-                again = again == null || again.wrong.get(index) ? link : again;
+            if (link.number == lastTried || link.corrupt.get(index)) {
+                again = again == null || again.corrupt.get(index) ? link : again;
             } else if (canAsk(link)) {
                 return link;
             } else {
-                othersWill = true;
+                awaitsBusyPeer = true;
             }
         }
-        return othersWill || again == null || !canAsk(again) ? null : again;
+        return awaitsBusyPeer || again == null || !canAsk(again) ? null : again;
     }
 
     /**
-     * Whether the link leads to the source and must not be asked yet, because the stripe's upstream will push the chunk
-     * anyway; see {@link UpstreamChoice#sparesSource}.
+     * Whether the link leads to the source, which is spared because the stripe's upstream will push the chunk anyway.
      */
     private boolean isLeftToUpstream(int index, BulkPeer link) {
         int stripe = state.stripeOf(index);
@@ -258,10 +250,10 @@ final class Repairs {
     }
 
     /**
-     * Whether the peer is a pure relay (it only forwards chunks, and does not advertise them) that may supply the
-     * chunk. The relay must be the stripe's upstream, and this node must not be pushing that stripe to the relay.
+     * Whether the peer is a pure relay that may supply the chunk, although it advertises none. The relay must be the
+     * stripe's upstream, and this node must not be pushing that stripe to the relay.
      */
-    private boolean mayBring(BulkPeer relay, int index) {
+    private boolean mayDeliver(BulkPeer relay, int index) {
         int stripe = state.stripeOf(index);
         return relay.pureRelay
                 && state.upstreams[stripe] == relay
@@ -269,12 +261,10 @@ final class Repairs {
     }
 
     /**
-     * Returns the links in order of preference. Ordinary peers come first. They are followed by the source (whose
-     * upload bandwidth all members depend on), peers in other sites (locations, such as data centres), peers that do
-     * not relay chunks, and peers that sent invalid data. Within each class, links with fewer outstanding requests come
-     * first.
+     * Returns the links in order of preference: ordinary peers, the source, remote peers, peers that do not relay, and
+     * peers that sent invalid data. Within each class, links with fewer outstanding requests come first.
      */
-    private List<BulkPeer> worstLast() {
+    private List<BulkPeer> linksByPreference() {
         NavigableMap<Integer, Integer> open = new TreeMap<>();
         state.chunks.asked().values().forEach(asked -> open.merge(asked.link(), 1, Integer::sum));
         List<BulkPeer> order = new ArrayList<>(state.links.values());

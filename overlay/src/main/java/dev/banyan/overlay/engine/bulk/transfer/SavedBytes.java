@@ -1,8 +1,7 @@
 package dev.banyan.overlay.engine.bulk.transfer;
 
 /**
- * The bytes of a transfer that one recipient did not have to receive, by cause. A <em>patch</em> encodes the
- * differences from the previous version of the content.
+ * The bytes of a transfer that one recipient did not have to receive, by cause.
  *
  * @param compression the bytes saved because chunks were received compressed
  * @param reuse the bytes found in a previous version or a partial copy
@@ -20,10 +19,7 @@ public record SavedBytes(long compression, long reuse, long patch, String notPat
         notPatched = UntrustedText.reason(notPatched);
     }
 
-    /**
-     * Adds the byte counts of both records. The result has this record's {@code notPatched}, or the other's if this
-     * one's is empty.
-     */
+    /** Adds the byte counts. The result has this record's {@code notPatched}, or the other's if that is empty. */
     public SavedBytes plus(SavedBytes other) {
         return new SavedBytes(
                 compression + other.compression,

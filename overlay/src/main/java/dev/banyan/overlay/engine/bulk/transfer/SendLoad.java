@@ -3,14 +3,8 @@ package dev.banyan.overlay.engine.bulk.transfer;
 import dev.banyan.tree.protocol.TreeProtocol;
 
 /**
- * Observes the back-pressure on this node's links in one file transfer, once per <em>period</em> ({@link
- * #PERIOD_NANOS}), and reports it to the peers as a {@link BulkFrame.Status}.
- *
- * <p>Chunks are either pushed as part of a <em>stripe</em> (every n-th chunk of the file) or <em>pulled</em>, that is,
- * requested one by one. The <em>source</em> is the node that sends the file, and a <em>relay</em> is a member that
- * forwards chunks. A link <em>lags</em> if the chunks to push on it keep accumulating. This node is <em>saturated</em>
- * if its uplink is full, and <em>backlogged</em> if it receives new chunks from the source faster than it can forward
- * them.
+ * Observes the back-pressure on this node's links once per {@link #PERIOD_NANOS}, and reports it to the peers as a
+ * {@link BulkFrame.Status}.
  */
 final class SendLoad {
     static final long PERIOD_NANOS = 250_000_000;
@@ -33,9 +27,8 @@ final class SendLoad {
     private static final int SOURCE_LAG_PERIODS = 4;
 
     /**
-     * Replaces {@link #LAG_PERIODS} if a CPU or a disk limits the link. The value is higher because a lagging link
-     * makes the peer switch to pulls. Delays caused by a CPU or a disk are mostly transient, and pulls would only add
-     * to the load.
+     * Replaces {@link #LAG_PERIODS} if a CPU or a disk limits the link. Such delays are mostly transient, and pulls
+     * would only add to the load.
      */
     private static final int BUSY_LAG_PERIODS = 20;
 
@@ -165,8 +158,8 @@ final class SendLoad {
                 ? new BulkFrame.Status(
                         pulled, state.serves(link), lagging, saturated, holdsUpSource || hasSlowRelay, link.lossy)
                 : BulkFrame.Status.quiet(link.lossy);
-        if (!status.equals(link.toldStatus)) {
-            link.toldStatus = status;
+        if (!status.equals(link.sentStatus)) {
+            link.sentStatus = status;
             link.hasSeenPulls |= !status.pulled().isEmpty();
             state.send(link, status);
         }
@@ -206,8 +199,8 @@ final class SendLoad {
         boolean limited = limitedCount > 1 || (limitedCount == 1 && (withholds || 2 * chunks >= peakChunksPerPeriod));
         limitedHistory = limitedHistory << 1 | (limited ? 1 : 0);
         saturated = Integer.bitCount(limitedHistory & 0b111) >= 2;
-        // state.fresh holds the chunks that no other relay has yet. Estimate how many of them this node will forward
-        // soon. Several peers pull each of them, so a full uplink forwards fewer distinct chunks than it sends.
+        // Estimate how many fresh chunks this node will forward soon. Several peers pull each of them, so a full uplink
+        // forwards fewer distinct chunks than it sends.
         double clearedSoon = saturated && !state.puller.stripes().isEmpty() ? chunks / 2 : 2 * chunks;
         backlogged = !state.isSource && state.fresh.count() > 2 + clearedSoon;
         periodEndsNanos = ++idlePeriods > IDLE_PERIODS ? TreeProtocol.NEVER : state.nowNanos + PERIOD_NANOS;

@@ -8,13 +8,11 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The budget of bytes that a transfer may exchange with other sites in one direction, under a cross-site rate limit. A
- * <em>site</em> is a set of members that share a fast network, such as a data centre.
+ * The budget of bytes that a transfer may exchange with other sites in one direction, under a cross-site rate limit.
  *
- * <p>The group's root grants the bytes in <em>slots</em> ({@link SiteSlot}), each of which permits a number of bytes in
- * a period. A slot's bytes become available in portions, its <em>instalments</em>, which are spread over that period.
- * The outbound budget is spent on sending chunks, and the inbound budget on granting flow-control {@link Credit}.
- * Control frames are never delayed, so a link that waits for a slot stays alive.
+ * <p>The root grants the bytes in slots ({@link SiteSlot}). A slot's bytes become available in <em>instalments</em>,
+ * which are spread over its period. The outbound budget is spent on sending chunks, and the inbound budget on granting
+ * credit. Control frames are never delayed, so a link that waits for a slot stays alive.
  */
 final class SiteAllowance {
     /**

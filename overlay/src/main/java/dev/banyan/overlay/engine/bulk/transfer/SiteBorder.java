@@ -8,11 +8,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits when this node takes the chunks of a {@linkplain TransferHeader#isPlanned planned} transfer from another site.
- * A <em>site</em> is a set of members that share a fast network, such as a data centre, and a peer in another site is
- * <em>remote</em>. A <em>stripe</em> is every n-th chunk of the file. The <em>plan</em>, which the group's root
- * computes, assigns each member a parent in each stripe. A stripe's <em>upstream</em> is the peer that currently pushes
- * its chunks to this node.
+ * Limits when this node takes the chunks of a planned transfer from another site.
  *
  * <p>A remote peer may be used at once if it is the planned parent or already the upstream. Any other remote peer may
  * be used only after the stripe has made no progress for a timeout, although a remote peer offers more of its chunks.
@@ -21,14 +17,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class SiteBorder {
     /**
-     * The minimum timeout before a remote peer other than the planned parent or the upstream may be used, in multiples
-     * of {@code banyan.bulk.plan-patience} (the time for which a node waits for the plan). The timeout is longer than
-     * the site needs to detect a failed member and to replace it.
+     * The minimum timeout before an unplanned remote peer may be used, in multiples of {@code plan-patience}. The
+     * timeout is longer than the site needs to detect a failed member and to replace it.
      */
-    private static final int PATIENCES = 10;
+    private static final int TIMEOUT_FACTOR = 10;
 
-    /** Replaces {@link #PATIENCES} before the first chunk, when the rate of the link into the site is unknown. */
-    private static final int FIRST_CHUNK_PATIENCES = 30;
+    /** Replaces {@link #TIMEOUT_FACTOR} before the first chunk, when the rate of the link into the site is unknown. */
+    private static final int FIRST_CHUNK_TIMEOUT_FACTOR = 30;
 
     private static final int STAGGER_STEPS = 17;
 
@@ -68,7 +63,7 @@ final class SiteBorder {
         int lacking = state.chunks.lackingCountOf(stripe);
         Wait wait = waits.get(stripe);
         if (wait == null || wait.lackingCount() != lacking) {
-            wait = new Wait(lacking, state.nowNanos + staggered(state.patienceNanos(stripe, timeoutNanos()), link));
+            wait = new Wait(lacking, state.nowNanos + staggered(state.timeoutNanos(stripe, timeoutNanos()), link));
             waits.put(stripe, wait);
         }
         return state.nowNanos >= wait.endsNanos();
@@ -89,7 +84,7 @@ final class SiteBorder {
     }
 
     private long timeoutNanos() {
-        return (state.chunks.hasNone() ? FIRST_CHUNK_PATIENCES : PATIENCES)
+        return (state.chunks.hasNone() ? FIRST_CHUNK_TIMEOUT_FACTOR : TIMEOUT_FACTOR)
                 * state.settings.planPatience().toNanos();
     }
 

@@ -2,7 +2,7 @@ package dev.banyan.overlay.engine.bulk.transfer;
 
 /**
  * A period in which one transfer on one node may use its site's limited bandwidth to or from other sites, in one
- * direction. A <em>site</em> is a set of members that share a fast network, such as a data centre.
+ * direction.
  *
  * @param delayNanos the time until the slot begins
  * @param bytes the payload that the slot permits, counted after compression

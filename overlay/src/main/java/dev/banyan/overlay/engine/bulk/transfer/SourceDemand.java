@@ -3,17 +3,14 @@ package dev.banyan.overlay.engine.bulk.transfer;
 import java.util.BitSet;
 
 /**
- * Decides which chunks a member may {@linkplain BulkFrame.Pull pull} (request at low priority) from the
- * <em>source</em>, the node that sends the file. These are mainly chunks that other neighbours have, but cannot supply
- * fast enough because their uplinks or network paths are too slow. The comments in {@link #select} describe the
- * exceptions.
+ * Decides which chunks a member may pull from the source. These are mainly chunks that other neighbours have, but
+ * cannot supply fast enough.
  *
  * <p>The source's progress is sampled once per <em>period</em> ({@link SendLoad#PERIOD_NANOS}). The <em>backlog</em> is
  * the set of chunks that the source had at the oldest of the last {@link #PERIODS} samples, and that this node still
  * lacks. Only chunks in the backlog are pulled from the source.
  *
- * <p>A peer is <em>saturated</em> if it reports that its uplink is full, and <em>idle</em> if it has spare upload
- * capacity. A <em>slow relay</em> is a member that receives chunks from the source faster than it can forward them.
+ * <p>A peer is <em>idle</em> if it is not saturated, and a <em>slow relay</em> is a persistently backlogged one.
  */
 final class SourceDemand {
     /**
@@ -50,10 +47,7 @@ final class SourceDemand {
         this.state = state;
     }
 
-    /**
-     * Restarts the measurement of the rate at which chunks arrive. Called while this node has no chunks to pull from
-     * any neighbour.
-     */
+    /** Restarts the measurement of the arrival rate, because this node has no chunks to pull. */
     void paused() {
         periodCount = 0;
     }
@@ -82,7 +76,7 @@ final class SourceDemand {
                 hasSlowRelay |= link.status.backlogged();
             }
         }
-        int backlog = ends[0] - state.chunks.inHand().get(0, ends[0]).cardinality();
+        int backlog = ends[0] - state.chunks.received().get(0, ends[0]).cardinality();
         int periods = hasSlowRelay || 2 * chunksPerPeriod < usualChunksPerPeriod ? PERIODS : STEADY_PERIODS;
         behind = serves && backlog > (behind ? 0 : periods * chunksPerPeriod);
     }
@@ -94,7 +88,7 @@ final class SourceDemand {
 
     /**
      * Returns those of the {@code wanted} chunks that may be pulled from the source. Chunks that an idle peer has are
-     * excluded: if they arrive slowly, this node is the bottleneck. The comments in the method describe two exceptions.
+     * excluded: if they arrive slowly, this node is the bottleneck.
      */
     BitSet select(BulkPeer source, BitSet wanted) {
         if (!behind) {

@@ -6,12 +6,10 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * Sends low-priority chunks with the uplink capacity that the pushed stripes leave unused. A <em>pushed stripe</em> is
- * every n-th chunk of the file, which this node sends to a peer without requests.
+ * Sends low-priority chunks with the uplink capacity that the pushed stripes leave unused.
  *
- * <p>Low-priority chunks are those that peers have {@linkplain BulkFrame.Pull pulled} (requested) and, at the source,
- * <em>fresh</em> chunks, which no relay (a member that forwards chunks) has yet; see {@link FreshChunks}. A pull that
- * cannot be served soon is declined, so that the peer can ask another member without receiving the chunk twice.
+ * <p>Low-priority chunks are pulled chunks and, at a dealing source, {@link FreshChunks}. A pull that cannot be served
+ * soon is declined, so that the peer can ask another member without receiving the chunk twice.
  */
 final class SpareCapacity {
     /** The longest time for which a pull waits for its turn. */
@@ -23,9 +21,9 @@ final class SpareCapacity {
     private static final int PLANNED_WEIGHT = 16;
 
     /**
-     * The {@link #weight} of a link to a peer that has far fewer chunks than the others ({@link Stragglers}). It is
-     * also the weight of a link to a peer with spare upload capacity, relative to a link to a peer whose uplink is
-     * full. It applies only while this node's own uplink is full.
+     * The {@link #weight} of a link to a straggler. It is also the weight of a link to a peer with spare upload
+     * capacity, relative to a link to a peer whose uplink is full. It applies only while this node's own uplink is
+     * full.
      */
     private static final int PREFERRED_WEIGHT = 3;
 

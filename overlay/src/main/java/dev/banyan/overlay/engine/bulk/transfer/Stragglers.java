@@ -2,8 +2,8 @@ package dev.banyan.overlay.engine.bulk.transfer;
 
 /**
  * Finds <em>stragglers</em>: members whose chunk count is far below the median. The median is taken over this node's
- * peers, other than the file's source, that {@linkplain BulkFrame.Pull pull} chunks (request them one by one) from any
- * member. Stragglers matter because the slowest member determines when the transfer ends.
+ * peers that pull, other than the source. Stragglers matter because the slowest member determines when the transfer
+ * ends.
  */
 final class Stragglers {
     /**
@@ -30,8 +30,7 @@ final class Stragglers {
     }
 
     /**
-     * Determines whether this node is a straggler, and records the same for each peer in {@link LinkLoad#peerTrails}.
-     * Call this method every {@link SendLoad#PERIOD_NANOS}.
+     * Determines whether this node and each of its peers is a straggler. Call it every {@link SendLoad#PERIOD_NANOS}.
      */
     void endPeriod() {
         int[] counts = state.links.values().stream()

@@ -1,8 +1,7 @@
 package dev.banyan.overlay.engine.bulk.transfer;
 
 /**
- * A subset of the stripes of a transfer. Chunks are assigned to stripes round-robin, and each stripe is distributed
- * along its own tree.
+ * A subset of the stripes of a transfer.
  *
  * @param count the total number of stripes; 1..{@value #COUNT_MAX}
  * @param stripes a bit mask in which bit s stands for stripe s
@@ -28,7 +27,6 @@ public record StripeSet(int count, long stripes) {
         }
     }
 
-    /** Whether the set contains no stripe. */
     public boolean isEmpty() {
         return stripes == 0;
     }

@@ -9,22 +9,14 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The pure state machine (the <em>core</em>) of one transfer on one node. A transfer sends a file in chunks from one
- * node, the <em>source</em>, to its recipients. The chunks are divided round-robin into <em>stripes</em>. The core
- * receives each stripe from one neighbour, the stripe's <em>upstream</em>, relays each chunk as soon as it is verified,
- * and requests the chunks that no neighbour pushes. Chunks are verified against <em>digest pages</em>, which hold the
- * digests of consecutive chunks and are sent ahead of them. <em>Piped input</em> is content that the source sends while
- * it is still reading it from a pipe, so its length is unknown at first.
+ * The core of one transfer on one node. It receives each stripe from one upstream, relays each chunk as soon as it is
+ * verified, and requests the chunks that no neighbour pushes.
  *
- * <p>Neighbours exchange <em>have-maps</em>, the lists of their chunks, and these determine which chunks are sent. The
- * group's tree and the <em>plan</em> (one tree per stripe, computed by the group's root) only determine the neighbours.
- * A <em>link</em> is a connection to a neighbour. For flow control, the receiver grants each link <em>credit</em>, the
- * number of bytes that the neighbour may send.
+ * <p>Have-maps determine which chunks are sent. The group's tree and the plan only determine the neighbours.
  *
- * <p>Each event that the core handles (an <em>input</em>) is a method. The method takes the monotonic time, which never
- * decreases, and returns the effects that the <em>shell</em> (the caller, which performs all I/O) must execute in
- * order. The first input should be {@link #tick}. The shell numbers the links, and never reuses a number within a
- * transfer.
+ * <p>Each input is a method that takes the monotonic time, which never decreases, and returns the effects that the
+ * shell must execute in order. The first input should be {@link #tick}. The shell numbers the links, and never reuses a
+ * number within a transfer.
  *
  * <p>Single-threaded. Invalid input from a peer closes its link and is counted. Input that contradicts an earlier
  * effect, such as the verification of a chunk that was never received, is a bug in the shell and throws an exception.
@@ -33,7 +25,6 @@ public final class TransferCore {
     /** An input to a core, which the shell can queue until the effects of the previous input have been executed. */
     @FunctionalInterface
     public interface Call {
-        /** Passes one input to the core and returns its effects. */
         List<TransferEffect> on(TransferCore core, long nowNanos);
     }
 
@@ -50,7 +41,7 @@ public final class TransferCore {
     private final EarlyPages earlyPages;
     private final PageMaker pageMaker;
     private final PureRelay relay;
-    private final ProgressNotifier news;
+    private final ProgressNotifier notifier;
     private final Completion completion;
     private final HoldBack holdBack;
     private final LocalCopy copy;
@@ -72,12 +63,11 @@ public final class TransferCore {
         earlyPages = new EarlyPages(state);
         pageMaker = new PageMaker(state, earlyPages);
         relay = new PureRelay(state);
-        news = new ProgressNotifier(state);
+        notifier = new ProgressNotifier(state);
         completion = new Completion(state);
-        copy = new LocalCopy(state, intake, pusher, endGame, holdBack, relay, pageMaker, news);
+        copy = new LocalCopy(state, intake, pusher, endGame, holdBack, relay, pageMaker, notifier);
     }
 
-    /** Creates the core of the source. */
     public static TransferCore source(TransferHeader header, TransferSettings settings) {
         return new TransferCore(header, settings, true, Optional.empty());
     }
@@ -108,8 +98,7 @@ public final class TransferCore {
     }
 
     /**
-     * Sets the initial rate limit on traffic between sites (see {@link #crossSiteLimited}), and returns this core. Call
-     * it before the first input.
+     * Sets the initial {@linkplain #crossSiteLimited cross-site limit} before the first input, and returns this core.
      */
     public TransferCore withCrossSiteLimit(long bitsPerSecond) {
         state.inbound.limit(bitsPerSecond);
@@ -126,15 +115,11 @@ public final class TransferCore {
 
     // ---- queries
 
-    /**
-     * Returns the transfer's header. For piped input, the header states an upper bound of the length until the exact
-     * length is known.
-     */
+    /** Returns the header, which states an upper bound of the length until the end of piped input is known. */
     public TransferHeader header() {
         return state.header;
     }
 
-    /** Returns this node's progress or result. */
     public MemberState memberState() {
         return copy.memberState();
     }
@@ -186,24 +171,21 @@ public final class TransferCore {
     }
 
     /**
-     * Returns the window: the limit on the bytes that are received but not yet stored. It is the configured window,
-     * enlarged if necessary to hold at least four chunks, and at least two chunks per stripe.
+     * Returns the size of the window in bytes. It is the configured window, enlarged if necessary to hold at least four
+     * chunks, and at least two chunks per stripe.
      */
     public long windowBytes() {
         return state.windowBytes();
     }
 
     /**
-     * Whether this node is a source that serves no more {@linkplain BulkFrame.Pull pulls} (low-priority chunk
-     * requests), because it has sent as many copies of the file as the setting {@code max-source-copies} allows. The
-     * result is always false while the source follows the plan. The source stops following it when a neighbour cannot
-     * relay its chunks fast enough; see {@link FreshChunks}.
+     * Whether this node is a dealing source that serves no more pulls, because it has reached
+     * {@code max-source-copies}.
      */
     public boolean isAtCopiesCap() {
         return state.fresh.isCapped();
     }
 
-    /** Returns a snapshot of the counters. */
     public TransferStats stats() {
         return state.counters.snapshot();
     }
@@ -213,7 +195,7 @@ public final class TransferCore {
         if (state.over) {
             return TreeProtocol.NEVER;
         }
-        long wake = Math.min(Math.min(news.nextWakeNanos(), repairs.nextWakeNanos()), pusher.nextWakeNanos());
+        long wake = Math.min(Math.min(notifier.nextWakeNanos(), repairs.nextWakeNanos()), pusher.nextWakeNanos());
         wake = Math.min(wake, Math.min(upstreams.nextWakeNanos(), meter.nextWakeNanos()));
         wake = Math.min(wake, Math.min(state.inbound.nextWakeNanos(), state.outbound.nextWakeNanos()));
         wake = Math.min(wake, Math.min(state.load.nextWakeNanos(), state.puller.nextWakeNanos()));
@@ -254,11 +236,7 @@ public final class TransferCore {
         return linkOpened(nowNanos, link, peer, role, false);
     }
 
-    /**
-     * As {@link #linkOpened(long, int, NodeId, LinkRole)}. A {@code remote} peer is in another site, such as another
-     * data centre. In a transfer with a plan, this node takes a stripe's chunks from such a peer only if the peer is
-     * the planned parent or already the upstream, or if the stripe has stalled for the timeout of {@link SiteBorder}.
-     */
+    /** As {@link #linkOpened(long, int, NodeId, LinkRole)}, for a peer that may be in another site. */
     public List<TransferEffect> linkOpened(long nowNanos, int link, NodeId peer, LinkRole role, boolean remote) {
         state.nowNanos = nowNanos;
         BulkPeer opened = new BulkPeer(link, peer, role);
@@ -296,10 +274,7 @@ public final class TransferCore {
         return onLink(nowNanos, link, state::remove);
     }
 
-    /**
-     * Reports that a link's peer is suspected of having failed, because it has been silent for at least the setting
-     * {@code suspect-after}, or that the peer is no longer suspected.
-     */
+    /** Reports whether the peer is suspected of having failed, because it has been silent for {@code suspect-after}. */
     public List<TransferEffect> linkSuspected(long nowNanos, int link, boolean suspected) {
         return onLink(nowNanos, link, open -> {
             open.suspected = suspected;
@@ -415,10 +390,7 @@ public final class TransferCore {
         return update();
     }
 
-    /**
-     * Reports, in response to {@link TransferEffect.SlotWanted}, that this node has been granted a <em>slot</em>: a
-     * period in which it may use the limited bandwidth between its site and other sites.
-     */
+    /** Reports the slot that was granted in response to {@link TransferEffect.SlotWanted}. */
     public List<TransferEffect> slotGranted(long nowNanos, boolean inbound, SiteSlot slot) {
         state.nowNanos = nowNanos;
         (inbound ? state.inbound : state.outbound).granted(slot);
@@ -515,11 +487,7 @@ public final class TransferCore {
         return update();
     }
 
-    /**
-     * Requests digest pages early, so that the shell can search a previous version of the file for chunks.
-     *
-     * @param count the number of pages, from the start of the file
-     */
+    /** Requests the first {@code count} digest pages early, so that the shell can search a previous version. */
     public List<TransferEffect> pagesWanted(long nowNanos, int count) {
         state.nowNanos = nowNanos;
         earlyPages.want(count);
@@ -536,10 +504,7 @@ public final class TransferCore {
         return update();
     }
 
-    /**
-     * Reports that the file cannot be written, for example because the disk is full or access is denied. A recipient
-     * fails and becomes a {@link PureRelay}, which only forwards chunks from memory.
-     */
+    /** Reports that the file cannot be written. A recipient fails, and becomes a pure relay. */
     public List<TransferEffect> storeFailed(long nowNanos, String reason) {
         state.nowNanos = nowNanos;
         copy.lose(reason);
@@ -582,7 +547,7 @@ public final class TransferCore {
     public List<TransferEffect> streamEnded(long nowNanos, BulkFrame.End end) {
         state.nowNanos = nowNanos;
         if (!state.over) {
-            state.end.heard(end).ifPresent(reason -> {
+            state.end.apply(end).ifPresent(reason -> {
                 throw new IllegalArgumentException(state.header.id() + ": " + reason);
             });
         }
@@ -630,7 +595,7 @@ public final class TransferCore {
             meter.update();
             pageMaker.update();
             copy.finishIfComplete();
-            news.update();
+            notifier.update();
             completion.update();
         }
         return state.takeEffects();

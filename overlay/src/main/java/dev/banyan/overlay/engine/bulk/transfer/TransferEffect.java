@@ -3,19 +3,14 @@ package dev.banyan.overlay.engine.bulk.transfer;
 import dev.banyan.tree.protocol.NodeId;
 
 /**
- * An action that the <em>core</em> ({@link TransferCore}, the state machine of one file transfer on one node) requires
- * of its <em>shell</em>, the caller that performs all I/O. The shell executes effects in order.
+ * An action that a {@link TransferCore} requires of its shell, which executes effects in order.
  *
- * <p>A <em>page</em>, or digest page, holds the SHA-256 digests of consecutive chunks. A <em>pure relay</em> is a
- * member that cannot store the file and only forwards chunks from memory. A <em>pull</em> is a request to a peer for
- * individual chunks. A {@code link} is the number of a connection to a peer. A {@code handle} is the number by which
- * the shell identifies the bytes of a received page or chunk.
+ * <p>A {@code link} is the number of a bulk link. A {@code handle} is the number by which the shell identifies the
+ * bytes of a received page or chunk.
  */
 public sealed interface TransferEffect {
-    /** Calls the visitor's method for this kind of effect. */
     void accept(Visitor visitor);
 
-    /** Sends a frame. */
     record SendFrame(int link, BulkFrame frame) implements TransferEffect {
         @Override
         public void accept(Visitor visitor) {
@@ -114,10 +109,7 @@ public sealed interface TransferEffect {
         }
     }
 
-    /**
-     * Reports that the length of the file is now known, in a transfer whose source reads the file from a pipe. The core
-     * has updated its {@link TransferHeader} accordingly.
-     */
+    /** Reports that the length of piped input is now known. The core has updated its header accordingly. */
     record StreamEnds(BulkFrame.End end) implements TransferEffect {
         @Override
         public void accept(Visitor visitor) {
@@ -142,8 +134,8 @@ public sealed interface TransferEffect {
     }
 
     /**
-     * Requests links to peers that can supply chunks. This node is a pure relay, and lacks chunks for the peers to
-     * which it forwards. It may have closed its earlier links after {@link LinkDone}, or may never have opened any.
+     * Requests links to peers that can supply chunks, because this pure relay lacks chunks for its downstream peers. It
+     * may have closed its earlier links after {@link LinkDone}, or may never have opened any.
      */
     record LinksWanted() implements TransferEffect {
         @Override
@@ -163,10 +155,7 @@ public sealed interface TransferEffect {
         }
     }
 
-    /**
-     * Reports this node's data rates over the last measurement window of at least one second. It is emitted only if
-     * data was sent or received.
-     */
+    /** Reports this node's data rates over the last window of at least a second, if it sent or received any data. */
     record Measured(AccessRate rate) implements TransferEffect {
         @Override
         public void accept(Visitor visitor) {
@@ -174,10 +163,7 @@ public sealed interface TransferEffect {
         }
     }
 
-    /**
-     * Requests a share of the limited bandwidth between this node's site, such as a data centre, and other sites. The
-     * shell responds with {@link TransferCore#slotGranted}.
-     */
+    /** Requests a slot under the cross-site limit. The shell responds with {@link TransferCore#slotGranted}. */
     record SlotWanted(SiteSlot.Request request) implements TransferEffect {
         @Override
         public void accept(Visitor visitor) {
@@ -185,10 +171,7 @@ public sealed interface TransferEffect {
         }
     }
 
-    /**
-     * Requests links to more members, because this node has begun to {@linkplain BulkFrame.Pull pull} chunks, that is,
-     * to request them one by one from any peer. It is emitted at most once.
-     */
+    /** Requests links to more members, because this node has begun to pull. It is emitted at most once. */
     record PeersWanted() implements TransferEffect {
         @Override
         public void accept(Visitor visitor) {
@@ -196,10 +179,7 @@ public sealed interface TransferEffect {
         }
     }
 
-    /**
-     * Dials additional connections ({@link ParallelLinks}) to a peer to which one link is already open. It is emitted
-     * at most once for each peer.
-     */
+    /** Dials {@link ParallelLinks} to a peer to which one link is already open; at most once for each peer. */
     record ParallelLinksWanted(NodeId peer) implements TransferEffect {
         @Override
         public void accept(Visitor visitor) {
@@ -222,14 +202,10 @@ public sealed interface TransferEffect {
     enum DropReason {
         /** The node already has the page or chunk, or is verifying another copy of the chunk. */
         DUPLICATE,
-        /**
-         * Either this node is a pure relay whose peers no longer need the chunk, or this node is still checking the
-         * partial copy that it had before a restart.
-         */
+        /** This node is a pure relay whose peers no longer need the chunk, or is still checking its partial copy. */
         NOT_WANTED,
         /** The data arrived on a link that the core has closed or does not know. */
         LINK_CLOSED,
-        /** The data violates the protocol. */
         PROTOCOL_ERROR,
         /** The transfer has ended on this node. */
         TRANSFER_OVER
@@ -237,7 +213,6 @@ public sealed interface TransferEffect {
 
     /** The reason for which the core closes a link. */
     enum CloseCause {
-        /** The peer violated the protocol. */
         PROTOCOL_ERROR,
         /** The number of corrupt chunks from the peer has reached {@code badChunkLimit}. */
         BAD_CHUNKS,
@@ -254,7 +229,6 @@ public sealed interface TransferEffect {
         }
     }
 
-    /** One method per kind. */
     interface Visitor {
         void sendFrame(SendFrame effect);
 

@@ -7,27 +7,22 @@ import java.util.Optional;
 
 /**
  * Describes a transfer. Every member receives the header before any of the content. The content is split into chunks of
- * equal size, of which the last may be shorter. The SHA-256 digests of {@link #chunksPerPage} chunks form one
- * <em>page</em>. The digest of the file is the SHA-256 of all chunk digests in order, and follows them in the last
- * page. An empty file has no chunks and no pages.
+ * equal size, of which the last may be shorter. The SHA-256 digests of {@link #chunksPerPage} chunks form one page. The
+ * digest of the file is the SHA-256 of all chunk digests in order, and follows them in the last page. An empty file has
+ * no chunks and no pages.
  *
- * <p><em>Piped input</em> is content that the source sends while it is still reading it from a pipe, so the length is
- * not known in advance. The header then states an upper bound, and the last page omits the digest of the file. {@link
- * BulkFrame.End} later delivers the length and that digest; {@link #endingAt} then returns the exact header.
+ * <p>For piped input, the header states an upper bound of the length, and the last page omits the digest of the file.
+ * {@link BulkFrame.End} later delivers the length and that digest; {@link #endingAt} then returns the exact header.
  *
  * <p>Headers come from the wire, so the constructor validates them and throws {@link IllegalArgumentException}.
  *
- * @param id the transfer
- * @param source the sending node; must match the name and incarnation (the number that identifies one run of the node)
- *     in the ID
+ * @param source must match the name and incarnation in the ID
  * @param fileName plain name without a path; 1..255 bytes of UTF-8, no '/', '\' or control characters, not "." or ".."
  * @param fileBytes size of the content, or its upper bound; 0..2^53
  * @param metadata mode and modification time of a single file
  * @param chunkBytes size of a chunk; a power of two in 16 KiB..4 MiB
- * @param stripes 1..{@value StripeSet#COUNT_MAX}. Chunks are assigned round-robin to this many stripes, and each stripe
- *     is distributed along its own tree
+ * @param stripes 1..{@value StripeSet#COUNT_MAX}
  * @param recipients the members that the source addresses
- * @param kind the kind of the transfer, with its specific data
  */
 public record TransferHeader(
         TransferId id,
@@ -48,18 +43,12 @@ public record TransferHeader(
     /** Bytes of one digest (SHA-256). */
     public static final int DIGEST_BYTES = 32;
 
-    /**
-     * The size of the checksums of one chunk. In a <em>delta transfer</em>, a recipient uses them to search its
-     * previous version of the file for the chunk.
-     */
+    /** The size of the checksums of one chunk, with which a delta transfer searches for it. */
     public static final int SUM_BYTES = 8;
 
     public static final int CHUNK_BYTES_MIN = 16 * 1024;
 
-    /**
-     * The minimum size of content for which recipients reuse a previous version, by searching it for chunks (a delta
-     * transfer) or by applying a patch. Smaller content is transferred faster than a previous version can be reused.
-     */
+    /** The minimum size for a delta transfer or a patch. Smaller content is transferred faster than it is reused. */
     public static final long REUSE_BYTES_MIN = 1 << 20;
 
     public static final int CHUNK_BYTES_MAX = 4 * 1024 * 1024;
@@ -67,10 +56,7 @@ public record TransferHeader(
     /** Maximum size of a file. A double cannot represent larger byte counts exactly. */
     public static final long FILE_BYTES_MAX = 1L << 53;
 
-    /**
-     * Maximum number of chunks in a file. It limits the bitmaps in which a member reports its chunks and its pages to
-     * 128 KiB each.
-     */
+    /** Maximum number of chunks in a file, which limits each bitmap of a have-map to 128 KiB. */
     public static final int CHUNKS_MAX = 1 << 20;
 
     private static final int NAME_BYTES_MAX = 255;
@@ -132,7 +118,6 @@ public record TransferHeader(
         return new TransferHeader(id, source, fileName, bytes, metadata, chunkBytes, stripes, recipients, kind);
     }
 
-    /** This header with another chunk size. */
     public TransferHeader withChunkBytes(int bytes) {
         return new TransferHeader(id, source, fileName, fileBytes, metadata, bytes, stripes, recipients, kind);
     }
@@ -146,21 +131,15 @@ public record TransferHeader(
         return new TransferHeader(other, member, fileName, fileBytes, metadata, chunkBytes, stripes, recipients, kind);
     }
 
-    /** This header with other recipients. */
     public TransferHeader to(RecipientSet others) {
         return new TransferHeader(id, source, fileName, fileBytes, metadata, chunkBytes, stripes, others, kind);
     }
 
-    /**
-     * Returns this header in the form that is sent to all members to announce the transfer. A list of recipients that
-     * is too long for the announcement is replaced by its size and the expression that selected the recipients; see
-     * {@link RecipientSet#announced}.
-     */
+    /** Returns this header as it is announced; see {@link RecipientSet#announced}. */
     public TransferHeader announced() {
         return recipients.isSelection() ? to(recipients.announced()) : this;
     }
 
-    /** This header with another file name and kind. */
     public TransferHeader as(String name, TransferKind other) {
         return new TransferHeader(id, source, name, fileBytes, metadata, chunkBytes, stripes, recipients, other);
     }
@@ -253,10 +232,7 @@ public record TransferHeader(
         return announced().equals(other.announced());
     }
 
-    /**
-     * Whether both headers have the same cache key or, if neither has one, the same file name and source name. A cache
-     * key identifies content that the source downloads from a server, regardless of which member is the source.
-     */
+    /** Whether both headers have the same cache key or, if neither has one, the same file name and source name. */
     public boolean isOfSameFile(TransferHeader other) {
         Optional<String> key = kind.cacheKey();
         return key.equals(other.kind.cacheKey())
@@ -265,8 +241,8 @@ public record TransferHeader(
 
     /**
      * Whether this is a later transfer of the {@linkplain #isOfSameFile same file} that can have a recipient in common
-     * with the other. Send times are ignored here. Transfers are ordered first by {@link TransferKind#leaseEpoch},
-     * which increases when a download from a server is reassigned to another member, and then by ID.
+     * with the other. Send times are ignored here. Transfers are ordered first by {@link TransferKind#leaseEpoch}, and
+     * then by ID.
      */
     public boolean supersedes(TransferHeader other) {
         if (!isOfSameFile(other)) {
@@ -277,10 +253,7 @@ public record TransferHeader(
         return isLater && (isOpen() || recipients.overlap(other.recipients));
     }
 
-    /**
-     * Returns this transfer's position among all transfers with the same file name, which are ordered by the time at
-     * which they were sent.
-     */
+    /** Returns this transfer's position among all transfers with the same file name, in order of send time. */
     public ReleaseStamp stamp() {
         return new ReleaseStamp(kind.sentMillis(), id.toString());
     }
@@ -329,10 +302,7 @@ public record TransferHeader(
         return fileBytes >= REUSE_BYTES_MIN;
     }
 
-    /**
-     * Whether the transfer is <em>open</em>: any member can become a recipient by requesting the content. See {@link
-     * Distribution#isOpen}.
-     */
+    /** Whether any member can become a recipient by requesting the content. */
     public boolean isOpen() {
         return kind.distribution().isOpen();
     }
@@ -348,7 +318,6 @@ public record TransferHeader(
         return fileBytes <= SMALL_BYTES_MAX ? 16 : isOpen() ? 4 : 1;
     }
 
-    /** Whether every member is a recipient. */
     public boolean isForAll() {
         return kind.distribution().namesRecipients() && recipients.areAll();
     }
@@ -356,8 +325,8 @@ public record TransferHeader(
     /** Whether a member is the source, or receives the content without requesting it. */
     public boolean involves(NodeId member) {
         boolean isNamed = kind.distribution().namesRecipients() && recipients.include(member.name());
-        // In an open transfer (see isOpen), a member is the source only if its incarnation matches too. A source that
-        // has restarted is no longer part of this transfer; it serves the content from its cache instead.
+        // In an open transfer, a member is the source only if its incarnation matches too. A source that has restarted
+        // is no longer part of this transfer; it serves the content from its cache instead.
         return isNamed || (isOpen() ? member.equals(source) : member.name().equals(source.name()));
     }
 
@@ -369,10 +338,7 @@ public record TransferHeader(
         return !isOpen() && !involves(member);
     }
 
-    /**
-     * Whether chunks follow a plan instead of the group's tree. The group's root computes the plan, which has one tree
-     * for each stripe and bypasses members that are not recipients.
-     */
+    /** Whether chunks follow a plan instead of the group's tree. */
     public boolean isPlanned() {
         return stripes > 1 || !isForAll() || isOpen();
     }
@@ -387,12 +353,10 @@ public record TransferHeader(
                 : 0;
     }
 
-    /** The page that holds the chunk's digest. */
     public int pageOf(int index) {
         return index / chunksPerPage();
     }
 
-    /** The first chunk whose digest is in the page. */
     public int firstChunk(int page) {
         return page * chunksPerPage();
     }

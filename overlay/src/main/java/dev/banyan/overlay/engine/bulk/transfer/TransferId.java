@@ -8,7 +8,7 @@ import java.util.Comparator;
  * source/incarnation/number}.
  *
  * @param source name of the sending node; not blank, no '/', no control character, at most 255 bytes of UTF-8
- * @param incarnation identifies one run of the source node, and changes with each restart; not negative
+ * @param incarnation that of the source node; not negative
  * @param number counts the source's transfers in this incarnation; not negative
  */
 public record TransferId(String source, long incarnation, long number) implements Comparable<TransferId> {

@@ -11,31 +11,23 @@ import java.util.Optional;
  * selects it once with a {@link Visitor}.
  */
 public sealed interface TransferKind {
-    /** Calls the visitor's method for this kind. */
     <R> R accept(Visitor<R> visitor);
 
-    /**
-     * Returns the sender's clock reading, which orders the transfers of one file or directory name (see {@link
-     * ReleaseStamp}). It is 0 if transfers of this kind are not ordered.
-     */
+    /** Returns the sender's clock reading for the {@link ReleaseStamp}; 0 if transfers of this kind are not ordered. */
     default long sentMillis() {
         return 0;
     }
 
-    /** Returns the rule by which members become recipients. */
     default Distribution distribution() {
         return Distribution.PUSH;
     }
 
-    /** The key that identifies the content regardless of its source; empty if the source and the file name identify it. */
+    /** The cache key; empty if the source and the file name identify the content. */
     default Optional<String> cacheKey() {
         return Optional.empty();
     }
 
-    /**
-     * Returns the number that orders the downloads from an origin server for one {@link #cacheKey}. When a download
-     * fails, the next has a higher number. It is 0 without a cache key.
-     */
+    /** Returns the epoch of the lease, which orders the downloads of one {@link #cacheKey}; 0 without a cache key. */
     default long leaseEpoch() {
         return 0;
     }
@@ -55,15 +47,11 @@ public sealed interface TransferKind {
         return true;
     }
 
-    /** Whether recipients run their hook, the program that is configured to run for each received file. */
     default boolean runsHooks() {
         return true;
     }
 
-    /**
-     * Whether the transfer only delivers a stored version of a directory to a member that has requested it. Such a
-     * transfer does not instruct the member to change its current version.
-     */
+    /** Whether the transfer only delivers a requested version of a directory, without making it current. */
     default boolean isRequestedCopy() {
         return false;
     }
@@ -80,17 +68,14 @@ public sealed interface TransferKind {
         return false;
     }
 
-    /**
-     * Returns the time for which the finished transfer remains available to members that join or request it later,
-     * given the setting {@code banyan.bulk.keep}.
-     */
+    /** Returns how long the finished transfer stays available to late members, given {@code banyan.bulk.keep}. */
     default Duration offerTime(Duration keep) {
         return keep;
     }
 
     /**
-     * Returns the key that identifies a partial copy (the temporary file of an unfinished transfer) across transfers
-     * and restarts. File names on disk are derived from the key, so its format must not change.
+     * Returns the key that identifies a partial copy across transfers and restarts. File names on disk are derived from
+     * the key, so its format must not change.
      *
      * @param name the source's name and the file name, separated by a slash
      */
@@ -112,11 +97,7 @@ public sealed interface TransferKind {
         }
     }
 
-    /**
-     * A single file that is sent while its source is still reading it from a pipe.
-     *
-     * @param bytesMax upper bound of its length
-     */
+    /** Piped input of at most {@code bytesMax} bytes. */
     record Piped(long bytesMax, long sentMillis) implements TransferKind {
         @Override
         public <R> R accept(Visitor<R> visitor) {
@@ -147,10 +128,7 @@ public sealed interface TransferKind {
         }
     }
 
-    /**
-     * Content that the source downloads from an origin, such as a web server or a registry, and shares with the members
-     * that request it.
-     */
+    /** Content that the source downloads from an origin, and shares with the members that request it. */
     record Fetched(OriginFetch fetch) implements TransferKind {
         /**
          * The minimum of {@link #offerTime}, which applies even if {@code keep} is shorter. Members can request the
@@ -211,7 +189,6 @@ public sealed interface TransferKind {
             return (Directory) header.kind();
         }
 
-        /** Describes the version. */
         DirectoryHeader directory();
 
         @Override
@@ -219,10 +196,7 @@ public sealed interface TransferKind {
             return true;
         }
 
-        /**
-         * Returns a key that includes the version, because the same offset belongs to different files in different
-         * versions.
-         */
+        /** Includes the version, because the same offset belongs to different files in different versions. */
         @Override
         default String resumeKey(String name, long fileBytes) {
             return name + "/" + fileBytes + "/" + directory().version();
@@ -270,12 +244,7 @@ public sealed interface TransferKind {
         }
     }
 
-    /**
-     * An instruction to make a stored version current. It has no content, not even a manifest (the list of the
-     * version's files).
-     *
-     * @param target identifies the version and the members that can supply it
-     */
+    /** An instruction to make a stored version current. It has no content, not even a manifest. */
     record Rollback(DirectoryHeader directory, long sentMillis, RollbackTarget target) implements Directory {
         /** Returns a rollback to the version whose manifest has the digest {@code version}. */
         public static Rollback to(String version, RollbackTarget target, long sentMillis) {
@@ -353,7 +322,6 @@ public sealed interface TransferKind {
         }
     }
 
-    /** One method for each kind. */
     interface Visitor<R> {
         R file(File kind);
 

@@ -6,11 +6,6 @@ import java.time.Duration;
 /**
  * The settings of one transfer on one node, read from {@code banyan.bulk}.
  *
- * <p>The <em>source</em> is the member that sends the file. A <em>stripe</em> is every n-th chunk of the file, and is
- * distributed along its own tree. A stripe's <em>upstream</em> is the neighbour that pushes its chunks to this node.
- * The <em>plan</em>, which the group's root computes, assigns each member a parent in each stripe. A <em>digest
- * page</em> holds the SHA-256 digests of consecutive chunks.
- *
  * @param windowBytes maximum bytes of one transfer that are received but not yet stored, over all its links; 1 MiB..1
  *     GiB. The transfer raises the value if it is less than four chunks, or less than two chunks per stripe
  * @param largeWindowBytesMax the limit up to which the window grows in proportion to chunks that exceed 1 MiB
@@ -23,9 +18,7 @@ import java.time.Duration;
  * @param badChunkLimit the number of corrupt chunks at which a link is closed
  * @param pagesAhead how far the source computes digests ahead of the chunks that it sends, in pages of the maximum size
  *     ({@link TransferHeader#CHUNKS_PER_PAGE_MAX} digests); 1..64
- * @param linkLimit the limit on the number of connections of one transfer; 8..4096. Recipients that accept no
- *     connections have a separate limit, as do peers that have dialled this node from another site (such as a data
- *     centre); see {@link LinkLimits}
+ * @param linkLimit maximum number of links of one transfer for each class of peers (see {@link LinkLimits}); 8..4096
  * @param endGameChunks when at most this many chunks, and at most 1/32 of the file's chunks, are missing, a chunk that
  *     its upstream is late in sending may also be requested from a second neighbour (see {@link EndGame}); 0..64, 0 to
  *     disable
@@ -33,8 +26,8 @@ import java.time.Duration;
  *     it chooses another upstream; positive
  * @param comparePatience a node keeps peers from sending the chunks that it may have on disk, while it compares those
  *     chunks with the digests. After this time without progress, it accepts all chunks; not negative
- * @param sourceCopiesMax the source's upload volume, as a multiple of the file size, beyond which it declines
- *     {@linkplain BulkFrame.Pull pulls} (low-priority chunk requests); at least 1, or 0 for no limit
+ * @param sourceCopiesMax the source's upload volume, as a multiple of the file size, beyond which it declines pulls; at
+ *     least 1, or 0 for no limit
  */
 public record TransferSettings(
         long windowBytes,
@@ -51,10 +44,7 @@ public record TransferSettings(
         Duration planPatience,
         Duration comparePatience,
         double sourceCopiesMax) {
-    /**
-     * The maximum of {@link #windowBytes}. It also limits the unused flow-control credit that a peer may grant, which
-     * is the number of bytes that this node may still send to the peer.
-     */
+    /** The maximum of {@link #windowBytes}, and of the unused credit that a peer may grant. */
     public static final long WINDOW_BYTES_MAX = 1L << 30;
 
     /** Maximum number of chunks in one request. */

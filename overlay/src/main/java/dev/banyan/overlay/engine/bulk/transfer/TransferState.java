@@ -12,24 +12,10 @@ import java.util.TreeSet;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The state that the components of one {@link TransferCore} share: chunks, links, and pending effects. The core is the
- * state machine of one file transfer on one node. An <em>effect</em> is an action, such as sending a frame, that the
- * core returns for its caller to execute.
- *
- * <p>A <em>stripe</em> is every n-th chunk of the file, and is distributed along its own tree. A stripe's
- * <em>upstream</em> is the neighbour that pushes its chunks to this node, and a <em>downstream peer</em> is a neighbour
- * to which this node pushes chunks. The <em>plan</em>, which the group's root computes, assigns each member a parent in
- * each stripe. A <em>page</em> holds the digests of consecutive chunks. A <em>have-map</em> lists the chunks that a
- * member has. A <em>pull</em> is a low-priority request for a chunk. <em>Piped input</em> is content that the source
- * sends while it is still being produced.
- *
- * <p>The <em>window</em> bounds the bytes that are received but not yet stored. This node divides it among its peers as
- * {@linkplain Credit credit}, the number of bytes that a peer may send.
- */
+/** The state that the components of one {@link TransferCore} share: chunks, links, and pending effects. */
 final class TransferState {
     /** The timeout for silence on a stripe is at least this multiple of the stripe's recent interval between chunks. */
-    private static final int GAPS = 3;
+    private static final int TIMEOUT_GAP_FACTOR = 3;
 
     private static final int GAP_DECAY = 8;
     /**
@@ -54,9 +40,7 @@ final class TransferState {
     final ChunkTable chunks;
     final BitSet pages = new BitSet();
     final BulkPeers links = new BulkPeers();
-    /**
-     * The peers that were disconnected for corrupt chunks or protocol violations. They are used only as a last resort.
-     */
+    /** The peers that were disconnected for corrupt chunks or protocol violations; used only as a last resort. */
     final TreeSet<NodeId> atFault = new TreeSet<>();
     /** The chunks to request again after a corrupt copy or a failed request, each with the link that failed. */
     final TreeMap<Integer, Integer> refetch = new TreeMap<>();
@@ -69,24 +53,20 @@ final class TransferState {
     BulkPeer[] upstreams;
 
     private @Nullable BitSet[] stripeChunks;
-    /** When the upstream of each stripe was last active; see {@link #came} and {@link #active}. */
+    /** When the upstream of each stripe was last active; see {@link #arrived} and {@link #active}. */
     long[] activeNanos;
     /** When the upstream of each stripe last delivered a chunk; {@link Long#MIN_VALUE} before the first. */
-    long[] cameNanos;
+    long[] arrivalNanos;
     /** The recent interval between the chunks of each stripe: a maximum that decays with each shorter interval. */
     private long[] gapNanos;
     /**
      * The highest stripe count so far. The window is derived from it, so the window does not shrink when a new plan has
      * fewer stripes.
      */
-    private int stripesMost;
+    private int stripeCountMax;
     /** The planned parent of each stripe; empty until a plan arrives. */
     List<Optional<NodeId>> plannedParents = List.of();
 
-    /**
-     * Whether this node is a <em>pure relay</em>: it cannot store the file, and only forwards chunks from memory; see
-     * {@link PureRelay}.
-     */
     boolean pureRelay;
 
     /**
@@ -104,7 +84,6 @@ final class TransferState {
      */
     long salt = 1;
 
-    /** Whether the transfer has ended on this node. */
     boolean over;
 
     long nowNanos;
@@ -117,25 +96,25 @@ final class TransferState {
         this.upstreams = new BulkPeer[header.stripes()];
         this.stripeChunks = new BitSet[header.stripes()];
         this.activeNanos = new long[header.stripes()];
-        this.cameNanos = never(header.stripes());
+        this.arrivalNanos = never(header.stripes());
         this.gapNanos = new long[header.stripes()];
-        this.stripesMost = header.stripes();
+        this.stripeCountMax = header.stripes();
     }
 
     /** Sets the number of stripes. If it changes, every stripe loses its upstream. */
-    void deal(int stripes) {
+    void setStripeCount(int stripes) {
         if (stripes == upstreams.length) {
             return;
         }
         upstreams = new BulkPeer[stripes];
         stripeChunks = new BitSet[stripes];
         activeNanos = new long[stripes];
-        cameNanos = never(stripes);
+        arrivalNanos = never(stripes);
         long longest = longestGapNanos();
         gapNanos = new long[stripes];
         Arrays.fill(gapNanos, longest);
-        stripesMost = Math.max(stripesMost, stripes);
-        chunks.deal(stripes);
+        stripeCountMax = Math.max(stripeCountMax, stripes);
+        chunks.setStripeCount(stripes);
     }
 
     private static long[] never(int stripes) {
@@ -159,7 +138,6 @@ final class TransferState {
         return !pureRelay && end.isKnown() && chunks.allStored() && pages.cardinality() == header.pageCount();
     }
 
-    /** The number of stripes that this node currently uses. */
     int stripeCount() {
         return upstreams.length;
     }
@@ -189,7 +167,6 @@ final class TransferState {
         return false;
     }
 
-    /** Whether any stripe has an upstream. */
     boolean hasUpstream() {
         for (BulkPeer upstream : upstreams) {
             if (upstream != null) {
@@ -200,26 +177,26 @@ final class TransferState {
     }
 
     /** Records that the stripe's upstream has delivered a chunk. */
-    void came(int stripe) {
+    void arrived(int stripe) {
         long gap = Math.min(GAP_NANOS_MAX, nowNanos - activeNanos[stripe]);
         gapNanos[stripe] = Math.max(gap, gapNanos[stripe] - gapNanos[stripe] / GAP_DECAY);
         activeNanos[stripe] = nowNanos;
-        cameNanos[stripe] = nowNanos;
+        arrivalNanos[stripe] = nowNanos;
     }
 
     /**
      * Returns the timeout for silence on a stripe. It is at least {@code leastNanos}, and grows with the interval
      * between chunks to allow for slow links and large chunks.
      */
-    long patienceNanos(int stripe, long leastNanos) {
+    long timeoutNanos(int stripe, long leastNanos) {
         // Before its first chunk, a stripe uses the longest interval of the others.
         long gap = gapNanos[stripe] == 0 ? longestGapNanos() : gapNanos[stripe];
-        return Math.max(leastNanos, GAPS * gap);
+        return Math.max(leastNanos, TIMEOUT_GAP_FACTOR * gap);
     }
 
     /** Returns the longest timeout of all stripes, and at least {@code leastNanos}. */
-    long patienceNanos(long leastNanos) {
-        return Math.max(leastNanos, GAPS * longestGapNanos());
+    long timeoutNanos(long leastNanos) {
+        return Math.max(leastNanos, TIMEOUT_GAP_FACTOR * longestGapNanos());
     }
 
     private long longestGapNanos() {
@@ -303,7 +280,6 @@ final class TransferState {
         return known;
     }
 
-    /** Running totals behind {@link TransferStats}. */
     static final class Counters {
         long sentBytes;
         long receivedBytes;
@@ -342,12 +318,13 @@ final class TransferState {
     }
 
     /**
-     * Returns the window in bytes. It is at least four chunks, and at least two chunks per stripe, so that each
-     * upstream's share of the window has room for a chunk.
+     * Returns the window in bytes. It has at least four chunks, and two per stripe, so each upstream's share has room
+     * for a chunk.
      */
     long windowBytes() {
         long scaled = Math.min(settings.windowBytes() * (header.chunkBytes() >> 20), settings.largeWindowBytesMax());
-        return Math.max(Math.max(settings.windowBytes(), scaled), Math.max(4L, 2L * stripesMost) * header.chunkBytes());
+        return Math.max(
+                Math.max(settings.windowBytes(), scaled), Math.max(4L, 2L * stripeCountMax) * header.chunkBytes());
     }
 
     /** Returns the bytes of the window that are neither occupied nor reserved for credit or pulls. */
@@ -368,8 +345,8 @@ final class TransferState {
             link.wanted.or(wantedFrom(link));
             map.andNot(link.wanted);
         }
-        link.news.clear();
-        end.tell(link);
+        link.unreported.clear();
+        end.sendTo(link);
         send(
                 link,
                 new BulkFrame.HaveMap(
@@ -387,10 +364,7 @@ final class TransferState {
         return settings.pagesAhead() * (TransferHeader.CHUNKS_PER_PAGE_MAX / header.chunksPerPage());
     }
 
-    /**
-     * Sends the pages from {@code first} to {@code end}, exclusive, that this node has and the peer lacks. A peer that
-     * has a previous version of the file uses the pages to find chunks that it can reuse.
-     */
+    /** Sends the pages from {@code first} to {@code end}, exclusive, that this node has and the peer lacks. */
     void sendPages(BulkPeer link, int first, int end) {
         BitSet there = link.peerPages;
         for (int page = there.nextClearBit(first); page < end; page = there.nextClearBit(page + 1)) {
@@ -410,7 +384,7 @@ final class TransferState {
         load.sending(link);
         link.downstream.sending(index, isPulled ? 0 : bytes);
         link.peerHas.set(index);
-        link.news.clear(index);
+        link.unreported.clear(index);
         fresh.heldBy(link, index);
         counters.sentBytes += bytes;
         emit(new TransferEffect.SendChunk(link.number, index));
@@ -423,15 +397,11 @@ final class TransferState {
                 && (isSource ? fresh.allowsPulls(link) : relays && !pureRelay);
     }
 
-    /**
-     * Whether the peer is the source, and pushes new chunks to this node regardless of their stripes; see {@link
-     * FreshChunks}. The source then needs credit even if it is not an upstream.
-     */
+    /** Whether the peer is a source that deals to this node, and so needs credit even if it is not an upstream. */
     boolean isDealer(BulkPeer link) {
         return link.toSource && link.isPulling() && relays && !puller.stripes().isEmpty();
     }
 
-    /** Whether the chunk still has to be sent to a neighbour. */
     boolean isOwed(int index) {
         for (BulkPeer link : links.values()) {
             if (link.downstream.needs(index) || (link.isPulling() && !pureRelay && link.pullQueue.containsKey(index))) {
@@ -468,7 +438,6 @@ final class TransferState {
         return needed;
     }
 
-    /** Closes a link and removes it. */
     void close(BulkPeer link, TransferEffect.CloseCause cause, String reason) {
         emit(new TransferEffect.CloseLink(link.number, cause, reason));
         if (cause.isPeersFault()) {
@@ -477,7 +446,6 @@ final class TransferState {
         remove(link);
     }
 
-    /** Closes a link whose peer has violated the protocol. */
     void protocolError(BulkPeer link, String reason) {
         counters.protocolErrors++;
         close(link, TransferEffect.CloseCause.PROTOCOL_ERROR, "protocol error from " + link.peer + ": " + reason);
@@ -524,7 +492,7 @@ final class TransferState {
             }
         });
         for (int index : indexes) {
-            chunks.unask(index);
+            chunks.cancelRequest(index);
             refetch.put(index, link.number);
         }
     }

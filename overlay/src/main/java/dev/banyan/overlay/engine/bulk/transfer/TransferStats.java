@@ -12,8 +12,7 @@ package dev.banyan.overlay.engine.bulk.transfer;
  * @param protocolErrors links closed because the peer violated the protocol
  * @param requestedChunks chunks requested from peers, at any priority
  * @param expiredRequests requests that timed out
- * @param upstreamChanges how often this node chose a new neighbour from which to receive a stripe. The stripes are
- *     interleaved subsets of the file's chunks
+ * @param upstreamChanges how often this node chose a new upstream for a stripe
  */
 public record TransferStats(
         long sentBytes,

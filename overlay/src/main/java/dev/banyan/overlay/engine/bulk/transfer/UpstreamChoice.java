@@ -12,59 +12,48 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the upstream of each stripe. A <em>stripe</em> is every n-th chunk of the file, and its <em>upstream</em> is
- * the one neighbour that pushes the stripe's missing chunks to this node. A stripe can instead be <em>pulled</em>, that
- * is, requested chunk by chunk from any peer. The <em>source</em> is the member that sends the file. A peer
- * <em>offers</em> the chunks that it is known to have and that this node lacks.
+ * Chooses the upstream of each stripe. A peer offers the chunks that it is known to have and that this node lacks. A
+ * pure relay offers none.
  *
- * <p>The root of the group's tree computes a <em>plan</em>, which assigns this node a <em>planned parent</em> for each
- * stripe. That parent is preferred. Without a plan, the first choice is the neighbour that announced the transfer, then
- * the parent in the group's tree, and then any neighbour that offers chunks. An upstream is replaced when its link
- * closes or is suspected of having failed, or when it is idle while another neighbour offers enough chunks ({@link
- * #otherThan}). Trees are thus only hints, and data can flow up a tree as well as down.
+ * <p>The planned parent is preferred. Without a plan, the first choice is the neighbour that announced the transfer,
+ * then the parent in the group's tree, and then any neighbour that offers chunks. An upstream is replaced when its link
+ * closes or is suspected of having failed, or when it is idle while another neighbour offers enough chunks
+ * ({@link #replacementFor}). Trees are thus only hints, and data can flow up a tree as well as down.
  *
- * <p>A <em>pure relay</em> is a member that cannot store the file and only forwards chunks from memory; it offers none.
- * A <em>remote</em> peer is in another site, such as another data centre. A <em>patience</em> in this class is a
- * timeout. Constants count it in multiples of the setting {@code plan-patience}.
+ * <p>The constants whose names end in {@code _FACTOR} are multiples of the setting {@code plan-patience}.
  */
 final class UpstreamChoice {
     private static final int NO_LINK = -1;
     private static final int LAST_CHOICE = 3;
     /**
-     * Until this node has its first chunk, this is the timeout of both {@link #patienceNanos} and {@link
-     * #sourcePatienceNanos}. With the default setting, it lets a chunk travel 64 hops of 45 ms each.
+     * Replaces the factors of both {@link #parentTimeoutNanos} and {@link #sourceTimeoutNanos} until this node has its
+     * first chunk. With the default setting, it lets a chunk travel 64 hops of 45 ms each.
      */
-    private static final int FIRST_CHUNK_PATIENCES = 3;
-    /**
-     * How long a stripe's upstream must be silent before the source may supply the chunks that the upstream lacks; see
-     * {@link #sourcePatienceNanos}.
-     */
-    private static final int SOURCE_PATIENCES = 2;
+    private static final int FIRST_CHUNK_TIMEOUT_FACTOR = 3;
+    /** The factor of {@link #sourceTimeoutNanos}. */
+    private static final int SOURCE_TIMEOUT_FACTOR = 2;
     /** Maximum number of times that the idle timeout for a {@link PureRelay} is doubled. */
-    private static final int VAIN_MAX = 5;
+    private static final int DOUBLINGS_MAX = 5;
 
-    /**
-     * With at most this many recipients, there is no {@linkplain #sparesSource grace period} for a stripe that
-     * {@linkplain #hasFailed has failed}.
-     */
+    /** With at most this many recipients, a stripe that {@linkplain #hasFailed has failed} has no grace period. */
     private static final int FEW_RECIPIENTS = 64;
     /**
      * The grace period grows by one {@code plan-patience} for every this many recipients beyond {@link
      * #FEW_RECIPIENTS}.
      */
-    private static final int RECIPIENTS_PER_PATIENCE = 16;
+    private static final int RECIPIENTS_PER_GRACE_STEP = 16;
 
-    private static final int GRACE_PATIENCES_MAX = 30;
+    private static final int MAX_GRACE_FACTOR = 30;
 
     /**
      * The shortest grace period for a stripe that has not {@linkplain #hasFailed failed}, in a transfer that uses a
      * plan and has more than one recipient. It allows for busy machines: with nine nodes on two processors, plans and
      * links are delayed by 5 s.
      */
-    private static final int BUSY_GRACE_PATIENCES = 10;
+    private static final int BUSY_GRACE_FACTOR = 10;
 
     /** The history of one stripe since the latest plan. */
-    private static final class Turn {
+    private static final class History {
         /**
          * The number of the link to the planned parent when that parent was last chosen as the upstream, or {@link
          * #NO_LINK}. If another link is the upstream now, the stripe has <em>abandoned</em> its planned parent.
@@ -74,11 +63,11 @@ final class UpstreamChoice {
         long returnsNanos;
         /**
          * The number of the stripe's chunks that the planned parent had at the last call of {@link #returnLater}.
-         * {@link #ownThen} is the number that this node had then.
+         * {@link #ownCountAtCheck} is the number that this node had then.
          */
-        int plannedThen;
+        int parentCountAtCheck;
 
-        int ownThen;
+        int ownCountAtCheck;
         /**
          * The earliest time at which the stripe, after losing its upstream, may be taken from the source although the
          * plan names another parent.
@@ -87,15 +76,15 @@ final class UpstreamChoice {
         /** Whether the stripe had an upstream at the last update. */
         boolean served;
         /**
-         * When the current upstream was chosen. {@link #vain} counts the consecutive upstreams before the current one
-         * that delivered nothing.
+         * When the current upstream was chosen. {@link #silentUpstreamCount} counts the consecutive upstreams before it that delivered
+         * nothing.
          */
         long takenNanos;
 
-        int vain;
+        int silentUpstreamCount;
 
-        static Turn[] ofEach(int stripes) {
-            return Stream.generate(Turn::new).limit(stripes).toArray(Turn[]::new);
+        static History[] ofEach(int stripes) {
+            return Stream.generate(History::new).limit(stripes).toArray(History[]::new);
         }
     }
 
@@ -104,11 +93,11 @@ final class UpstreamChoice {
     private final TransferState state;
     private final Optional<NodeId> learntFrom;
     private final CatchUp catchUp;
-    private Turn[] turns;
+    private History[] histories;
 
     private boolean begun;
     private boolean wasPlanned;
-    private long patienceEndsNanos;
+    private long planDeadlineNanos;
     private long graceNanos;
     private long busyGraceNanos;
     private long graceBeganNanos;
@@ -116,23 +105,22 @@ final class UpstreamChoice {
     UpstreamChoice(TransferState state, Optional<NodeId> learntFrom) {
         this.state = state;
         this.learntFrom = learntFrom;
-        long patienceNanos = state.settings.planPatience().toNanos();
+        long timeoutNanos = state.settings.planPatience().toNanos();
         this.catchUp = new CatchUp(
                 state,
                 learntFrom.equals(Optional.of(state.header.source())),
-                SOURCE_PATIENCES * patienceNanos,
-                BUSY_GRACE_PATIENCES * patienceNanos);
-        this.turns = Turn.ofEach(state.stripeCount());
+                SOURCE_TIMEOUT_FACTOR * timeoutNanos,
+                BUSY_GRACE_FACTOR * timeoutNanos);
+        this.histories = History.ofEach(state.stripeCount());
     }
 
-    /** Sets the approximate number of recipients. */
     void recipients(int count) {
-        int patiences = Math.min(GRACE_PATIENCES_MAX, Math.max(0, count - FEW_RECIPIENTS) / RECIPIENTS_PER_PATIENCE);
-        long patienceNanos = state.header.isPlanned() && count > 1
+        int factor = Math.min(MAX_GRACE_FACTOR, Math.max(0, count - FEW_RECIPIENTS) / RECIPIENTS_PER_GRACE_STEP);
+        long timeoutNanos = state.header.isPlanned() && count > 1
                 ? state.settings.planPatience().toNanos()
                 : 0;
-        graceNanos = patiences * patienceNanos;
-        busyGraceNanos = Math.max(patiences, BUSY_GRACE_PATIENCES) * patienceNanos;
+        graceNanos = factor * timeoutNanos;
+        busyGraceNanos = Math.max(factor, BUSY_GRACE_FACTOR) * timeoutNanos;
     }
 
     /**
@@ -152,7 +140,7 @@ final class UpstreamChoice {
             return catchUp.graceEndsNanos();
         }
         long nanos = hasFailed(stripe) ? graceNanos : busyGraceNanos;
-        return nanos == 0 ? Long.MIN_VALUE : Math.max(graceBeganNanos, state.cameNanos[stripe]) + nanos;
+        return nanos == 0 ? Long.MIN_VALUE : Math.max(graceBeganNanos, state.arrivalNanos[stripe]) + nanos;
     }
 
     /**
@@ -166,12 +154,11 @@ final class UpstreamChoice {
                 || (isPlanned() && state.plannedParents.get(stripe).isEmpty());
     }
 
-    /** Applies a new plan, which names the parent of each stripe. */
     void planned(List<Optional<NodeId>> parents) {
         state.plannedParents = List.copyOf(parents);
-        state.deal(parents.size());
-        turns = Turn.ofEach(parents.size());
-        beginPatience();
+        state.setStripeCount(parents.size());
+        histories = History.ofEach(parents.size());
+        startPlanTimeout();
     }
 
     /**
@@ -179,30 +166,30 @@ final class UpstreamChoice {
      * plan restarts the timeout, and the stripe then waits for the link to its planned parent. A transfer that uses no
      * plan does not wait.
      */
-    private void beginPatience() {
+    private void startPlanTimeout() {
         if (!begun || !wasPlanned) {
             // Later plans do not restart the grace period, or they could extend it indefinitely.
             graceBeganNanos = state.nowNanos;
         }
         wasPlanned = isPlanned();
         begun = true;
-        patienceEndsNanos = state.header.isPlanned() ? afterPatienceNanos() : state.nowNanos;
+        planDeadlineNanos = state.header.isPlanned() ? planTimeoutFromNow() : state.nowNanos;
     }
 
-    private long afterPatienceNanos() {
+    private long planTimeoutFromNow() {
         return state.nowNanos + state.settings.planPatience().toNanos();
     }
 
     /** Assigns, replaces or releases the upstream of each stripe, and notifies the affected peers. */
     void update() {
         if (!begun) {
-            beginPatience();
+            startPlanTimeout();
         }
         for (int stripe = 0; stripe < state.upstreams.length; stripe++) {
             update(stripe);
         }
         for (BulkPeer link : state.links.values()) {
-            tell(link, state.stripesFrom(link));
+            requestStripes(link, state.stripesFrom(link));
         }
     }
 
@@ -212,17 +199,17 @@ final class UpstreamChoice {
             if (current != null && !state.pureRelay) {
                 state.upstreams[stripe] = null;
             }
-            turns[stripe].served = false;
+            histories[stripe].served = false;
             if (state.puller.stripes().has(stripe)) {
                 // The stripe is now pulled. Treat its planned parent as not yet tried, and restart the grace period
                 // whenever the pulls make progress. If they stall, the stripe then returns to that parent instead of
                 // switching to the source.
-                turns[stripe].takenAsPlanned = NO_LINK;
+                histories[stripe].takenAsPlanned = NO_LINK;
                 graceBeganNanos = Math.max(graceBeganNanos, state.puller.progressNanos());
             }
             return;
         }
-        if (state.pureRelay && current != null && !turns[stripe].served) {
+        if (state.pureRelay && current != null && !histories[stripe].served) {
             // The stripe needed no chunks until now, so the upstream's silence does not count as idle time.
             state.activeNanos[stripe] = state.nowNanos;
         }
@@ -230,21 +217,23 @@ final class UpstreamChoice {
         catchUp.update(current);
         BulkPeer better = asPlanned(stripe, current);
         if (better == null) {
-            better = current == null || current.suspected ? first(stripe) : otherThan(stripe, current);
+            better = current == null || current.suspected ? initialUpstream(stripe) : replacementFor(stripe, current);
         }
         better = catchUp.upstream(current, better == null ? current : better);
         if (better != null && better != current) {
-            if (current != null && turns[stripe].takenAsPlanned == current.number) {
+            if (current != null && histories[stripe].takenAsPlanned == current.number) {
                 returnLater(stripe, current);
             }
-            turns[stripe].vain = state.activeNanos[stripe] > turns[stripe].takenNanos ? 0 : turns[stripe].vain + 1;
-            turns[stripe].takenNanos = state.nowNanos;
+            histories[stripe].silentUpstreamCount = state.activeNanos[stripe] > histories[stripe].takenNanos
+                    ? 0
+                    : histories[stripe].silentUpstreamCount + 1;
+            histories[stripe].takenNanos = state.nowNanos;
             state.upstreams[stripe] = better;
             state.activeNanos[stripe] = state.nowNanos;
             state.counters.upstreamChanges++;
-            leaveTo(better, stripe);
+            adjustRetries(better, stripe);
         }
-        turns[stripe].served = state.upstreams[stripe] != null;
+        histories[stripe].served = state.upstreams[stripe] != null;
     }
 
     /**
@@ -252,13 +241,13 @@ final class UpstreamChoice {
      * upstream will push anyway are removed from the list. The upstream does not push a chunk again after sending a
      * corrupt copy of it, so such a chunk must still be requested, from the upstream or another peer.
      */
-    private void leaveTo(BulkPeer upstream, int stripe) {
+    private void adjustRetries(BulkPeer upstream, int stripe) {
         state.refetch
                 .entrySet()
                 .removeIf(chunk -> state.stripeOf(chunk.getKey()) == stripe
                         && chunk.getValue() != upstream.number
-                        && !upstream.wrong.get(chunk.getKey()));
-        upstream.wrong.stream()
+                        && !upstream.corrupt.get(chunk.getKey()));
+        upstream.corrupt.stream()
                 .filter(index -> state.stripeOf(index) == stripe && state.chunks.lacks(index))
                 .filter(index -> !state.chunks.asked().containsKey(index))
                 .forEach(index -> state.refetch.putIfAbsent(index, upstream.number));
@@ -269,35 +258,34 @@ final class UpstreamChoice {
      * may provide another parent, and the source should not send chunks twice while this node connects to that parent.
      */
     private void noteLoss(int stripe, @Nullable BulkPeer current) {
-        if (turns[stripe].takenAsPlanned != NO_LINK && !state.links.containsKey(turns[stripe].takenAsPlanned)) {
-            turns[stripe].takenAsPlanned = NO_LINK;
+        if (histories[stripe].takenAsPlanned != NO_LINK && !state.links.containsKey(histories[stripe].takenAsPlanned)) {
+            histories[stripe].takenAsPlanned = NO_LINK;
         }
-        if (current == null && turns[stripe].served && isPlanned()) {
-            turns[stripe].sourceNanos = afterPatienceNanos();
+        if (current == null && histories[stripe].served && isPlanned()) {
+            histories[stripe].sourceNanos = planTimeoutFromNow();
         }
     }
 
-    private void tell(BulkPeer link, StripeSet stripes) {
-        StripeSet told = link.toldStripes;
-        if ((stripes.isEmpty() && told.isEmpty()) || stripes.equals(told)) {
+    private void requestStripes(BulkPeer link, StripeSet stripes) {
+        StripeSet previous = link.requestedStripes;
+        if ((stripes.isEmpty() && previous.isEmpty()) || stripes.equals(previous)) {
             return;
         }
-        link.toldStripes = stripes;
+        link.requestedStripes = stripes;
         // If one of the stripes that this peer pushed is now pulled, tell the peer to stop pushing altogether; its
         // remaining stripes are requested again below. The peer acknowledges only such a complete stop. This node needs
         // the acknowledgement to know when no more pushed chunks are in flight.
-        if (stripes.isEmpty() || told.overlaps(state.puller.stripes())) {
-            link.stoppedStripes = link.isDraining() ? StripeSet.ALL : told;
+        if (stripes.isEmpty() || previous.overlaps(state.puller.stripes())) {
+            link.stoppedStripes = link.isDraining() ? StripeSet.ALL : previous;
             link.stoppedNanos = state.nowNanos;
             state.stop(link);
         }
         if (stripes.isEmpty()) {
             return;
         }
-        boolean more = stripes.count() != told.count() || (stripes.stripes() & ~told.stripes()) != 0;
+        boolean more = stripes.count() != previous.count() || (stripes.stripes() & ~previous.stripes()) != 0;
         if (more && (state.pureRelay || !ProgressNotifier.flush(state, link))) {
-            // Send the full list of this node's chunks. Otherwise the new upstream would push chunks that this node
-            // already has.
+            // Without a have-map, the new upstream would push chunks that this node already has.
             state.sendMap(link);
         }
         state.send(link, new BulkFrame.Upstream(stripes));
@@ -307,19 +295,19 @@ final class UpstreamChoice {
     long nextWakeNanos() {
         long next = state.border.nextWakeNanos();
         for (int stripe = 0; stripe < state.upstreams.length; stripe++) {
-            boolean waits = begun && state.upstreams[stripe] == null && state.nowNanos < patienceEndsNanos;
+            boolean waits = begun && state.upstreams[stripe] == null && state.nowNanos < planDeadlineNanos;
             if (waits && needsUpstream(stripe)) {
-                next = Math.min(next, patienceEndsNanos);
+                next = Math.min(next, planDeadlineNanos);
             }
             BulkPeer current = state.upstreams[stripe];
-            if (current == null && turns[stripe].sourceNanos > state.nowNanos && needsUpstream(stripe)) {
-                next = Math.min(next, turns[stripe].sourceNanos);
+            if (current == null && histories[stripe].sourceNanos > state.nowNanos && needsUpstream(stripe)) {
+                next = Math.min(next, histories[stripe].sourceNanos);
             }
             if (begun && sparesSource(stripe) && needsUpstream(stripe)) {
                 next = Math.min(next, graceEndsNanos(stripe));
             }
-            if (turns[stripe].returnsNanos > state.nowNanos && needsUpstream(stripe)) {
-                next = Math.min(next, turns[stripe].returnsNanos);
+            if (histories[stripe].returnsNanos > state.nowNanos && needsUpstream(stripe)) {
+                next = Math.min(next, histories[stripe].returnsNanos);
             }
             if (current != null && state.links.size() > 1 && needsUpstream(stripe)) {
                 next = Math.min(next, nextIdleNanos(stripe, current));
@@ -335,18 +323,18 @@ final class UpstreamChoice {
             idleNanos = excusedUntilNanos(stripe, current);
         }
         if (idleNanos <= state.nowNanos) {
-            idleNanos = activeNanos + patienceNanos();
+            idleNanos = activeNanos + parentTimeoutNanos();
         }
         if (idleNanos <= state.nowNanos) {
-            idleNanos = activeNanos + sourcePatienceNanos();
+            idleNanos = activeNanos + sourceTimeoutNanos();
         }
         return idleNanos > state.nowNanos ? idleNanos : TreeProtocol.NEVER;
     }
 
     /**
-     * Whether the stripe's upstream has been silent for {@link #idleNanos}, although it has enough flow-control credit
-     * to send a chunk. A planned parent that has no chunks to offer must also have been silent for {@link
-     * #patienceNanos}. For exceptions, see {@link #excusedUntilNanos}.
+     * Whether the stripe's upstream has been silent for {@link #idleNanos}, although it has credit for a chunk. A
+     * planned parent that has no chunks to offer must also have been silent for {@link #parentTimeoutNanos}. For exceptions,
+     * see {@link #excusedUntilNanos}.
      */
     boolean isIdle(int stripe, BulkPeer current) {
         boolean waitsForCredit =
@@ -357,7 +345,7 @@ final class UpstreamChoice {
                 || state.nowNanos < excusedUntilNanos(stripe, current)) {
             return false;
         }
-        return silentNanos >= patienceNanos() || !waitsItself(stripe, current);
+        return silentNanos >= parentTimeoutNanos() || !isWaitingPlannedParent(stripe, current);
     }
 
     /**
@@ -400,8 +388,10 @@ final class UpstreamChoice {
      * has them, so its timeout doubles for each preceding upstream that delivered nothing.
      */
     private long idleNanos(int stripe, BulkPeer current) {
-        long nanos = state.patienceNanos(stripe, state.settings.upstreamIdle().toNanos());
-        return current.pureRelay ? Backoff.doubled(nanos, Math.min(VAIN_MAX, turns[stripe].vain)) : nanos;
+        long nanos = state.timeoutNanos(stripe, state.settings.upstreamIdle().toNanos());
+        return current.pureRelay
+                ? Backoff.doubled(nanos, Math.min(DOUBLINGS_MAX, histories[stripe].silentUpstreamCount))
+                : nanos;
     }
 
     /**
@@ -410,40 +400,40 @@ final class UpstreamChoice {
      * then reaches this node through the same parent. The timeout is longer before the first chunk, because this node
      * may be many hops from the source.
      */
-    private long patienceNanos() {
-        return patiencesNanos(1);
+    private long parentTimeoutNanos() {
+        return scaledTimeoutNanos(1);
     }
 
     /**
      * Returns how long a stripe's upstream must be silent before the source may supply the chunks that the upstream
-     * lacks. Once this node has a chunk, this timeout is longer than {@link #patienceNanos}. Otherwise all descendants
+     * lacks. Once this node has a chunk, this timeout is longer than {@link #parentTimeoutNanos}. Otherwise all descendants
      * of a failed member would time out together and switch to the source at once.
      */
-    private long sourcePatienceNanos() {
-        return patiencesNanos(SOURCE_PATIENCES);
+    private long sourceTimeoutNanos() {
+        return scaledTimeoutNanos(SOURCE_TIMEOUT_FACTOR);
     }
 
-    private long patiencesNanos(int count) {
-        return (state.chunks.hasNone() ? FIRST_CHUNK_PATIENCES : count)
+    private long scaledTimeoutNanos(int count) {
+        return (state.chunks.hasNone() ? FIRST_CHUNK_TIMEOUT_FACTOR : count)
                 * state.settings.planPatience().toNanos();
     }
 
     /**
      * Whether the source may supply chunks that the stripe's upstream does not have. It may not during the grace
-     * period. With a plan, the upstream must also have been silent for {@link #sourcePatienceNanos}, because the source
+     * period. With a plan, the upstream must also have been silent for {@link #sourceTimeoutNanos}, because the source
      * should send each chunk once, and other peers usually receive a missing chunk soon.
      */
     boolean mayUseSource(int stripe) {
         return !sparesSource(stripe)
-                && (!isPlanned() || state.nowNanos - state.activeNanos[stripe] >= sourcePatienceNanos());
+                && (!isPlanned() || state.nowNanos - state.activeNanos[stripe] >= sourceTimeoutNanos());
     }
 
     /**
      * Whether the upstream is the planned parent and has no chunks to offer yet. It may be far from the source, or be
      * replacing its own upstream.
      */
-    private boolean waitsItself(int stripe, BulkPeer current) {
-        return turns[stripe].takenAsPlanned == current.number && offersNothing(stripe, current);
+    private boolean isWaitingPlannedParent(int stripe, BulkPeer current) {
+        return histories[stripe].takenAsPlanned == current.number && offersNothing(stripe, current);
     }
 
     private boolean needsUpstream(int stripe) {
@@ -455,9 +445,9 @@ final class UpstreamChoice {
 
     /**
      * Returns the upstream that follows from the plan, or null for no change. That is the planned parent if it has not
-     * been tried yet, or if the stripe should return to it ({@link #givesAgain}). A peer in this node's site is
+     * been tried yet, or if the stripe should return to it ({@link #shouldReturnToPlanned}). A peer in this node's site is
      * returned instead if the planned parent is remote and {@link SiteBorder#holder} finds such a peer, or if the
-     * planned parent is the source and {@link #ahead} finds one.
+     * planned parent is the source and {@link #neighbourAhead} finds one.
      */
     private @Nullable BulkPeer asPlanned(int stripe, @Nullable BulkPeer current) {
         BulkPeer planned = planned(stripe, current);
@@ -467,20 +457,20 @@ final class UpstreamChoice {
         if (holder != null) {
             // The stripe must return to the planned parent as soon as the peer in this site has no more chunks to
             // offer.
-            turns[stripe].takenAsPlanned = NO_LINK;
+            histories[stripe].takenAsPlanned = NO_LINK;
             return holder;
         }
         if (planned == null || planned == current) {
             return null;
         }
-        if (turns[stripe].takenAsPlanned == planned.number && !givesAgain(stripe, current, planned)) {
+        if (histories[stripe].takenAsPlanned == planned.number && !shouldReturnToPlanned(stripe, current, planned)) {
             return null;
         }
-        BulkPeer ahead = planned.toSource ? ahead(stripe, current) : null;
+        BulkPeer ahead = planned.toSource ? neighbourAhead(stripe, current) : null;
         if (ahead != null) {
             return ahead == current ? null : ahead;
         }
-        turns[stripe].takenAsPlanned = planned.number;
+        histories[stripe].takenAsPlanned = planned.number;
         return planned;
     }
 
@@ -490,8 +480,8 @@ final class UpstreamChoice {
      * {@code plan-patience} has passed since the latest plan, because the neighbour may be the slow member that this
      * plan is meant to bypass.
      */
-    private @Nullable BulkPeer ahead(int stripe, @Nullable BulkPeer current) {
-        if (state.nowNanos >= patienceEndsNanos) {
+    private @Nullable BulkPeer neighbourAhead(int stripe, @Nullable BulkPeer current) {
+        if (state.nowNanos >= planDeadlineNanos) {
             return null;
         }
         BitSet missing = state.ofStripe(state.chunks.missing(), stripe);
@@ -519,8 +509,8 @@ final class UpstreamChoice {
      * of the parent, so the parent never offers any. The stripe then returns as soon as the parent is about to catch up
      * with this node.
      */
-    private boolean givesAgain(int stripe, @Nullable BulkPeer current, BulkPeer planned) {
-        if (current == null || state.nowNanos < turns[stripe].returnsNanos) {
+    private boolean shouldReturnToPlanned(int stripe, @Nullable BulkPeer current, BulkPeer planned) {
+        if (current == null || state.nowNanos < histories[stripe].returnsNanos) {
             return false;
         }
         boolean gives = planned.offersOf(state.ofStripe(state.chunks.missing(), stripe)) > 0
@@ -532,9 +522,9 @@ final class UpstreamChoice {
     }
 
     private void returnLater(int stripe, BulkPeer planned) {
-        turns[stripe].returnsNanos = afterPatienceNanos();
-        turns[stripe].plannedThen = state.heldBy(planned, stripe);
-        turns[stripe].ownThen = state.held(stripe);
+        histories[stripe].returnsNanos = planTimeoutFromNow();
+        histories[stripe].parentCountAtCheck = state.heldBy(planned, stripe);
+        histories[stripe].ownCountAtCheck = state.held(stripe);
     }
 
     /**
@@ -545,8 +535,9 @@ final class UpstreamChoice {
     private boolean keepsUp(int stripe, BulkPeer planned) {
         int theirs = state.heldBy(planned, stripe);
         int own = state.held(stripe);
-        int gained = theirs - turns[stripe].plannedThen;
-        boolean fast = gained > 0 && 2 * gained >= own - turns[stripe].ownThen && own - theirs <= 2 * gained;
+        int gained = theirs - histories[stripe].parentCountAtCheck;
+        boolean fast =
+                gained > 0 && 2 * gained >= own - histories[stripe].ownCountAtCheck && own - theirs <= 2 * gained;
         return fast && !planned.downstream.stripes().has(stripe);
     }
 
@@ -574,15 +565,15 @@ final class UpstreamChoice {
      * Chooses an upstream for a stripe that has no usable one, or returns null. The last resort is a pure relay, which
      * advertises no chunks but may deliver all.
      */
-    private @Nullable BulkPeer first(int stripe) {
-        if (state.nowNanos < patienceEndsNanos) {
+    private @Nullable BulkPeer initialUpstream(int stripe) {
+        if (state.nowNanos < planDeadlineNanos) {
             return null;
         }
         BitSet missing = null;
         BulkPeer relay = null;
         BulkPeer likely = null;
         for (BulkPeer link : preferred()) {
-            if (link.toSource && (state.nowNanos < turns[stripe].sourceNanos || sparesSource(stripe))) {
+            if (link.toSource && (state.nowNanos < histories[stripe].sourceNanos || sparesSource(stripe))) {
                 continue;
             }
             if (isBeyondBorder(stripe, link) || isSparedLeaf(stripe, link)) {
@@ -611,14 +602,14 @@ final class UpstreamChoice {
      * neighbour offers any. An upstream that is neither idle nor waiting is replaced only by {@link
      * #learntFromInsteadOf}.
      */
-    private @Nullable BulkPeer otherThan(int stripe, BulkPeer current) {
-        boolean vain = waitsForThisNode(stripe, current);
-        if (!vain && !isIdle(stripe, current)) {
+    private @Nullable BulkPeer replacementFor(int stripe, BulkPeer current) {
+        boolean isCycle = waitsForThisNode(stripe, current);
+        if (!isCycle && !isIdle(stripe, current)) {
             return isPlanned() || sparesSource(stripe) ? null : learntFromInsteadOf(stripe, current);
         }
         BitSet missing = state.ofStripe(state.chunks.missing(), stripe);
         boolean holdsBack = current.offersOf(missing) > 0;
-        int few = holdsBack || vain ? 0 : state.settings.requestWindow();
+        int few = holdsBack || isCycle ? 0 : state.settings.requestWindow();
         boolean pullable = false;
         BulkPeer relay = null;
         for (BulkPeer link : preferred()) {
@@ -634,8 +625,8 @@ final class UpstreamChoice {
                 return link;
             }
             pullable |= offers > 0;
-            boolean mayBring = link.pureRelay && !waitsForThisNode(stripe, link);
-            relay = relay == null && mayBring ? link : relay;
+            boolean mayDeliver = link.pureRelay && !waitsForThisNode(stripe, link);
+            relay = relay == null && mayDeliver ? link : relay;
         }
         return pullable ? null : relay;
     }
@@ -655,10 +646,7 @@ final class UpstreamChoice {
         return null;
     }
 
-    /**
-     * Whether the peer must not be used yet because it is known not to forward chunks to other members. Such a peer is
-     * avoided during the same {@linkplain #sparesSource grace period} as the source.
-     */
+    /** Whether the peer does not relay, and is therefore avoided during the source's grace period. */
     boolean isSparedLeaf(int stripe, BulkPeer link) {
         return link.isLeaf() && sparesSource(stripe);
     }

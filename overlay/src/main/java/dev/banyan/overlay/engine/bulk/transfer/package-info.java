@@ -1,12 +1,17 @@
 /**
- * Implements one transfer on one node as a pure state machine, {@link dev.banyan.overlay.engine.bulk.transfer.TransferCore}.
- * The package also defines the types that other packages share: a transfer's header and kind, the control frames, and
- * the states of a member in a transfer.
- *
- * <p>The state machine receives method calls that carry the current time, and returns {@link
- * dev.banyan.overlay.engine.bulk.transfer.TransferEffect}s for its caller to execute. It never sees the bytes of the file,
- * only indexes, lengths and opaque handles. Code in this package must not use sockets, files, threads, clocks or
+ * The core of one transfer on one node, {@link dev.banyan.overlay.engine.bulk.transfer.TransferCore}, and the types
+ * that other packages share: headers, kinds, control frames and the states of members. The core never sees the bytes of
+ * the file, only indexes, lengths and opaque handles. This package must not use sockets, files, threads, clocks or
  * actors, or compute digests.
+ *
+ * <p>It adds these terms to the glossary of {@link dev.banyan.overlay.engine.bulk}:
+ *
+ * <dl>
+ *   <dt>Lagging, saturated<dd>A link lags if the chunks to push on it keep accumulating. A node is saturated if its
+ *       uplink is full.
+ *   <dt>Backlogged<dd>A relay that receives new chunks from the source faster than it can forward them.
+ *   <dt>Deal<dd>A source deals when it ignores the plan, and sends each new chunk to whichever relay can take it.
+ * </dl>
  */
 @NullMarked
 package dev.banyan.overlay.engine.bulk.transfer;

@@ -117,7 +117,7 @@ class FetchLeasesTest extends OneDirectory {
     @Test
     void aKeeperIsFoundAgainAtOnceButNotForever() {
         becomeRoot();
-        for (int grant = 1; grant <= FetchLeases.KEEPER_LEASES_MAX; grant++) {
+        for (int grant = 1; grant <= FetchLeases.HOLDER_LEASES_MAX; grant++) {
             lookUp(KEY);
             from(X, new ContentKept(KEY, X));
             assertThat(grantees()).containsExactly(X);
@@ -135,7 +135,7 @@ class FetchLeasesTest extends OneDirectory {
     @Test
     void aKeeperServesOneClaimantAfterAnother() {
         becomeRoot();
-        for (int grant = 1; grant <= 2 * FetchLeases.KEEPER_LEASES_MAX; grant++) {
+        for (int grant = 1; grant <= 2 * FetchLeases.HOLDER_LEASES_MAX; grant++) {
             from(CHILD, new ClaimFetch(KEY, new NodeId("claimant-" + grant, 1, "host:1"), 0, false));
             assertThat(grantees()).isEmpty();
 

@@ -27,7 +27,7 @@ class ProgressSumTest {
     @BeforeEach
     void reportOnce() {
         sum.own(1);
-        sum.heard(CHILD, 10);
+        sum.received(CHILD, 10);
         assertThat(sentAt(0, PARENT)).containsExactly("parent 11");
     }
 
@@ -41,7 +41,7 @@ class ProgressSumTest {
 
     @Test
     void aNeighboursSumIsRelayedAsQuicklyAsResults() {
-        sum.heard(CHILD, 20);
+        sum.received(CHILD, 20);
 
         assertThat(sentAt(199, PARENT)).isEmpty();
         assertThat(sentAt(200, PARENT)).containsExactly("parent 21");

@@ -24,7 +24,7 @@ class WeakMembersTest {
         told(roster, 5, toSomebodyUnknown);
         assertThat(weak.choose(roster)).containsExactly(node(7), node(8));
         told(roster, 6, toAQuickOne);
-        assertThat(weak.areOthers(roster)).isTrue();
+        assertThat(weak.haveChanged(roster)).isTrue();
         assertThat(weak.choose(roster)).containsExactly(node(6), node(7), node(8));
     }
 }
