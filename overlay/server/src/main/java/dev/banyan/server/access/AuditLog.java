@@ -1,5 +1,7 @@
 package dev.banyan.server.access;
 
+import static dev.banyan.overlay.base.json.Mappers.JSON;
+
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -97,11 +99,10 @@ public final class AuditLog {
     }
 
     private void write(Part part, AuditEntry entry) throws IOException {
-        ObjectNode json = AccessDirectory.JSON
-                .createObjectNode()
+        ObjectNode json = JSON.createObjectNode()
                 .put("format", FORMAT)
                 .put("time", Instant.ofEpochMilli(entry.timeMillis()).toString());
-        json.setAll(AccessDirectory.JSON.<ObjectNode>valueToTree(entry));
+        json.setAll(JSON.<ObjectNode>valueToTree(entry));
         byte[] line = (json + "\n").getBytes(StandardCharsets.UTF_8);
         Path file = file(part, "");
         if (Files.exists(file) && Files.size(file) + line.length > fileBytesMax) {
@@ -149,8 +150,7 @@ public final class AuditLog {
         }
         for (String line : text.lines().toList()) {
             try {
-                entries.add(AccessDirectory.JSON
-                        .readerFor(AuditEntry.class)
+                entries.add(JSON.readerFor(AuditEntry.class)
                         .without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
                         .readValue(line));
             } catch (JsonProcessingException e) {

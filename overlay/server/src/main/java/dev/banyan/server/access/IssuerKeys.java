@@ -1,5 +1,7 @@
 package dev.banyan.server.access;
 
+import static dev.banyan.overlay.base.json.Mappers.JSON;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.nimbusds.jose.jwk.JWK;
 import com.nimbusds.jose.jwk.JWKSet;
@@ -185,7 +187,7 @@ public final class IssuerKeys {
             if (body.length > DOCUMENT_BYTES_MAX) {
                 throw new IOException(uri + " exceeds " + DOCUMENT_BYTES_MAX + " bytes");
             }
-            return AccessDirectory.JSON.readTree(body);
+            return JSON.readTree(body);
         }
     }
 }

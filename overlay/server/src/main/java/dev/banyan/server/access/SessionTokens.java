@@ -1,5 +1,7 @@
 package dev.banyan.server.access;
 
+import static dev.banyan.overlay.base.json.Mappers.JSON;
+
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.JWSHeader;
@@ -31,8 +33,8 @@ final class SessionTokens {
         Grant grant = caller.grant();
         Content content = new Content(grant.name(), grant.id(), caller.subject(), caller.job(), caller.expiresMillis());
         try {
-            JWSObject signed = new JWSObject(
-                    new JWSHeader(JWSAlgorithm.HS256), new Payload(AccessDirectory.JSON.writeValueAsBytes(content)));
+            JWSObject signed =
+                    new JWSObject(new JWSHeader(JWSAlgorithm.HS256), new Payload(JSON.writeValueAsBytes(content)));
             signed.sign(new MACSigner(key));
             return PREFIX + signed.serialize();
         } catch (JOSEException | IOException e) {
@@ -45,7 +47,7 @@ final class SessionTokens {
         try {
             JWSObject signed = JWSObject.parse(token.substring(PREFIX.length()));
             if (signed.getHeader().getAlgorithm().equals(JWSAlgorithm.HS256) && signed.verify(new MACVerifier(key))) {
-                return AccessDirectory.JSON.readValue(signed.getPayload().toBytes(), Content.class);
+                return JSON.readValue(signed.getPayload().toBytes(), Content.class);
             }
         } catch (ParseException | JOSEException | IOException | RuntimeException e) {
             // Reported below, without the cause, which may quote the token.

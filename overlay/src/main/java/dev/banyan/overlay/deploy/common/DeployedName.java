@@ -1,5 +1,6 @@
 package dev.banyan.overlay.deploy.common;
 
+import dev.banyan.overlay.base.json.JsonFile;
 import dev.banyan.overlay.base.platform.AtomicFile;
 import dev.banyan.overlay.deploy.core.Content;
 import dev.banyan.overlay.deploy.core.Environments;
@@ -23,7 +24,6 @@ import dev.banyan.overlay.files.release.receive.ReceivedDirectories;
 import dev.banyan.overlay.files.release.scan.SentDirectory;
 import dev.banyan.overlay.files.release.store.HiddenFiles;
 import dev.banyan.overlay.files.release.store.Integrity;
-import dev.banyan.overlay.files.release.store.JsonFile;
 import dev.banyan.overlay.files.release.store.Pruning;
 import dev.banyan.overlay.files.release.store.SharedPaths;
 import dev.banyan.overlay.files.release.store.SharedStorage;

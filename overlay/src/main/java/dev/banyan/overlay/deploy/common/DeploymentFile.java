@@ -1,12 +1,12 @@
 package dev.banyan.overlay.deploy.common;
 
+import dev.banyan.overlay.base.json.JsonFile;
 import dev.banyan.overlay.deploy.core.Content;
 import dev.banyan.overlay.deploy.core.Follower;
 import dev.banyan.overlay.deploy.core.Installed;
 import dev.banyan.overlay.deploy.core.Lineage;
 import dev.banyan.overlay.deploy.core.Migrator;
 import dev.banyan.overlay.files.release.core.VersionId;
-import dev.banyan.overlay.files.release.store.JsonFile;
 import dev.banyan.overlay.files.release.store.VersionLayout;
 import java.io.IOException;
 import java.nio.file.Files;

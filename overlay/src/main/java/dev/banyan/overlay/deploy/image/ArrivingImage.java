@@ -1,5 +1,6 @@
 package dev.banyan.overlay.deploy.image;
 
+import dev.banyan.overlay.base.BlockInputStream;
 import dev.banyan.overlay.base.digest.Sha256;
 import dev.banyan.overlay.engine.bulk.ContentSink;
 import dev.banyan.overlay.engine.bulk.disk.VerifiedFile;
@@ -92,7 +93,7 @@ final class ArrivingImage implements ContentSink {
         return readableBytes;
     }
 
-    private final class Reader extends InputStream {
+    private final class Reader extends BlockInputStream {
         private final VerifiedFile source;
         private final long end;
         private long position;
@@ -101,12 +102,6 @@ final class ArrivingImage implements ContentSink {
             this.source = source;
             this.position = position;
             this.end = end;
-        }
-
-        @Override
-        public int read() throws IOException {
-            byte[] one = new byte[1];
-            return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
         }
 
         @Override

@@ -1,9 +1,9 @@
 package dev.banyan.overlay.files.fetch;
 
+import dev.banyan.overlay.base.BlockInputStream;
 import dev.banyan.overlay.files.fetch.origin.OriginException;
 import dev.banyan.overlay.files.fetch.origin.Retries;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
 import java.util.Arrays;
@@ -11,7 +11,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Reads a {@link FetchResult} block by block, and changes to another source when one fails. One thread reads; any thread may close it. */
-final class ContentReader extends InputStream {
+final class ContentReader extends BlockInputStream {
     private final FetchResult result;
     private final Retries retries = Retries.ofNode();
     private volatile BlockSource source;
@@ -31,12 +31,6 @@ final class ContentReader extends InputStream {
         this.result = result;
         this.position = position;
         this.source = result.source();
-    }
-
-    @Override
-    public int read() throws IOException {
-        byte[] one = new byte[1];
-        return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
     }
 
     @Override

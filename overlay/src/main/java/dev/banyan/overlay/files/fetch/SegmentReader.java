@@ -1,6 +1,7 @@
 package dev.banyan.overlay.files.fetch;
 
 import dev.banyan.overlay.FetchedContent;
+import dev.banyan.overlay.base.BlockInputStream;
 import dev.banyan.overlay.engine.bulk.disk.StoreException;
 import dev.banyan.overlay.engine.bulk.disk.VerifiedFile;
 import dev.banyan.overlay.files.fetch.cache.OutputFiles;
@@ -25,7 +26,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /** Reads {@link Segments} in order. One thread reads; any thread may close it, which ends a wait. */
-final class SegmentReader extends InputStream {
+final class SegmentReader extends BlockInputStream {
     private static final int REJOINS_MAX = 2;
 
     /** How long a member that may be behind the others waits for one of them to offer a segment, before it uses the origin. */
@@ -70,12 +71,6 @@ final class SegmentReader extends InputStream {
         this.lastRequestTime = Credentials.expiry(segments.whole().request())
                 .map(expiry -> expiry.minus(EXPIRY_MARGIN))
                 .orElse(Instant.MAX);
-    }
-
-    @Override
-    public int read() throws IOException {
-        byte[] one = new byte[1];
-        return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
     }
 
     @Override

@@ -1,12 +1,9 @@
 package dev.banyan.overlay.files.hook;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import dev.banyan.overlay.base.digest.Checksum;
+import dev.banyan.overlay.base.json.JsonFile;
 import dev.banyan.overlay.base.platform.AtomicFile;
 import dev.banyan.overlay.engine.bulk.disk.Digests;
 import java.io.IOException;
@@ -29,14 +26,6 @@ final class HookRecords {
     private static final Logger LOG = LoggerFactory.getLogger(HookRecords.class);
     private static final String SUFFIX = ".json";
 
-    /** Loaded at first use, since most nodes have no hook. */
-    private static final class Json {
-        static final ObjectMapper MAPPER = JsonMapper.builder()
-                .addModule(new Jdk8Module())
-                .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-                .build();
-    }
-
     private final Path directory;
 
     /** @param directory made when the first note is written */
@@ -51,8 +40,7 @@ final class HookRecords {
     /** Waits until the note is on disk. */
     void write(HookRecord note) throws IOException {
         AtomicFile.at(directory).createDirectories();
-        AtomicFile.at(fileOf(note.target(), note.transfer()))
-                .write(Checksum.append(Json.MAPPER.writeValueAsBytes(note)));
+        JsonFile.write(fileOf(note.target(), note.transfer()), note);
     }
 
     /** Only logs a failure. A deployment repeats an unfinished run on its own, and its rollback must work on a full disk. */
@@ -107,13 +95,7 @@ final class HookRecords {
 
     private static Optional<HookRecord> read(Path file) {
         try {
-            JsonNode tree = Json.MAPPER.readValue(Checksum.verify(Files.readAllBytes(file)), JsonNode.class);
-            // Checked first, so that a later format is not mistaken for damage.
-            int format = tree.path("format").asInt();
-            if (format != HookRecord.FORMAT) {
-                throw new IOException("unsupported format " + format + ", expected " + HookRecord.FORMAT);
-            }
-            return Optional.of(Json.MAPPER.treeToValue(tree, HookRecord.class));
+            return Optional.of(JsonFile.bind(JsonFile.read(file, JsonNode.class), HookRecord.class, HookRecord.FORMAT));
         } catch (NoSuchFileException e) {
             return Optional.empty();
         } catch (Checksum.MismatchException | JsonProcessingException e) {

@@ -1,7 +1,7 @@
 package dev.banyan.overlay.node.member;
 
+import dev.banyan.overlay.base.json.JsonFile;
 import dev.banyan.overlay.base.text.WarningBackoff;
-import dev.banyan.overlay.files.release.store.JsonFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

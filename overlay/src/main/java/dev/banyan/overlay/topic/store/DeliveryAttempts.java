@@ -3,10 +3,10 @@ package dev.banyan.overlay.topic.store;
 import dev.banyan.overlay.PublisherId;
 import dev.banyan.overlay.TopicCodec;
 import dev.banyan.overlay.base.digest.Checksum;
+import dev.banyan.overlay.base.json.JsonFile;
 import dev.banyan.overlay.base.platform.AtomicFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -50,7 +50,7 @@ public final class DeliveryAttempts {
 
     private void load() {
         try {
-            Saved saved = CODEC.decode(ByteBuffer.wrap(Checksum.verify(Files.readAllBytes(file))));
+            Saved saved = CODEC.decode(ByteBuffer.wrap(JsonFile.readJson(file)));
             Encoding.checkVersion(saved.version(), VERSION);
             saved.counts().forEach(count -> counts.put(count.message(), count.attempts()));
         } catch (NoSuchFileException none) {

@@ -2,7 +2,7 @@ package dev.banyan.overlay.topic.store;
 
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.TopicCodec;
-import dev.banyan.overlay.base.digest.Checksum;
+import dev.banyan.overlay.base.json.JsonFile;
 import dev.banyan.overlay.base.platform.AtomicFile;
 import dev.banyan.overlay.base.platform.NameRules;
 import dev.banyan.overlay.engine.live.core.TopicFilter;
@@ -68,7 +68,7 @@ final class DurableNames {
         String fileName = String.valueOf(file.getFileName());
         String name = fileName.substring(0, fileName.length() - SUFFIX.length());
         try {
-            ReadPosition.Saved saved = CODEC.decode(ByteBuffer.wrap(Checksum.verify(Files.readAllBytes(file))));
+            ReadPosition.Saved saved = CODEC.decode(ByteBuffer.wrap(JsonFile.readJson(file)));
             Encoding.checkVersion(saved.version(), ReadPosition.VERSION);
             positions.put(name, ReadPosition.restore(saved));
         } catch (IOException | RuntimeException e) {
@@ -221,7 +221,7 @@ final class DurableNames {
         position.dirty = false;
         disk.execute(() -> {
             try {
-                file(name).write(Checksum.append(Encoding.encode(CODEC, saved)));
+                JsonFile.writeJson(file(name), Encoding.encode(CODEC, saved));
                 host.loop().execute(done);
             } catch (IOException e) {
                 host.loop()

@@ -1,7 +1,7 @@
 package dev.banyan.overlay.topic.store;
 
 import dev.banyan.overlay.TopicCodec;
-import dev.banyan.overlay.base.digest.Checksum;
+import dev.banyan.overlay.base.json.JsonFile;
 import dev.banyan.overlay.base.platform.AtomicFile;
 import dev.banyan.overlay.engine.live.core.TopicFilter;
 import java.io.IOException;
@@ -52,7 +52,7 @@ final class StoreCatalog {
                 .filter(Files::exists)
                 .ifPresent(file -> {
                     try {
-                        learn(Checksum.verify(Files.readAllBytes(file)));
+                        learn(JsonFile.readJson(file));
                     } catch (IOException e) {
                         LOG.warn("ignoring {}: {}", file, e.toString());
                     }
@@ -199,7 +199,7 @@ final class StoreCatalog {
 
     private void save() {
         try {
-            AtomicFile.at(host.createPath(FILE)).write(Checksum.append(export(Integer.MAX_VALUE)));
+            JsonFile.writeJson(AtomicFile.at(host.createPath(FILE)), export(Integer.MAX_VALUE));
         } catch (IOException e) {
             LOG.warn("cannot save the list of storing nodes: {}", e.toString());
         }

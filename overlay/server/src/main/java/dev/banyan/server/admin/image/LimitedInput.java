@@ -1,10 +1,11 @@
 package dev.banyan.server.admin.image;
 
+import dev.banyan.overlay.base.BlockInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 
 /** A stream that fails once more than an allowed number of bytes have been read. */
-final class LimitedInput extends InputStream {
+final class LimitedInput extends BlockInputStream {
     private final InputStream in;
     private final String failure;
     private long remainingBytes;
@@ -18,12 +19,6 @@ final class LimitedInput extends InputStream {
     /** Sets the number of bytes that may be read from now on. */
     void allow(long bytes) {
         remainingBytes = bytes;
-    }
-
-    @Override
-    public int read() throws IOException {
-        byte[] one = new byte[1];
-        return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
     }
 
     @Override

@@ -1,7 +1,7 @@
 package dev.banyan.server.admin.routes;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.json.JsonMapper;
+import static dev.banyan.overlay.base.json.Mappers.JSON;
+
 import dev.banyan.overlay.base.platform.AtomicFile;
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
@@ -34,7 +34,6 @@ import org.slf4j.LoggerFactory;
  */
 final class KeyJournal {
     private static final Logger LOG = LoggerFactory.getLogger(KeyJournal.class);
-    private static final ObjectMapper MAPPER = JsonMapper.builder().build();
     private static final int VERSION = 1;
 
     static final String FILE = "idempotency-keys";
@@ -149,7 +148,7 @@ final class KeyJournal {
         try {
             return line.isEmpty()
                     ? Optional.empty()
-                    : Optional.ofNullable(MAPPER.readValue(line, Entry.class))
+                    : Optional.ofNullable(JSON.readValue(line, Entry.class))
                             .filter(entry -> entry.version() == VERSION);
         } catch (IOException torn) {
             return Optional.empty();

@@ -1,23 +1,17 @@
 package dev.banyan.server.admin.upload;
 
+import dev.banyan.overlay.base.BlockInputStream;
 import dev.banyan.overlay.engine.bulk.disk.SourceContent;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
-import java.io.InputStream;
 
 /** Reads content from its start. Closing the stream leaves the content open. Blocking; one thread. */
-public final class ContentStream extends InputStream {
+public final class ContentStream extends BlockInputStream {
     private final SourceContent content;
     private long position;
 
     public ContentStream(SourceContent content) {
         this.content = content;
-    }
-
-    @Override
-    public int read() throws IOException {
-        byte[] one = new byte[1];
-        return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
     }
 
     @Override

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.banyan.overlay.base.digest.Checksum;
+import dev.banyan.overlay.base.json.JsonFile;
 import dev.banyan.overlay.base.platform.AtomicFile;
 import dev.banyan.overlay.group.enrol.Declaration;
 import dev.banyan.overlay.group.enrol.IssuerLocation;
@@ -313,7 +314,7 @@ public record IssuerDirectory(Path path) {
 
     private static <T> Optional<T> read(Path file, Class<T> type) throws IOException {
         try {
-            JsonNode fields = Mapper.JSON.readTree(Checksum.verify(Files.readAllBytes(file)));
+            JsonNode fields = Mapper.JSON.readTree(JsonFile.readJson(file));
             if (fields.path("format").asInt() != FORMAT) {
                 throw new IOException("it does not have format " + FORMAT);
             }

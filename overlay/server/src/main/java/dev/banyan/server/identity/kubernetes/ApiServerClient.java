@@ -1,6 +1,7 @@
 package dev.banyan.server.identity.kubernetes;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
+import static dev.banyan.overlay.base.json.Mappers.JSON;
+
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.banyan.overlay.net.security.Certificates;
 import dev.banyan.overlay.net.security.PemFile;
@@ -31,7 +32,6 @@ public final class ApiServerClient implements KubernetesApi {
     private static final int TIMEOUT_MILLIS = 10_000;
 
     private static final int RESPONSE_BYTES_MAX = 4 << 20;
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     private final Path volume;
     private final Optional<String> token;

@@ -1,7 +1,8 @@
 package dev.banyan.server.identity.kubernetes;
 
+import static dev.banyan.overlay.base.json.Mappers.JSON;
+
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.util.Base64;
 import java.util.Optional;
@@ -51,12 +52,11 @@ public record PodIdentity(String serviceAccount, String name, String machine) {
     }
 
     private static JsonNode claims(String token) {
-        ObjectMapper json = new ObjectMapper();
         Matcher parts = JWT.matcher(token);
         try {
-            return parts.matches() ? json.readTree(Base64.getUrlDecoder().decode(parts.group(1))) : json.missingNode();
+            return parts.matches() ? JSON.readTree(Base64.getUrlDecoder().decode(parts.group(1))) : JSON.missingNode();
         } catch (IOException | IllegalArgumentException malformed) {
-            return json.missingNode();
+            return JSON.missingNode();
         }
     }
 }

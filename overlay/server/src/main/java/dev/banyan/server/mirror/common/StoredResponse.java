@@ -1,8 +1,8 @@
 package dev.banyan.server.mirror.common;
 
+import static dev.banyan.overlay.base.json.Mappers.JSON;
+
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.banyan.overlay.files.fetch.origin.core.ResponseHead;
 import dev.banyan.overlay.net.url.HttpUrl;
 import java.io.IOException;
@@ -31,7 +31,6 @@ public record StoredResponse(
     public static final int LINE_BYTES_MAX = 32 * 1024;
 
     private static final int FORMAT = 1;
-    private static final ObjectMapper JSON = JsonMapper.builder().build();
 
     /** Creates the record of a response that was received at this time, in milliseconds since the epoch. */
     public static StoredResponse of(ResponseHead head, long receivedMillis, Freshness freshness, String contentKey) {

@@ -1,6 +1,7 @@
 package dev.banyan.server.mirror.common;
 
 import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.base.BlockInputStream;
 import dev.banyan.overlay.base.digest.Sha256;
 import dev.banyan.overlay.files.fetch.CacheEntries;
 import dev.banyan.overlay.files.fetch.FetchRequests;
@@ -123,7 +124,7 @@ public final class StoredResponses {
                 : new Recording(body, bytes, whole -> put(request, response, whole));
     }
 
-    private final class Recording extends InputStream {
+    private final class Recording extends BlockInputStream {
         private final InputStream body;
         private final long bytes;
         private final Consumer<byte[]> store;
@@ -133,12 +134,6 @@ public final class StoredResponses {
             this.body = body;
             this.bytes = bytes;
             this.store = store;
-        }
-
-        @Override
-        public int read() throws IOException {
-            byte[] one = new byte[1];
-            return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
         }
 
         @Override

@@ -1,5 +1,6 @@
 package dev.banyan.server.mirror.http;
 
+import dev.banyan.overlay.base.BlockInputStream;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -15,7 +16,7 @@ import java.util.concurrent.TimeoutException;
  * A range that the shared download has not reached. That can take longer than a client waits for a silent connection, so the range's
  * first bytes are taken from the origin and returned one at a time meanwhile. Used by the handler's thread only.
  */
-final class AwaitedRange extends InputStream {
+final class AwaitedRange extends BlockInputStream {
     /** Well below the read timeouts of clients. */
     static final Duration BYTE_INTERVAL = Duration.ofSeconds(2);
 
@@ -47,12 +48,6 @@ final class AwaitedRange extends InputStream {
         Thread thread = new Thread(arrival, "banyan-http-mirror-range");
         thread.setDaemon(true);
         thread.start();
-    }
-
-    @Override
-    public int read() throws IOException {
-        byte[] one = new byte[1];
-        return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
     }
 
     @Override

@@ -1,8 +1,8 @@
 package dev.banyan.server.mirror.http;
 
+import static dev.banyan.overlay.base.json.Mappers.JSON;
+
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.InputStream;
@@ -13,7 +13,6 @@ final class HubListing {
     private static final Pattern PATH = Pattern.compile("/api/(models|datasets|spaces|kernels)/.+/tree/");
     private static final Pattern PATHS_INFO = Pattern.compile(
             "/api/((models|datasets|spaces|kernels)(/[\\w.-]+){1,2}/paths-info/[^/]+|buckets(/[\\w.-]+){2}/paths-info)");
-    private static final ObjectMapper JSON = JsonMapper.builder().build();
 
     /** Listings are paginated, so this is far more than a page. */
     private static final int BYTES_MAX = 16 << 20;

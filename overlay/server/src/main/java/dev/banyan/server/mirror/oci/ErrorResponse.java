@@ -1,7 +1,7 @@
 package dev.banyan.server.mirror.oci;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.json.JsonMapper;
+import static dev.banyan.overlay.base.json.Mappers.JSON;
+
 import dev.banyan.overlay.files.fetch.origin.OriginException;
 import dev.banyan.server.http.Exchange;
 import dev.banyan.server.mirror.common.Status;
@@ -11,8 +11,6 @@ import java.util.Map;
 
 /** Error responses in the format of the OCI distribution specification. */
 public final class ErrorResponse {
-    private static final ObjectMapper JSON = JsonMapper.builder().build();
-
     private static final Map<Integer, String> CODES = Map.of(
             Status.UNAUTHORIZED, "UNAUTHORIZED",
             Status.FORBIDDEN, "DENIED",

@@ -1,5 +1,6 @@
 package dev.banyan.server.mirror.pushed;
 
+import dev.banyan.overlay.base.BlockInputStream;
 import dev.banyan.overlay.deploy.image.MemberImages;
 import java.io.Closeable;
 import java.io.EOFException;
@@ -15,7 +16,7 @@ import java.util.concurrent.locks.LockSupport;
  * Reads a blob of an image that this member has not stored yet: from the image's background download if that runs or is about to, and otherwise through the
  * group by digest. It changes the source when one fails. The caller verifies the digest. Blocking; one thread.
  */
-final class PendingBlob extends InputStream {
+final class PendingBlob extends BlockInputStream {
     /** How long a large blob waits for a background download to start. */
     private static final Duration START_TIMEOUT = Duration.ofSeconds(5);
 
@@ -66,12 +67,6 @@ final class PendingBlob extends InputStream {
             postponement.close();
             throw new IOException(e.getMessage(), e);
         }
-    }
-
-    @Override
-    public int read() throws IOException {
-        byte[] one = new byte[1];
-        return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
     }
 
     @Override

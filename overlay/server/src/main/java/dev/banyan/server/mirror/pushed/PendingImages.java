@@ -1,7 +1,8 @@
 package dev.banyan.server.mirror.pushed;
 
+import static dev.banyan.overlay.base.json.Mappers.JSON;
+
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.banyan.overlay.FetchedContent;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.base.digest.Sha256;
@@ -35,8 +36,6 @@ import java.util.function.Predicate;
 public final class PendingImages {
     /** The size from which a blob is worth a wait, so that it crosses the member's link only once. */
     static final long LARGE_BYTES = TransferHeader.REUSE_BYTES_MIN;
-
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     /** The manifests that one search fetches. */
     private static final int FETCHES_MAX = 32;

@@ -1,6 +1,7 @@
 package dev.banyan.server.mirror.pushed;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
+import static dev.banyan.overlay.base.json.Mappers.JSON;
+
 import dev.banyan.overlay.base.digest.Sha256;
 import dev.banyan.overlay.deploy.core.AuxiliaryImages;
 import dev.banyan.overlay.deploy.image.ServedImage;
@@ -33,7 +34,6 @@ import java.util.Optional;
  * @param group supplies what the node has not stored
  */
 public record PushedPull(Exchange exchange, RegistryPath path, List<ServedImage> images, Optional<Group> group) {
-    private static final ObjectMapper JSON = new ObjectMapper();
     private static final Comparator<String> TAG_ORDER =
             String.CASE_INSENSITIVE_ORDER.thenComparing(Comparator.naturalOrder());
 

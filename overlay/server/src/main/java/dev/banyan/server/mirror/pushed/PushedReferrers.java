@@ -1,7 +1,8 @@
 package dev.banyan.server.mirror.pushed;
 
+import static dev.banyan.overlay.base.json.Mappers.JSON;
+
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.banyan.overlay.base.digest.Sha256;
@@ -28,7 +29,6 @@ import java.util.TreeMap;
 /** Serves one request of the referrers API from the pushed images of its repository. */
 record PushedReferrers(
         Exchange exchange, RegistryPath path, List<ServedImage> images, Optional<PushedPull.Group> group) {
-    private static final ObjectMapper JSON = new ObjectMapper();
     private static final String ARTIFACT_TYPE = "artifactType";
 
     /** A page is an index, and must stay below the size that clients accept for one. */

@@ -1,9 +1,9 @@
 package dev.banyan.server.mirror.registry;
 
+import static dev.banyan.overlay.base.json.Mappers.JSON;
+
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.base.digest.Sha256;
@@ -30,8 +30,6 @@ import java.util.stream.Collectors;
 
 /** Lists the manifests and blobs of an image, as a client that pulls it would. Blocking; used by one thread. */
 public final class ImageRegistry {
-    private static final ObjectMapper JSON = JsonMapper.builder().build();
-
     /** Of the indexes below an image's index. */
     private static final int NESTED_MAX = 64;
 

@@ -1,8 +1,8 @@
 package dev.banyan.server.mirror.registry;
 
+import static dev.banyan.overlay.base.json.Mappers.JSON;
+
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.banyan.overlay.FetchedContent;
 import dev.banyan.overlay.files.fetch.origin.OriginAnswer;
 import dev.banyan.server.mirror.common.MirroredHeaders;
@@ -18,8 +18,6 @@ import java.util.Optional;
 
 /** A manifest. One request both authorizes the client and resolves the tag to a digest; the group delivers the bytes. */
 record Manifest(Pull pull, RegistryPath path, Tags tags) implements Resource {
-    private static final ObjectMapper JSON = JsonMapper.builder().build();
-
     @Override
     public URI uri() {
         return pull.uri(path);

@@ -1,6 +1,7 @@
 package dev.banyan.server.mirror.registry;
 
-import com.fasterxml.jackson.databind.json.JsonMapper;
+import static dev.banyan.overlay.base.json.Mappers.JSON;
+
 import dev.banyan.server.mirror.common.Status;
 import dev.banyan.server.mirror.config.MirrorSettings;
 import java.io.IOException;
@@ -69,11 +70,8 @@ public record MirrorProbe(String registry, Optional<String> failure, boolean isU
         String plain = "the registry returned status " + status + " to the node; check its access rules";
         try (InputStream body = connection.getErrorStream()) {
             byte[] json = body == null ? new byte[0] : body.readNBytes(ERROR_BYTES_MAX);
-            return Optional.of(new JsonMapper()
-                    .readTree(json)
-                    .at("/errors/0/message")
-                    .asText(plain)
-                    .replaceAll("\\p{Cc}", " "));
+            return Optional.of(
+                    JSON.readTree(json).at("/errors/0/message").asText(plain).replaceAll("\\p{Cc}", " "));
         } catch (IOException notJson) {
             return Optional.of(plain);
         }

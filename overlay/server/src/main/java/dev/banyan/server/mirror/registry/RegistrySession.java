@@ -1,8 +1,8 @@
 package dev.banyan.server.mirror.registry;
 
+import static dev.banyan.overlay.base.json.Mappers.JSON;
+
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.files.fetch.FetchResources;
@@ -27,8 +27,6 @@ import java.util.stream.Collectors;
 
 /** A command's requests to one registry. It answers Basic and Bearer challenges, again whenever a token expires. Blocking; one thread. */
 final class RegistrySession {
-    private static final ObjectMapper JSON = JsonMapper.builder().build();
-
     private static final String AUTHORIZATION = "Authorization";
     private static final int TOKEN_RESPONSE_BYTES_MAX = 1 << 20;
     private static final int ATTEMPTS_MAX = 5;

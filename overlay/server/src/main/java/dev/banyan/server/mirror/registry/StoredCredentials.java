@@ -1,9 +1,9 @@
 package dev.banyan.server.mirror.registry;
 
+import static dev.banyan.overlay.base.json.Mappers.JSON;
+
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.banyan.overlay.base.platform.Programs;
 import dev.banyan.overlay.files.fetch.origin.Origin;
 import dev.banyan.server.mirror.config.Registry;
@@ -27,8 +27,6 @@ import java.util.stream.Stream;
  * helper. For commands only: a node never reads them. Blocking.
  */
 public final class StoredCredentials {
-    private static final ObjectMapper JSON = JsonMapper.builder().build();
-
     /** The key under which Docker stores the login for Docker Hub. */
     private static final String DOCKER_HUB_KEY = "https://index.docker.io/v1/";
 

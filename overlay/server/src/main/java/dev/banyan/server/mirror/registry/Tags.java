@@ -1,7 +1,7 @@
 package dev.banyan.server.mirror.registry;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.json.JsonMapper;
+import static dev.banyan.overlay.base.json.Mappers.JSON;
+
 import dev.banyan.overlay.FetchedContent;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.files.fetch.FetchResources;
@@ -25,7 +25,6 @@ import org.slf4j.LoggerFactory;
 record Tags(boolean areKept, Function<String, CompletionStage<FetchedContent>> kept, FetchResources origins) {
     private static final Logger LOG = LoggerFactory.getLogger(Tags.class);
 
-    private static final ObjectMapper JSON = JsonMapper.builder().build();
     private static final int BYTES_MAX = 4096;
 
     /**

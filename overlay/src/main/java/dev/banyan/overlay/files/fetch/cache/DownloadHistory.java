@@ -1,8 +1,8 @@
 package dev.banyan.overlay.files.fetch.cache;
 
+import static dev.banyan.overlay.base.json.Mappers.JSON;
+
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.banyan.overlay.base.digest.Sha256;
 import dev.banyan.overlay.base.platform.AtomicFile;
 import dev.banyan.overlay.engine.bulk.disk.VersionedName;
@@ -193,7 +193,7 @@ public final class DownloadHistory {
     private static List<Part> readLayers(Path manifest) {
         List<Part> parts = new ArrayList<>();
         try {
-            JsonNode listed = Json.MAPPER.readTree(manifest.toFile()).path("layers");
+            JsonNode listed = JSON.readTree(manifest.toFile()).path("layers");
             for (int position = 0; position < Math.min(listed.size(), LAYERS_MAX); position++) {
                 JsonNode layer = listed.path(position);
                 String digest = layer.path("digest").asText();
@@ -206,10 +206,5 @@ public final class DownloadHistory {
             LOG.debug("cannot read the manifest {}", manifest, e);
         }
         return parts;
-    }
-
-    /** Loaded with the first image. */
-    private static final class Json {
-        static final ObjectMapper MAPPER = JsonMapper.builder().build();
     }
 }

@@ -1,8 +1,7 @@
 package dev.banyan.overlay.files.fetch.origin;
 
+import dev.banyan.overlay.base.BlockInputStream;
 import dev.banyan.overlay.net.url.HttpUrl;
-import java.io.IOException;
-import java.io.InputStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -11,18 +10,9 @@ import java.util.Optional;
 /** Sends single HTTP requests and follows no redirect. Blocking; any thread. */
 public interface HttpTransport extends AutoCloseable {
     /** The body of a response. Reads fail with an {@link OriginException}. */
-    abstract class Body extends InputStream {
+    abstract class Body extends BlockInputStream {
         /** Declares that the caller resumes the download if it stalls after the first byte. */
         void resumable() {}
-
-        @Override
-        public int read() throws IOException {
-            byte[] one = new byte[1];
-            return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
-        }
-
-        @Override
-        public abstract int read(byte[] into, int offset, int length) throws IOException;
 
         /** Any thread; a blocked read fails. */
         @Override

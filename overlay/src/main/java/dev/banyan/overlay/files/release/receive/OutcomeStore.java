@@ -1,9 +1,9 @@
 package dev.banyan.overlay.files.release.receive;
 
+import dev.banyan.overlay.base.json.JsonFile;
 import dev.banyan.overlay.base.platform.AtomicFile;
 import dev.banyan.overlay.engine.bulk.disk.Digests;
 import dev.banyan.overlay.files.release.core.FileOrder;
-import dev.banyan.overlay.files.release.store.JsonFile;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;

@@ -1,10 +1,10 @@
 package dev.banyan.overlay.files.release.receive;
 
+import dev.banyan.overlay.base.json.JsonFile;
 import dev.banyan.overlay.base.platform.AtomicFile;
 import dev.banyan.overlay.base.text.WarningBackoff;
 import dev.banyan.overlay.files.release.core.ClockMark;
 import dev.banyan.overlay.files.release.core.ReleaseClock;
-import dev.banyan.overlay.files.release.store.JsonFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

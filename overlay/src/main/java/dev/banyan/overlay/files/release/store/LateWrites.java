@@ -1,5 +1,6 @@
 package dev.banyan.overlay.files.release.store;
 
+import dev.banyan.overlay.base.json.JsonFile;
 import dev.banyan.overlay.base.platform.FileStatus;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;

@@ -1,5 +1,6 @@
 package dev.banyan.overlay.files.release.store;
 
+import dev.banyan.overlay.base.json.JsonFile;
 import dev.banyan.overlay.base.platform.AtomicFile;
 import dev.banyan.overlay.base.platform.Permissions;
 import dev.banyan.overlay.engine.bulk.disk.FileOpener;

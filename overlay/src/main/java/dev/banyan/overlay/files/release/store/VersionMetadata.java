@@ -1,5 +1,6 @@
 package dev.banyan.overlay.files.release.store;
 
+import dev.banyan.overlay.base.json.JsonFile;
 import dev.banyan.overlay.engine.bulk.transfer.DirectoryHeader;
 import dev.banyan.overlay.engine.bulk.transfer.ReleaseStamp;
 import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;

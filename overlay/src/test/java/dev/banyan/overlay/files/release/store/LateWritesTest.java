@@ -2,6 +2,7 @@ package dev.banyan.overlay.files.release.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.banyan.overlay.base.json.JsonFile;
 import dev.banyan.overlay.base.storage.ContentIndex;
 import dev.banyan.overlay.engine.bulk.disk.FileOpener;
 import dev.banyan.overlay.files.release.core.History;
