@@ -66,6 +66,7 @@
     <!-- The bundled copy runs on the application's Jackson, so it is of the oldest supported line. -->
     <jackson-cbor.version>2.18.13</jackson-cbor.version>
     <micrometer.version>1.18.0</micrometer.version>
+    <prometheus.version>1.10.0</prometheus.version>
     <errorprone.version>2.42.0</errorprone.version>
     <nullaway.version>0.13.8</nullaway.version>
     <palantir.version>2.103.0</palantir.version>
@@ -250,7 +251,19 @@
       <dependency>
         <groupId>io.prometheus</groupId>
         <artifactId>prometheus-metrics-exposition-textformats</artifactId>
-        <version>1.10.0</version>
+        <version>${prometheus.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.prometheus</groupId>
+        <artifactId>prometheus-metrics-instrumentation-jvm</artifactId>
+        <version>${prometheus.version}</version>
+        <exclusions>
+          <!-- Only exemplars need it. -->
+          <exclusion>
+            <groupId>io.prometheus</groupId>
+            <artifactId>prometheus-metrics-tracer-initializer</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>io.micrometer</groupId>
