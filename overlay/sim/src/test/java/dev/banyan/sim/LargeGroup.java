@@ -86,7 +86,7 @@ final class LargeGroup implements GroupActions, TransferActions, StateActions {
                 self,
                 new Attachment(self, SETTINGS.attach(), new SplittableRandom(1)),
                 SETTINGS.group(),
-                new GroupCore.Host(this, this, this, () -> {
+                new GroupCore.Host(this, () -> this, this, () -> {
                     throw new AssertionError("nobody uses topics");
                 }));
     }

@@ -219,9 +219,13 @@ public final class GroupLifecycle<F extends GroupFeatures> {
             if (leaving) {
                 return;
             }
-            delay = Duration.ofNanos(REJOIN.delayNanos(rejoinAttempts++));
+            delay = nextRejoinDelay();
         }
         wiring.sessions().later(Duration.ZERO, system -> rejoin(system, cause, delay));
+    }
+
+    private synchronized Duration nextRejoinDelay() {
+        return Duration.ofNanos(REJOIN.delayNanos(rejoinAttempts++));
     }
 
     /** The next session is created immediately, so that it queues the application's commands, and starts after the delay. */
@@ -231,10 +235,7 @@ public final class GroupLifecycle<F extends GroupFeatures> {
             next = replaceSession(system);
         } catch (RuntimeException e) {
             LOG.error("cannot rejoin group {}; retrying in {}", wiring.name(), Durations.text(delay), e);
-            Duration nextDelay;
-            synchronized (this) {
-                nextDelay = Duration.ofNanos(REJOIN.delayNanos(rejoinAttempts++));
-            }
+            Duration nextDelay = nextRejoinDelay();
             wiring.sessions().later(delay, current -> rejoin(current, cause, nextDelay));
             return;
         }

@@ -128,7 +128,7 @@ final class GroupLoop<F extends GroupFeatures> implements GroupContext, GroupAct
                         random,
                         () -> host.links().counters().connectionsAccepted() > 0),
                 host.coreSettings(),
-                new GroupCore.Host(this, transfers, features.state(), live::host));
+                new GroupCore.Host(this, transfers::actions, features.state(), live::host));
         this.wake = new Alarm(loop, host.nanoClock(), () -> tell(GroupCore::tick));
     }
 

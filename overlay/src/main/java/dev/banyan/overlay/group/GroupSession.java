@@ -2,6 +2,7 @@ package dev.banyan.overlay.group;
 
 import dev.banyan.overlay.TreeSnapshot;
 import dev.banyan.overlay.engine.live.LiveStreams;
+import dev.banyan.overlay.group.core.GroupCore;
 import dev.banyan.overlay.group.events.Events;
 import dev.banyan.overlay.group.events.GroupEvents;
 import dev.banyan.overlay.group.membership.ControlChannel;
@@ -37,6 +38,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -348,22 +350,20 @@ public final class GroupSession<F extends GroupFeatures> {
         ended.complete(failed ? GroupContext.INTERRUPTED : GroupContext.LEFT + "; join it again");
     }
 
-    private CompletableFuture<TreeView> view() {
-        return loop.<TreeView>ask(
-                        answer -> answer.complete(TreeView.of(loop.core().attachment())))
+    private <T> CompletableFuture<T> query(Function<GroupCore, T> query) {
+        return loop.<T>ask(answer -> answer.complete(query.apply(loop.core())))
                 .orTimeout(ControlSystem.ASK_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** See {@link dev.banyan.overlay.Group#tree}. */
     public CompletionStage<TreeSnapshot> tree() {
-        return view().thenApply(view -> TreeSnapshots.of(name, host.self(), view));
+        return query(core -> TreeView.of(core.attachment()))
+                .thenApply(view -> TreeSnapshots.of(name, host.self(), view));
     }
 
-    /** See {@link dev.banyan.overlay.group.core.GroupCore#unreachablePeers}. */
+    /** See {@link GroupCore#unreachablePeers}. */
     public CompletionStage<List<NodeId>> unreachablePeers() {
-        return loop.<List<NodeId>>ask(answer -> answer.complete(
-                        loop.core().unreachablePeers(host.nanoClock().getAsLong())))
-                .orTimeout(ControlSystem.ASK_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        return query(core -> core.unreachablePeers(host.nanoClock().getAsLong()));
     }
 
     /** Why this node has its position in the tree. */

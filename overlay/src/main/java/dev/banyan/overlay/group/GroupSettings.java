@@ -27,10 +27,7 @@ import java.util.SortedMap;
  * @param leaveTimeout how long a leaving node waits for its published messages to be acknowledged
  * @param receiveDirectory where received files are stored, unless the application chooses another directory
  * @param eventBuffer events that are buffered for a slow consumer
- * @param journalSize events in the event log
- * @param slowNames slow subscribers that are counted by name and topic
  * @param settle how long a node that knows no other member waits before it forms a tree alone
- * @param surveyLimit maximum number of members that a survey asks over the control channel
  * @param surveyTimeout how long a survey waits for the last response
  * @param rebuildMail messages that are buffered while the ActorSystem is replaced
  * @param controlBytesMax maximum size of a tree or transfer message on a link
@@ -49,19 +46,12 @@ public record GroupSettings(
         Duration leaveTimeout,
         Optional<Path> receiveDirectory,
         int eventBuffer,
-        int journalSize,
-        int slowNames,
         Duration settle,
-        int surveyLimit,
         Duration surveyTimeout,
         int rebuildMail,
         int controlBytesMax) {
     /** Maximum size of an announcement without inline content. */
     private static final int ANNOUNCEMENT_BYTES_MAX = 4096;
-
-    private static final int JOURNAL_SIZE = 500;
-    private static final int SLOW_NAMES = 100;
-    private static final int SURVEY_LIMIT = 5000;
 
     /** Reads {@code banyan}. */
     public static GroupSettings from(Section banyan) {
@@ -94,12 +84,9 @@ public record GroupSettings(
                 live.duration("leave-timeout"),
                 bulk.optionalPath("receive-directory"),
                 banyan.intBetween(1, 1_000_000, "event-buffer"),
-                JOURNAL_SIZE,
-                SLOW_NAMES,
                 // One and a half times the interval in which Pekko gossips of new actors. Longer avoids a needless
                 // tree of one that must merge.
                 membership.duration("settle", Duration.ofSeconds(3)),
-                SURVEY_LIMIT,
                 membership.positiveDuration("survey-timeout", Duration.ofSeconds(2)),
                 // Some seconds of a busy node.
                 membership.intBetween(100, 10_000_000, "rebuild-mail", 100_000),

@@ -6,7 +6,10 @@ import dev.banyan.overlay.group.core.TransferActions;
 import dev.banyan.overlay.net.link.OfferedLink;
 
 /** The effects and link events that a group passes to its transfers. On the group's event loop. */
-public interface TransferFeature extends TransferActions {
+public interface TransferFeature {
+    /** Starts the feature, if it has not started yet. */
+    TransferActions actions();
+
     /** Accepts or refuses a bulk link that a peer has dialled. */
     void offered(OfferedLink offered, String transferId);
 

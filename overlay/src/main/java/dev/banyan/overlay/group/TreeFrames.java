@@ -40,14 +40,6 @@ final class TreeFrames {
             return last;
         }
 
-        CborCodec<TreeMessage> tree() {
-            return tree;
-        }
-
-        CborCodec<StateMessage> state() {
-            return state;
-        }
-
         /** Created at the first transfer, so that other groups do not load its classes. */
         synchronized CborCodec<TransferMessage> transfers() {
             if (transfers == null) {
@@ -84,7 +76,7 @@ final class TreeFrames {
 
     /** Empty, with a line in the log, if the message is longer than a frame may be: the peer would close the link. */
     Optional<Encoded> encode(TreeMessage message) {
-        return checked(message, new Encoded(TREE_MESSAGE, codecs.tree().encode(message)));
+        return checked(message, new Encoded(TREE_MESSAGE, codecs.tree.encode(message)));
     }
 
     /** As {@link #encode(TreeMessage)}. A message for several neighbours is encoded once, if nothing else comes between. */
@@ -99,7 +91,7 @@ final class TreeFrames {
 
     /** As {@link #encode(TreeMessage)}. */
     Optional<Encoded> encode(StateMessage message) {
-        return checked(message, new Encoded(STATE_MESSAGE, codecs.state().encode(message)));
+        return checked(message, new Encoded(STATE_MESSAGE, codecs.state.encode(message)));
     }
 
     private Optional<Encoded> checked(Object message, Encoded encoded) {
@@ -118,12 +110,12 @@ final class TreeFrames {
 
     /** @throws IOException if the bytes are no tree message; the text says why */
     TreeMessage treeMessage(byte[] bytes) throws IOException {
-        return codecs.tree().decode(bytes);
+        return codecs.tree.decode(bytes);
     }
 
     /** @throws IOException if the bytes are no message about shared values; the text says why */
     StateMessage stateMessage(byte[] bytes) throws IOException {
-        return codecs.state().decode(bytes);
+        return codecs.state.decode(bytes);
     }
 
     /** @throws IOException if the bytes are no transfer message; the text says why */

@@ -1,6 +1,7 @@
 package dev.banyan.tree.backoff;
 
 import java.time.Duration;
+import java.util.random.RandomGenerator;
 
 /**
  * A sequence of delays that double up to a maximum. Immutable: the caller keeps the attempt number or the previous
@@ -32,6 +33,11 @@ public record Backoff(long firstNanos, long maxNanos) {
     /** Returns the delay that follows {@code previousNanos}, or the first delay if that is 0. */
     public long nextNanos(long previousNanos) {
         return previousNanos == 0 ? firstNanos : Math.min(maxNanos, doubled(previousNanos, 1));
+    }
+
+    /** Returns a random delay between half of {@code nanos} and all of it. */
+    public static long jittered(long nanos, RandomGenerator random) {
+        return nanos / 2 + random.nextLong(nanos / 2 + 1);
     }
 
     /**

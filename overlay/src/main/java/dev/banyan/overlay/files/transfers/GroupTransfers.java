@@ -34,6 +34,7 @@ import dev.banyan.overlay.group.Callbacks;
 import dev.banyan.overlay.group.DataAddress;
 import dev.banyan.overlay.group.GroupContext;
 import dev.banyan.overlay.group.TransferFeature;
+import dev.banyan.overlay.group.core.TransferActions;
 import dev.banyan.overlay.net.link.LinkEnd;
 import dev.banyan.overlay.net.link.LinkListener;
 import dev.banyan.overlay.net.link.OfferedLink;
@@ -57,7 +58,7 @@ import org.slf4j.LoggerFactory;
  * The transfers of one session: starts and ends their runners, dials and accepts their links, and reports their progress to the group's core. Each
  * runner has an event loop of its own. On the group's event loop only.
  */
-public final class GroupTransfers implements TransferFeature, Announcer {
+public final class GroupTransfers implements TransferFeature, TransferActions, Announcer {
     private static final Logger LOG = LoggerFactory.getLogger(GroupTransfers.class);
 
     /**
@@ -176,6 +177,11 @@ public final class GroupTransfers implements TransferFeature, Announcer {
     }
 
     // ---- bulk links
+
+    @Override
+    public TransferActions actions() {
+        return this;
+    }
 
     @Override
     public void offered(OfferedLink offered, String transferId) {

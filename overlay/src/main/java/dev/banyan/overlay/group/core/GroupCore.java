@@ -82,10 +82,16 @@ public final class GroupCore {
     /**
      * Executes the core's effects.
      *
+     * @param transfers called for each effect, so that the host can start its transfers lazily
      * @param streams called once, when the first topic is used
      */
     public record Host(
-            GroupActions group, TransferActions transfers, StateActions state, Supplier<StreamHost> streams) {}
+            GroupActions group, Supplier<TransferActions> transfers, StateActions state, Supplier<StreamHost> streams) {
+        /** A host whose transfers have already started. */
+        public Host(GroupActions group, TransferActions transfers, StateActions state, Supplier<StreamHost> streams) {
+            this(group, () -> transfers, state, streams);
+        }
+    }
 
     private final NodeId self;
 
@@ -756,7 +762,7 @@ public final class GroupCore {
     /** What the directory of transfers answers to whatever it is told. */
     private void carryOut(List<CoordinatorEffect> effects) {
         for (CoordinatorEffect effect : effects) {
-            effect.accept(transferEffects);
+            transferEffects.execute(effect);
         }
         directoryWakeNanos = directory.nextWakeNanos();
         holdMoves();

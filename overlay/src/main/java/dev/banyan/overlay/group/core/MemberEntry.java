@@ -35,11 +35,6 @@ public record MemberEntry(
     private static final String METERED = "metered";
     private static final String UNSTATED_BUILD_VERSION = "0.1.0";
 
-    /** Of a member that is neither behind NAT nor metered. */
-    public MemberEntry(NodeId id, String linkAddress, int version, Site site, String buildVersion) {
-        this(id, linkAddress, version, site, buildVersion, Connectivity.DIRECT);
-    }
-
     MemberEntry with(Site otherSite, Connectivity otherConnectivity) {
         return new MemberEntry(id, linkAddress, version, otherSite, buildVersion, otherConnectivity);
     }

@@ -4,111 +4,45 @@ import dev.banyan.overlay.engine.bulk.coordinator.CoordinatorEffect;
 import dev.banyan.overlay.group.core.TreeLinks.TreeLink;
 import dev.banyan.tree.protocol.LinkRole;
 import java.util.Optional;
+import java.util.function.Supplier;
 
-/** Dispatches the effects of the transfer coordinator, most of them to the host. */
-final class TransferEffects implements CoordinatorEffect.Visitor {
+/** Executes the transfer coordinator's effects that concern the tree, and passes the others to the host. */
+final class TransferEffects {
     private final GroupCore group;
     private final TreeLinks links;
     private final GroupActions actions;
-    private final TransferActions transfers;
+    private final Supplier<TransferActions> transfers;
 
-    TransferEffects(GroupCore group, TreeLinks links, GroupActions actions, TransferActions transfers) {
+    TransferEffects(GroupCore group, TreeLinks links, GroupActions actions, Supplier<TransferActions> transfers) {
         this.group = group;
         this.links = links;
         this.actions = actions;
         this.transfers = transfers;
     }
 
-    @Override
-    public void sendMessage(CoordinatorEffect.SendMessage effect) {
-        TreeLink link = links.to(effect.peer());
-        if (link != null && link.isWritable()) {
-            actions.send(link.number, effect.message());
-        }
-    }
-
-    @Override
-    public void start(CoordinatorEffect.Start effect) {
-        transfers.start(effect);
-    }
-
-    @Override
-    public void refused(CoordinatorEffect.Refused effect) {
-        transfers.refused(effect);
-    }
-
-    /** Without an address the peer is the parent in the tree, unless that has changed since. */
-    @Override
-    public void openBulkLink(CoordinatorEffect.OpenBulkLink effect) {
-        TreeLink link = links.to(effect.peer());
-        Optional<String> address = effect.dataAddress()
-                .or(() -> Optional.ofNullable(link)
-                        .filter(l -> l.role == LinkRole.PARENT)
-                        .map(l -> l.dataAddress));
-        if (address.isPresent()) {
-            transfers.openBulkLink(effect.id(), effect.peer(), address.get());
+    void execute(CoordinatorEffect effect) {
+        if (effect instanceof CoordinatorEffect.SendMessage send) {
+            TreeLink link = links.to(send.peer());
+            if (link != null && link.isWritable()) {
+                actions.send(link.number, send.message());
+            }
+        } else if (effect instanceof CoordinatorEffect.OpenBulkLink open) {
+            openBulkLink(open);
+        } else if (effect instanceof CoordinatorEffect.MayLeave leave) {
+            group.transfersLeft(leave.unanswered());
         } else {
-            group.bulkLinkFailed(effect.id(), effect.peer());
+            effect.accept(transfers.get());
         }
     }
 
-    @Override
-    public void closeBulkLinks(CoordinatorEffect.CloseBulkLinks effect) {
-        transfers.closeBulkLinks(effect);
-    }
-
-    @Override
-    public void makePlan(CoordinatorEffect.MakePlan effect) {
-        transfers.makePlan(effect);
-    }
-
-    @Override
-    public void planned(CoordinatorEffect.Planned effect) {
-        transfers.planned(effect);
-    }
-
-    @Override
-    public void limited(CoordinatorEffect.Limited effect) {
-        transfers.limited(effect);
-    }
-
-    @Override
-    public void crossSiteLimited(CoordinatorEffect.CrossSiteLimited effect) {
-        transfers.crossSiteLimited(effect);
-    }
-
-    @Override
-    public void slotGranted(CoordinatorEffect.SlotGranted effect) {
-        transfers.slotGranted(effect);
-    }
-
-    @Override
-    public void signed(CoordinatorEffect.Signed effect) {
-        transfers.signed(effect);
-    }
-
-    @Override
-    public void end(CoordinatorEffect.End effect) {
-        transfers.end(effect);
-    }
-
-    @Override
-    public void resultsChanged(CoordinatorEffect.ResultsChanged effect) {
-        transfers.resultsChanged(effect);
-    }
-
-    @Override
-    public void fetchOrigin(CoordinatorEffect.FetchOrigin effect) {
-        transfers.fetchOrigin(effect);
-    }
-
-    @Override
-    public void lookInStore(CoordinatorEffect.LookInStore effect) {
-        transfers.lookInStore(effect);
-    }
-
-    @Override
-    public void mayLeave(CoordinatorEffect.MayLeave effect) {
-        group.transfersLeft(effect.unanswered());
+    /** An effect without an address refers to the parent in the tree, which may have changed since. */
+    private void openBulkLink(CoordinatorEffect.OpenBulkLink effect) {
+        effect.dataAddress()
+                .or(() -> Optional.ofNullable(links.to(effect.peer()))
+                        .filter(link -> link.role == LinkRole.PARENT)
+                        .map(link -> link.dataAddress))
+                .ifPresentOrElse(
+                        address -> transfers.get().openBulkLink(effect.id(), effect.peer(), address),
+                        () -> group.bulkLinkFailed(effect.id(), effect.peer()));
     }
 }

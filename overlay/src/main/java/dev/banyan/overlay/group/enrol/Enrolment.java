@@ -237,17 +237,17 @@ public final class Enrolment {
         }
         try {
             SecretFiles.createDirectory(Objects.requireNonNull(identity.path().getParent()));
-            identity.join(
-                    token,
-                    route(banyan),
-                    name,
-                    declaration(banyan),
-                    join.timeout(),
-                    note -> LOG.warn("node {}: {}", name, note));
+            join(banyan, identity, name, token, join.timeout());
         } catch (IOException e) {
             throw new OverlayException("node " + name + " cannot join: " + e.getMessage(), e);
         }
         LOG.info("node {} obtained its certificate with {}", name, token);
+    }
+
+    private static void join(Section banyan, IdentityDirectory identity, String name, JoinToken token, Duration timeout)
+            throws IOException {
+        identity.join(
+                token, route(banyan), name, declaration(banyan), timeout, note -> LOG.warn("node {}: {}", name, note));
     }
 
     /** The declaration of a node that has not bound its link port yet. */
@@ -292,13 +292,7 @@ public final class Enrolment {
                         "node {} cannot renew its expired certificate, and tries its join token: {}",
                         name,
                         e.getMessage());
-                identity.join(
-                        join.token(),
-                        route(banyan),
-                        name,
-                        declaration(banyan),
-                        join.timeout(),
-                        note -> LOG.warn("node {}: {}", name, note));
+                join(banyan, identity, name, join.token(), join.timeout());
             }
         } catch (IOException e) {
             throw new OverlayException(

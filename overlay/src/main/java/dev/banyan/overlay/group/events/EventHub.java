@@ -13,7 +13,6 @@ import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.BoundedSourceQueue;
-import org.apache.pekko.stream.QueueOfferResult;
 import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 
@@ -78,7 +77,7 @@ public final class EventHub<T> {
             queue.complete();
         } else {
             // Who looks now and then would leave a queue behind each time, for as long as nothing happens.
-            consumers.removeIf(EventHub::isGone);
+            consumers.removeIf(consumer -> consumer.queue.isCompleted());
             consumers.add(new StreamConsumer<>(queue));
         }
     }
@@ -93,14 +92,14 @@ public final class EventHub<T> {
     /** Returns whether the consumer is still there. */
     private boolean offer(StreamConsumer<T> consumer, T event) {
         if (consumer.missed > 0 && missedElement != null) {
-            if (!isEnqueued(consumer.queue.offer(missedElement.apply(consumer.missed)))) {
+            if (!consumer.queue.offer(missedElement.apply(consumer.missed)).isEnqueued()) {
                 consumer.missed++;
-                return !isGone(consumer);
+                return !consumer.queue.isCompleted();
             }
             consumer.missed = 0;
         }
-        if (!isEnqueued(consumer.queue.offer(event))) {
-            if (isGone(consumer)) {
+        if (!consumer.queue.offer(event).isEnqueued()) {
+            if (consumer.queue.isCompleted()) {
                 return false;
             }
             consumer.missed++;
@@ -109,15 +108,6 @@ public final class EventHub<T> {
             }
         }
         return true;
-    }
-
-    private static boolean isEnqueued(QueueOfferResult result) {
-        return result.isEnqueued();
-    }
-
-    private static boolean isGone(StreamConsumer<?> consumer) {
-        // A queue that has ended has no size any more.
-        return consumer.queue.isCompleted();
     }
 
     public synchronized void close() {

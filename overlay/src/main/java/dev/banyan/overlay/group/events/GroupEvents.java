@@ -15,21 +15,17 @@ import org.slf4j.LoggerFactory;
 /** The events of one group on this node: publishes them to streams and listeners, and records them in the event log. Any thread. */
 public final class GroupEvents {
     private static final Logger LOG = LoggerFactory.getLogger(GroupEvents.class);
+    private static final int JOURNAL_SIZE = 500;
+    private static final int SLOW_NAMES_MAX = 100;
 
-    private final Journal journal;
+    private final Journal journal = new Journal(JOURNAL_SIZE);
     private final SlowReceivers slow;
     private final EventHub<OverlayEvent> hub;
     private final List<Consumer<OverlayEvent>> listeners = new CopyOnWriteArrayList<>();
 
-    /**
-     * @param self the name of this node
-     * @param bufferSize events that are buffered for each stream
-     * @param journalSize events in the event log
-     * @param slowNamesMax slow subscribers that are counted by name
-     */
-    public GroupEvents(String self, int bufferSize, int journalSize, int slowNamesMax) {
-        this.journal = new Journal(journalSize);
-        this.slow = new SlowReceivers(self, slowNamesMax);
+    /** @param bufferSize the number of events that are buffered for each stream or listener */
+    public GroupEvents(String self, int bufferSize) {
+        this.slow = new SlowReceivers(self, SLOW_NAMES_MAX);
         this.hub = new EventHub<>(bufferSize, count -> new OverlayEvent.Missed(Instant.now(), count), count -> {});
     }
 

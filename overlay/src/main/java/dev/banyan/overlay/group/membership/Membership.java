@@ -192,7 +192,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     public record Wiring(
             MembershipCore core,
             CoreNodes coreNodes,
-            Consumer<MembershipEffect> host,
+            Consumer<MembershipEffect.ForNode> host,
             LongSupplier nanoClock,
             BooleanSupplier starved,
             Optional<Function<Socket, Optional<String>>> tls,
@@ -583,22 +583,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
         }
 
         @Override
-        public void rebuild(MembershipEffect.Rebuild effect) {
-            wiring.host().accept(effect);
-        }
-
-        @Override
-        public void giveUp(MembershipEffect.GiveUp effect) {
-            wiring.host().accept(effect);
-        }
-
-        @Override
-        public void restored(MembershipEffect.Restored effect) {
-            wiring.host().accept(effect);
-        }
-
-        @Override
-        public void remember(MembershipEffect.Remember effect) {
+        public void forNode(MembershipEffect.ForNode effect) {
             wiring.host().accept(effect);
         }
 

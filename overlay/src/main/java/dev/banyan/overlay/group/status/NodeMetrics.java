@@ -178,12 +178,11 @@ public final class NodeMetrics {
                 "banyan_disk_reserve_bytes",
                 "Free space that the node leaves on the file system of a directory.",
                 reserve);
-        Map<Map<String, String>, Long> stored = new LinkedHashMap<>();
-        resources.storedBytes().forEach((kind, bytes) -> stored.put(Map.of("kind", kind), bytes));
         all.gauges(
                 "banyan_stored_bytes",
                 "Disk space that the node uses, by kind. It is measured at most once a minute.",
-                stored);
+                "kind",
+                resources.storedBytes());
         all.gauge(
                 "banyan_disk_tasks",
                 "Disk reads, writes and verifications that are queued or running.",

@@ -1,13 +1,11 @@
 package dev.banyan.overlay.node.member;
 
 import dev.banyan.overlay.base.threads.Lazy;
-import dev.banyan.overlay.engine.bulk.coordinator.CoordinatorEffect;
 import dev.banyan.overlay.engine.bulk.coordinator.TransferMessage;
 import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
-import dev.banyan.overlay.engine.bulk.transfer.TransferId;
 import dev.banyan.overlay.group.TransferFeature;
+import dev.banyan.overlay.group.core.TransferActions;
 import dev.banyan.overlay.net.link.OfferedLink;
-import dev.banyan.tree.protocol.NodeId;
 
 /** Starts the transfers of a session when its group first has work for them. On the group's event loop. */
 final class LazyTransfers implements TransferFeature {
@@ -62,72 +60,7 @@ final class LazyTransfers implements TransferFeature {
     }
 
     @Override
-    public void openBulkLink(TransferId id, NodeId peer, String dataAddress) {
-        transfers().openBulkLink(id, peer, dataAddress);
-    }
-
-    @Override
-    public void start(CoordinatorEffect.Start effect) {
-        transfers().start(effect);
-    }
-
-    @Override
-    public void refused(CoordinatorEffect.Refused effect) {
-        transfers().refused(effect);
-    }
-
-    @Override
-    public void closeBulkLinks(CoordinatorEffect.CloseBulkLinks effect) {
-        transfers().closeBulkLinks(effect);
-    }
-
-    @Override
-    public void makePlan(CoordinatorEffect.MakePlan effect) {
-        transfers().makePlan(effect);
-    }
-
-    @Override
-    public void planned(CoordinatorEffect.Planned effect) {
-        transfers().planned(effect);
-    }
-
-    @Override
-    public void limited(CoordinatorEffect.Limited effect) {
-        transfers().limited(effect);
-    }
-
-    @Override
-    public void crossSiteLimited(CoordinatorEffect.CrossSiteLimited effect) {
-        transfers().crossSiteLimited(effect);
-    }
-
-    @Override
-    public void slotGranted(CoordinatorEffect.SlotGranted effect) {
-        transfers().slotGranted(effect);
-    }
-
-    @Override
-    public void signed(CoordinatorEffect.Signed effect) {
-        transfers().signed(effect);
-    }
-
-    @Override
-    public void end(CoordinatorEffect.End effect) {
-        transfers().end(effect);
-    }
-
-    @Override
-    public void resultsChanged(CoordinatorEffect.ResultsChanged effect) {
-        transfers().resultsChanged(effect);
-    }
-
-    @Override
-    public void fetchOrigin(CoordinatorEffect.FetchOrigin effect) {
-        transfers().fetchOrigin(effect);
-    }
-
-    @Override
-    public void lookInStore(CoordinatorEffect.LookInStore effect) {
-        transfers().lookInStore(effect);
+    public TransferActions actions() {
+        return transfers().actions();
     }
 }

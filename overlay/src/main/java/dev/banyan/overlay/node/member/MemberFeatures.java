@@ -85,7 +85,7 @@ final class MemberFeatures {
         int valueBytesMax = settings.state().valueBytesMax();
         this.name = name;
         this.services = services;
-        this.events = new GroupEvents(self, settings.eventBuffer(), settings.journalSize(), settings.slowNames());
+        this.events = new GroupEvents(self, settings.eventBuffer());
         this.receiveDirectory = settings.receiveDirectory();
         this.lifecycle = new MemberLifecycle(this, host);
         this.history = new Lazy<>(() -> new TransferHistory(self, name, settings, host.nanoClock()));

@@ -44,6 +44,9 @@ final class Surveys {
     /** Keeps a survey within the default timeout of an admin request. */
     private static final int MEMBERS_TIMED_MAX = 1000;
 
+    /** The most members that a survey asks over the control channel. */
+    private static final int DIRECT_MEMBERS_MAX = 5000;
+
     private static final Logger LOG = LoggerFactory.getLogger(Surveys.class);
 
     private interface Decoder<A> {
@@ -161,7 +164,7 @@ final class Surveys {
     private List<NodeId> reachableDirectly(Collection<NodeId> members) {
         return members.stream()
                 .filter(member -> !member.isEdge() && !host().self().isEdge())
-                .limit(host().settings().surveyLimit())
+                .limit(DIRECT_MEMBERS_MAX)
                 .toList();
     }
 

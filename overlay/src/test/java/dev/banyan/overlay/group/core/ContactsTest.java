@@ -7,6 +7,7 @@ import dev.banyan.overlay.engine.state.core.Entry;
 import dev.banyan.tree.attach.AttachSettings;
 import dev.banyan.tree.attach.Attachment;
 import dev.banyan.tree.config.Section;
+import dev.banyan.tree.protocol.Connectivity;
 import dev.banyan.tree.protocol.Member;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.Rank;
@@ -37,7 +38,7 @@ class ContactsTest {
     }
 
     private static Entry entry(NodeId member) {
-        MemberEntry value = new MemberEntry(member, "host:2", 5, Site.NONE, "0.2.0");
+        MemberEntry value = new MemberEntry(member, "host:2", 5, Site.NONE, "0.2.0", Connectivity.DIRECT);
         return new Entry(member.name(), MemberEntry.TABLE, member.incarnation(), 1, 0, Optional.of(value.encode()));
     }
 

@@ -11,7 +11,8 @@ import org.junit.jupiter.api.Test;
 
 class MemberEntryTest {
     private static final Site SITE = new Site("eu west", false);
-    private static final MemberEntry ENTRY = new MemberEntry(new NodeId("a", 7, "h:1"), "h:2", 5, Site.NONE, "0.2.0");
+    private static final MemberEntry ENTRY =
+            new MemberEntry(new NodeId("a", 7, "h:1"), "h:2", 5, Site.NONE, "0.2.0", Connectivity.DIRECT);
 
     private static MemberEntry decode(String text) {
         return MemberEntry.decode("a", new Value(text.getBytes(UTF_8))).orElseThrow();
@@ -28,7 +29,8 @@ class MemberEntryTest {
     @Test
     void anEntryWithoutABuildVersionIsFromTheFirstVersion() {
         assertThat(decode("7 h:1 h:2 5").buildVersion()).isEqualTo("0.1.0");
-        assertThat(decode("7 h:1 h:2 5 Leu+west")).isEqualTo(new MemberEntry(ENTRY.id(), "h:2", 5, SITE, "0.1.0"));
+        assertThat(decode("7 h:1 h:2 5 Leu+west"))
+                .isEqualTo(new MemberEntry(ENTRY.id(), "h:2", 5, SITE, "0.1.0", Connectivity.DIRECT));
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.banyan.overlay.engine.state.Tables;
 import dev.banyan.overlay.engine.state.core.Entry;
 import dev.banyan.overlay.group.core.MemberEntry;
+import dev.banyan.tree.protocol.Connectivity;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.Site;
 import java.util.List;
@@ -24,7 +25,7 @@ class MemberListTest {
     private final MemberList list = new MemberList(tables, () -> cluster);
 
     private void register(NodeId member, boolean alive) {
-        MemberEntry value = new MemberEntry(member, "host:2", 5, Site.NONE, "0.2.0");
+        MemberEntry value = new MemberEntry(member, "host:2", 5, Site.NONE, "0.2.0", Connectivity.DIRECT);
         tables.changed(new Entry(member.name(), MemberEntry.TABLE, 1, 1, 0, Optional.of(value.encode())), alive);
     }
 
@@ -91,7 +92,7 @@ class MemberListTest {
                         1,
                         2,
                         0,
-                        Optional.of(new MemberEntry(EDGE, "", 5, Site.NONE, "0.2.0").encode())),
+                        Optional.of(new MemberEntry(EDGE, "", 5, Site.NONE, "0.2.0", Connectivity.DIRECT).encode())),
                 true);
         assertThat(list.all()).isSameAs(before);
         cluster = List.of(CORE, RELEASED);

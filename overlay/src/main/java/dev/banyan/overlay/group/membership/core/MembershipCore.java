@@ -114,7 +114,7 @@ public final class MembershipCore {
         started = true;
         accountedNanos = nowNanos;
         search.begin(nowNanos);
-        return take();
+        return effects.take();
     }
 
     /**
@@ -135,7 +135,7 @@ public final class MembershipCore {
             }
             search.end();
         }
-        return take();
+        return effects.take();
     }
 
     /**
@@ -212,7 +212,7 @@ public final class MembershipCore {
                 movesNanos = nowNanos;
             }
         }
-        return take();
+        return effects.take();
     }
 
     /** This node is no longer in the cluster. */
@@ -221,7 +221,7 @@ public final class MembershipCore {
             String own = movesBecause;
             rebuild(nowNanos, own != null ? own : "the cluster considered this node dead and downed it");
         }
-        return take();
+        return effects.take();
     }
 
     private void rebuild(long nowNanos, String cause) {
@@ -267,7 +267,7 @@ public final class MembershipCore {
         if (!member || obstacle.isEmpty()) {
             search.looked(address, obstacle);
         }
-        return take();
+        return effects.take();
     }
 
     /**
@@ -279,7 +279,7 @@ public final class MembershipCore {
     public List<MembershipEffect> unfit(String address, String obstacle) {
         givenUp.remove(address);
         search.unfit(address, obstacle);
-        return take();
+        return effects.take();
     }
 
     /**
@@ -308,7 +308,7 @@ public final class MembershipCore {
             // So that a large splinter does not fall silent at one moment.
             movesNanos = nowNanos + ClusterSearch.staggered(self, settings.hailEvery());
         }
-        return take();
+        return effects.take();
     }
 
     /**
@@ -333,7 +333,7 @@ public final class MembershipCore {
                 movesNanos = nowNanos;
             }
         }
-        return take();
+        return effects.take();
     }
 
     /**
@@ -404,7 +404,7 @@ public final class MembershipCore {
                                     nowNanos, "the control connection to " + address + " has failed permanently"),
                             () -> search.tick(nowNanos));
         }
-        return take();
+        return effects.take();
     }
 
     /** Steps out, so that those who stay behind do not wait for it; goes all the same if the cluster does not let it go. */
@@ -505,10 +505,6 @@ public final class MembershipCore {
                                     + "; names must be unique in a cluster: rename this node (banyan.name) or stop the other"
                                     + " one; if this machine is a clone of an enrolled one, run 'banyan node reset' here, and join again"));
         }
-    }
-
-    private List<MembershipEffect> take() {
-        return effects.take();
     }
 
     /** Whether the node is a member of a cluster now. */

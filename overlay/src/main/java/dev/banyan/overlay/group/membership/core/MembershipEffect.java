@@ -6,43 +6,24 @@ import java.util.List;
 public sealed interface MembershipEffect {
     /** One method per effect. */
     interface Visitor {
-        /** See {@link Join}. */
         void join(Join effect);
 
-        /** See {@link Found}. */
         void found(Found effect);
 
-        /** See {@link Down}. */
         void down(Down effect);
 
-        /** See {@link DownSelf}. */
         void downSelf(DownSelf effect);
 
-        /** See {@link Rebuild}. */
-        void rebuild(Rebuild effect);
+        void forNode(ForNode effect);
 
-        /** See {@link GiveUp}. */
-        void giveUp(GiveUp effect);
-
-        /** See {@link Restored}. */
-        void restored(Restored effect);
-
-        /** See {@link Look}. */
         void look(Look effect);
 
-        /** See {@link AskGroups}. */
         void askGroups(AskGroups effect);
 
-        /** See {@link Warn}. */
         void warn(Warn effect);
 
-        /** See {@link Remember}. */
-        void remember(Remember effect);
-
-        /** See {@link Probe}. */
         void probe(Probe effect);
 
-        /** See {@link CheckPorts}. */
         void checkPorts(CheckPorts effect);
     }
 
@@ -85,39 +66,27 @@ public sealed interface MembershipEffect {
         }
     }
 
-    /** Replaces the ActorSystem while links and transfers go on, then calls {@link MembershipCore#started}. */
-    record Rebuild(String cause) implements MembershipEffect {
+    /** An effect that concerns the whole node, and so is executed outside the ActorSystem. */
+    sealed interface ForNode extends MembershipEffect {
         @Override
-        public void accept(Visitor visitor) {
-            visitor.rebuild(this);
+        default void accept(Visitor visitor) {
+            visitor.forNode(this);
         }
     }
+
+    /** Replaces the ActorSystem while links and transfers go on, then calls {@link MembershipCore#started}. */
+    record Rebuild(String cause) implements ForNode {}
 
     /** The node cannot stay: stops it and tells its owner why. */
-    record GiveUp(String reason) implements MembershipEffect {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.giveUp(this);
-        }
-    }
+    record GiveUp(String reason) implements ForNode {}
 
     /** The node is a member again after a {@link Rebuild}. */
-    record Restored(int members, long absenceNanos) implements MembershipEffect {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.restored(this);
-        }
-    }
+    record Restored(int members, long absenceNanos) implements ForNode {}
 
     /** Keeps the members known now for the next life of the node. */
-    record Remember(List<String> addresses) implements MembershipEffect {
+    record Remember(List<String> addresses) implements ForNode {
         public Remember {
             addresses = List.copyOf(addresses);
-        }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.remember(this);
         }
     }
 

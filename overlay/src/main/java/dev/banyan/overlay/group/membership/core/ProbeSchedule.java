@@ -80,23 +80,21 @@ final class ProbeSchedule {
         while (!addresses.isEmpty() && dueNanos <= nowNanos && checking.size() < CHECKS_PER_SECOND) {
             if (next >= addresses.size()) {
                 next = 0;
-                dueNanos = nowNanos + randomised(pauseNanos);
+                dueNanos = nowNanos + Backoff.jittered(pauseNanos, random);
                 pauseNanos = pauses.nextNanos(pauseNanos);
                 break;
             }
             String address = addresses.get(next++);
             if (!open.containsKey(address) && checking.add(address)) {
                 due.add(address);
-                dueNanos = open.size() < OPEN_MAX ? dueNanos + CHECK_NANOS : nowNanos + randomised(pauses.maxNanos());
+                dueNanos = open.size() < OPEN_MAX
+                        ? dueNanos + CHECK_NANOS
+                        : nowNanos + Backoff.jittered(pauses.maxNanos(), random);
             }
         }
         if (!due.isEmpty()) {
             effects.add(new MembershipEffect.CheckPorts(due));
         }
-    }
-
-    private long randomised(long nanos) {
-        return nanos / 2 + random.nextLong(nanos / 2 + 1);
     }
 
     /** A connection attempt has ended. */

@@ -71,7 +71,7 @@ final class NatTest {
     void attached(long nowNanos, boolean afterFailure) {
         boolean isDue = state == State.UNTESTED ? askedSeed.isEmpty() : state == State.BEHIND_NAT && afterFailure;
         if (isDue && pending == null) {
-            checkNanos = Math.min(checkNanos, nowNanos + randomised(RETRY.firstNanos()));
+            checkNanos = Math.min(checkNanos, nowNanos + Backoff.jittered(RETRY.firstNanos(), random));
         }
     }
 
@@ -147,19 +147,15 @@ final class NatTest {
         // After a change of address, a check can leave on a connection that is dead.
         retryNanos = unanswered ? RETRY.nextNanos(retryNanos) : RETRY.firstNanos();
         unanswered = true;
-        checkNanos = nowNanos + randomised(retryNanos);
+        checkNanos = nowNanos + Backoff.jittered(retryNanos, random);
         return true;
     }
 
     private long nextRepeat(long nowNanos) {
-        return nowNanos + randomised(metered ? REPEAT.maxNanos() : intervalNanos);
+        return nowNanos + Backoff.jittered(metered ? REPEAT.maxNanos() : intervalNanos, random);
     }
 
     long nextWakeNanos() {
         return pending == null ? checkNanos : pending.endsNanos();
-    }
-
-    private long randomised(long nanos) {
-        return nanos / 2 + random.nextLong(nanos / 2 + 1);
     }
 }

@@ -120,14 +120,14 @@ final class SeedSearch {
                 && changed.root().equals(self)) {
             move(Position.ROOT, nowNanos);
         } else if (event instanceof TreeEvent.Orphaned && position == Position.ATTACHED) {
-            move(Position.SEARCHING, nowNanos + randomised(CONTACTS_PATIENCE_NANOS));
+            move(Position.SEARCHING, nowNanos + Backoff.jittered(CONTACTS_PATIENCE_NANOS, random));
         }
     }
 
     /** The root may be unable to reach the seeds although this node can. A small tree's members together ask about as often as the root. */
     private long nextWhileAttached(long nowNanos) {
         return responsesWanted > 0
-                ? nowNanos + randomised(ANNOUNCE_EVERY_NANOS * Math.max(2, contacts.size()))
+                ? nowNanos + Backoff.jittered(ANNOUNCE_EVERY_NANOS * Math.max(2, contacts.size()), random)
                 : TreeProtocol.NEVER;
     }
 
@@ -159,7 +159,8 @@ final class SeedSearch {
             fromSeeds = ANNOUNCED_AT_ONCE;
             fromOthers = 1;
             // The first announcements follow each other quickly: after a simultaneous start there are many trees.
-            askNanos = nowNanos + Math.min(ANNOUNCE_EVERY_NANOS, randomised(BACKOFF.delayNanos(round) * 4));
+            askNanos =
+                    nowNanos + Math.min(ANNOUNCE_EVERY_NANOS, Backoff.jittered(BACKOFF.delayNanos(round) * 4, random));
         } else if (position == Position.ATTACHED) {
             fromSeeds = 1;
             fromOthers = 0;
@@ -168,11 +169,11 @@ final class SeedSearch {
             // The node has contacts and is searching among them, so one seed suffices.
             fromSeeds = 1;
             fromOthers = 0;
-            askNanos = nowNanos + randomised(BACKOFF.delayNanos(round));
+            askNanos = nowNanos + Backoff.jittered(BACKOFF.delayNanos(round), random);
         } else {
             fromSeeds = Math.min(seeds.size(), round == 0 ? ASKED_AT_ONCE : Math.max(1, ASKED_AT_ONCE - others.size()));
             fromOthers = ASKED_AT_ONCE - fromSeeds;
-            askNanos = nowNanos + randomised(BACKOFF.delayNanos(round));
+            askNanos = nowNanos + Backoff.jittered(BACKOFF.delayNanos(round), random);
         }
         round++;
         answeredInRound = false;
@@ -185,11 +186,6 @@ final class SeedSearch {
             due.add(others.get(Math.floorMod(otherTurn++, others.size())));
         }
         return due;
-    }
-
-    /** Between half of that time and all of it. */
-    private long randomised(long nanos) {
-        return nanos / 2 + random.nextLong(nanos / 2 + 1);
     }
 
     void asked(long sequence, String address) {
@@ -260,7 +256,7 @@ final class SeedSearch {
         introduced = true;
         foundNanos = TreeProtocol.NEVER;
         if (position == Position.SEARCHING) {
-            askNanos = Math.max(askNanos, nowNanos + randomised(CONTACTS_PATIENCE_NANOS));
+            askNanos = Math.max(askNanos, nowNanos + Backoff.jittered(CONTACTS_PATIENCE_NANOS, random));
         }
     }
 }
