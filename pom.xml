@@ -1,4 +1,32 @@
 <?xml version="1.0" encoding="UTF-8"?>
+<!--
+  The parent of all modules. overlay/docs/internals/build.md explains the build.
+
+  Modules. The directory overlay/ is the library, and also holds the modules that are built on it.
+    tree-builder                  Tree protocols and their actor
+    overlay                       The library
+    overlay/sim                   The simulated node
+    overlay/server                The standalone node and its commands
+    bench                         Demo, simulations and benchmarks
+    overlay/dist                  Packages, and tests of whole processes
+    overlay/bom                   Versions for applications
+    overlay/slim                  The library without optional features (profile "checks")
+    overlay/testkit               The JUnit 5 extension (profile "checks")
+    overlay/spring-boot-starter   The Spring Boot starter (profile "checks")
+
+  Profiles that you select with -P:
+    lint           The formatter, Error Prone and NullAway
+    long           The slow tests
+    distribution   Javadoc and the packages; also activated by -DskipTests
+
+  Profiles that activate themselves:
+    checks         Dependency checks and the last three modules, unless the build is quick
+    quick          The launcher's build: only the jars (-Dbanyan.quick=DIRECTORY)
+    format         The formatter and compiler warnings as errors, on JDK 17
+    many-seeds     The optimizing compiler, for long simulations (-Dbanyan.seeds=N)
+    newer-jvm      Flags for JDK 24 and later
+    linux-locale   A UTF-8 locale for the tests
+-->
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd" child.project.url.inherit.append.path="false">
   <modelVersion>4.0.0</modelVersion>
 

@@ -128,7 +128,7 @@ final class Checkout implements AutoCloseable {
                 Files.readString(launcher)
                         .replaceAll("/usr/lib(64)?/jvm", Matcher.quoteReplacement("'" + system + "'") + "$0"));
         write("pom.xml", "<project/>");
-        write(".mvn/jvm.config", "");
+        write(".mvn/checkout-build.sh", Files.readString(Repository.ROOT.resolve(".mvn/checkout-build.sh")));
         write("overlay/server/pom.xml", "<project/>");
         write("overlay/server/src/main/java/Main.java", "class Main {}");
         write("bench/pom.xml", "<project/>");
