@@ -1,5 +1,6 @@
 package dev.banyan.overlay.deploy.records;
 
+import dev.banyan.overlay.base.text.Wildcards;
 import dev.banyan.overlay.deploy.core.Follower;
 import dev.banyan.overlay.files.hook.HookSettings;
 import dev.banyan.overlay.net.security.CertificateNames;
@@ -9,7 +10,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -81,9 +81,7 @@ public record DeploySettings(
 
     /** The programs for one deployed name. */
     public Follower.Programs programs(String name) {
-        boolean isListed = applicationHooks.stream()
-                .anyMatch(pattern -> name.matches(
-                        Stream.of(pattern.split("\\*+", -1)).map(Pattern::quote).collect(Collectors.joining(".*"))));
+        boolean isListed = Wildcards.anyMatches(applicationHooks, name);
         return new Follower.Programs(commands.keySet(), checkInterval, checkThreshold, isListed);
     }
 
